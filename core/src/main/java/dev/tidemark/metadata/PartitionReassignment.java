@@ -113,12 +113,12 @@ final class PartitionReassignment {
     }
     List<Integer> replicas = new ArrayList<>(target);
     replicas.addAll(removing);
-    List<Integer> isr = Replicas.toList(state.isr);
-    if (!isr.isEmpty() && isr.stream().noneMatch(replicas::contains)) {
+    List<Integer> leaders = possibleLeaders(state);
+    if (!leaders.isEmpty() && leaders.stream().noneMatch(replicas::contains)) {
       throw new Refusal(
           Errors.INVALID_REPLICA_ASSIGNMENT,
-          "%s would lose all its in-sync replicas, %s: wait until one of %s is in sync."
-              .formatted(name, isr, replicas));
+          "%s would lose the last replicas that may lead it, %s: wait until one of %s is in sync."
+              .formatted(name, leaders, replicas));
     }
     PartitionChange change = draft.change(key);
     for (int added : adding) {
@@ -127,6 +127,14 @@ final class PartitionReassignment {
       }
     }
     change.setReplicas(replicas, adding, removing);
+  }
+
+  /** Those that are in sync, else eligible; else who led last. Without them nobody could lead. */
+  private static List<Integer> possibleLeaders(PartitionRegistration state) {
+    if (state.isr.length > 0) {
+      return Replicas.toList(state.isr);
+    }
+    return Replicas.toList(state.elr.length > 0 ? state.elr : state.lastKnownElr);
   }
 
   private void checkTarget(String name, List<Integer> target, List<Integer> originals) {

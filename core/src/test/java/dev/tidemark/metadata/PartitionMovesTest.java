@@ -197,6 +197,22 @@ class PartitionMovesTest {
   }
 
   @Test
+  void the_last_one_that_may_lead_is_not_dropped() {
+    move(3, 4);
+    cluster.setIsr("t", 1, 2, 3);
+    for (int id : List.of(1, 2, 3)) {
+      cluster.register(cluster.registration(id)).get(); // after an unclean stop
+    }
+    assertThat(cluster.isr("t")).isEmpty();
+    assertThat(cluster.partition("t").lastKnownElr).containsExactly(3);
+
+    assertThat(cancel()).isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT);
+    cluster.beat(3);
+    assertThat(cluster.partition("t").leader).isEqualTo(3);
+    assertThat(cancel()).isEqualTo(Errors.NONE);
+  }
+
+  @Test
   void another_target_counts_from_the_replicas_before_the_first_move() {
     move(3, 4);
     assertThat(move(5, 2)).isEqualTo(Errors.NONE);

@@ -148,7 +148,11 @@ public final class ClusterNode {
           watch.afterControl(this);
           afterEvents.run();
         });
+    if (settings.cluster().isBroker()) {
+      network.bind(data, PORT);
+    }
     if (settings.cluster().isController()) {
+      network.bind(control, CONTROLLER_PORT);
       started.whenControllerServes(
           () ->
               network.listen(control, CONTROLLER_PORT, "CONTROLLER", started.controllerAcceptor()));

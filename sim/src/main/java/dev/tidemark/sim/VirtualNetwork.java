@@ -30,6 +30,7 @@ public final class VirtualNetwork {
   private final Scheduler scheduler;
   private final SeededRandomness randomness;
   private final Map<String, ListeningSocket> listening = new HashMap<>();
+  private final Map<String, List<Runnable>> bound = new LinkedHashMap<>();
   private final Set<VirtualConnection> connections = new LinkedHashSet<>();
   private final Map<String, List<Held>> held = new LinkedHashMap<>();
   private final Set<String> cuts = new LinkedHashSet<>();
@@ -62,10 +63,24 @@ public final class VirtualNetwork {
     void onRefused();
   }
 
+  /** A process takes a port of its host: who connects waits until it listens there. */
+  void bind(SimShard shard, int port) {
+    bound.put(address(shard.node().host(), port), new ArrayList<>());
+  }
+
   /** From now on a process listens at a port of its host. */
   public void listen(SimShard shard, int port, String listenerName, Connection.Acceptor acceptor) {
-    listening.put(
-        address(shard.node().host(), port), new ListeningSocket(shard, listenerName, acceptor));
+    String address = address(shard.node().host(), port);
+    listening.put(address, new ListeningSocket(shard, listenerName, acceptor));
+    unbind(address);
+  }
+
+  /** Those who wait there are answered now. */
+  private void unbind(String address) {
+    List<Runnable> waiting = bound.remove(address);
+    if (waiting != null) {
+      waiting.forEach(Runnable::run);
+    }
   }
 
   /**
@@ -79,6 +94,11 @@ public final class VirtualNetwork {
 
   private void accept(SimShard from, String host, int port, Attempt attempt) {
     if (switchedOff.contains(host)) {
+      return;
+    }
+    List<Runnable> waiting = bound.get(address(host, port));
+    if (waiting != null) {
+      waiting.add(() -> accept(from, host, port, attempt));
       return;
     }
     String source = from.node().host();
@@ -316,6 +336,9 @@ public final class VirtualNetwork {
 
   private void forget(String host, boolean tellPeers) {
     listening.keySet().removeIf(address -> address.startsWith(host + ":"));
+    List.copyOf(bound.keySet()).stream()
+        .filter(address -> address.startsWith(host + ":"))
+        .forEach(this::unbind);
     for (VirtualConnection one : List.copyOf(connections)) {
       if (one.host().equals(host)) {
         connections.remove(one);
