@@ -59,7 +59,7 @@ final class BrokerRun {
     }
   }
 
-  /** The process was told to end, and the folder goes while the brokers still start. */
+  /** The process was told to end, while the brokers still started. */
   private static boolean isEnding(@Nullable EphemeralFolder deletedAtEnd) {
     return deletedAtEnd != null && deletedAtEnd.isEnding();
   }
@@ -69,10 +69,11 @@ final class BrokerRun {
         "the process was told to end before its brokers were ready", cause);
   }
 
-  private void takeOverSignals() throws CommandFailure {
+  private void takeOverSignals() throws CommandFailure, IOException, InterruptedException {
     try {
       Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
     } catch (IllegalStateException e) {
+      ClusterStart.stop(brokers); // the signal came first
       throw interrupted(e);
     }
     if (deletedAtEnd != null) {

@@ -49,8 +49,16 @@ final class DevRun {
     }
     ServerLogging.dev();
     EphemeralFolder deletedAtEnd = options.ephemeral() ? ephemeralFolder() : null;
-    Path folder = deletedAtEnd == null ? keptFolder(options) : deletedAtEnd.path();
-    BrokerRun run = start(options, folder, deletedAtEnd);
+    Path folder;
+    BrokerRun run;
+    try {
+      folder = deletedAtEnd == null ? keptFolder(options) : deletedAtEnd.path();
+      run = start(options, folder, deletedAtEnd);
+    } finally {
+      if (deletedAtEnd != null) {
+        deletedAtEnd.noteStartEnded();
+      }
+    }
     printReady(run.ports(), folder);
     return run.awaitEnd();
   }

@@ -5,19 +5,26 @@ import dev.tidemark.server.ServerLogging;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A temporary folder that goes with the process, also when a signal ends that before its brokers
- * are ready. Brokers that are ready stop before it goes.
+ * are ready. It goes only after they have stopped, or given up their start: whoever still starts
+ * would make it anew.
  */
 final class EphemeralFolder {
-  /** How long brokers that are starting may bring files back. */
+  /** A signal waits so long for a start that is under way to end. */
+  private static final long START_END_S = 30;
+
+  /** How long brokers whose start has not ended by then may bring files back. */
   private static final long MAX_NS = 2_000_000_000L;
 
   private static final long PAUSE_NS = 10_000_000;
 
+  private final CountDownLatch startEnded = new CountDownLatch(1);
   private @Nullable Path path;
   private boolean ending;
   private boolean goesWithBrokers;
@@ -28,7 +35,12 @@ final class EphemeralFolder {
     EphemeralFolder folder = new EphemeralFolder();
     // Before there is one: a signal may come at any time.
     Runtime.getRuntime().addShutdownHook(new Thread(folder::endEarly, "delete"));
-    folder.make();
+    try {
+      folder.make();
+    } catch (IOException e) {
+      folder.noteStartEnded();
+      throw e;
+    }
     return folder;
   }
 
@@ -51,6 +63,11 @@ final class EphemeralFolder {
     goesWithBrokers = true;
   }
 
+  /** The brokers are ready or have given up: no start writes here any more. */
+  void noteStartEnded() {
+    startEnded.countDown();
+  }
+
   /** The process ends; true if nobody else deletes the folder. */
   private synchronized boolean isLeftAlone() {
     ending = true;
@@ -64,8 +81,15 @@ final class EphemeralFolder {
 
   private void endEarly() {
     if (isLeftAlone()) {
-      ServerLogging.quiet(); // the brokers that start miss their files, and nobody needs to know
-      delete();
+      ServerLogging.quiet(); // nobody needs to know how a start goes that is called off
+      try {
+        boolean unused = startEnded.await(START_END_S, TimeUnit.SECONDS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+      if (isLeftAlone()) {
+        delete();
+      }
     }
   }
 
