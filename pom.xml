@@ -339,6 +339,8 @@
         <tidemark.faults.seconds>60</tidemark.faults.seconds>
         <tidemark.test.timeout>120 m</tidemark.test.timeout>
         <tidemark.sim.forks>2</tidemark.sim.forks>
+        <!-- Coverage is that of the short runs; counting it would only slow the long ones. -->
+        <jacoco.skip>true</jacoco.skip>
       </properties>
     </profile>
   </profiles>

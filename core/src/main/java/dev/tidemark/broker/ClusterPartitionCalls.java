@@ -26,12 +26,15 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The same as {@link LedPartitionCalls} says, of a controller elsewhere: what it has accepted is
  * replied once the metadata have come here. Owned by the data shard.
  */
 final class ClusterPartitionCalls implements LedPartitionCalls, MetadataListener {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterPartitionCalls.class);
   private static final long TIMEOUT_MS = 5_000;
 
   private final int nodeId;
@@ -82,6 +85,19 @@ final class ClusterPartitionCalls implements LedPartitionCalls, MetadataListener
                 reply.succeed(now.leaderEpoch);
               }
             }));
+  }
+
+  @Override
+  public void withdraw(LogId id) {
+    PartitionRegistration state = state(id);
+    if (state != null) {
+      send(
+          ApiKeys.ALTER_PARTITION,
+          renewal(id, state),
+          response -> errorOf((AlterPartitionResponseData) response),
+          cause -> LOG.debug("{} is not withdrawn yet: {}", id, cause.getMessage()),
+          new Accepted(id, now -> true, now -> {}));
+    }
   }
 
   private AlterPartitionRequestData renewal(LogId id, PartitionRegistration state) {

@@ -32,6 +32,7 @@ final class DataFolder {
   private static final String CLEAN_MARKER = ".kafka_cleanshutdown";
   private static final String DELETED_SUFFIX = "-delete";
   private static final String STRAY_SUFFIX = "-stray";
+  private static final String DAMAGED_SUFFIX = "-damaged";
   private static final String FUTURE_SUFFIX = "-future";
   private static final int MAX_NAMES_TOLD = 10;
 
@@ -85,7 +86,7 @@ final class DataFolder {
         deleted.add(name);
       } else if (name.endsWith(FUTURE_SUFFIX)) {
         copies.add(name);
-      } else if (name.endsWith(STRAY_SUFFIX)) {
+      } else if (name.endsWith(STRAY_SUFFIX) || name.endsWith(DAMAGED_SUFFIX)) {
         strays.add(name);
       } else if (name.endsWith(LostTailFolder.SUFFIX)) {
         lostTails.add(name);
@@ -212,7 +213,7 @@ final class DataFolder {
     KnownOffsets.Entry entry = known.of(id);
     if (!holds(id) && entry != null && (cleanStop || sameBoot || entry.recoveryPoint() > 0)) {
       throw new CorruptLog(
-          "%s/%s is missing, though it was there before: restore it from a copy and restart, or delete the topic"
+          "%s/%s is missing, though it was there before. Unless another replica leads, from which it is copied anew: restore it from a copy and restart, or delete the topic"
               .formatted(directory.path(), id.folderName()));
     }
   }
@@ -320,6 +321,24 @@ final class DataFolder {
   String setAside(String name) throws IOException {
     Uuid found = topicIdIn(name);
     return rename(name, found == null ? Uuid.ZERO_UUID : found, STRAY_SUFFIX);
+  }
+
+  /**
+   * Frees the name of a replica that begins anew; what is left of it stays until somebody deletes
+   * it. The checkpoint goes last: without it the damage could pass for an interrupted write.
+   */
+  void setAsideDamaged(LogId id) throws IOException {
+    if (holds(id)) {
+      String renamed = rename(id.folderName(), id.topicId(), DAMAGED_SUFFIX);
+      LOG.warn(
+          "The damaged files of {} are now {}/{}, and stay until you delete them",
+          id,
+          directory.path(),
+          renamed);
+    }
+    directory.sync();
+    checkpoint.forget(id);
+    known.remove(id);
   }
 
   boolean hasStrays() {

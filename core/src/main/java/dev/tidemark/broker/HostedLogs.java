@@ -58,6 +58,7 @@ final class HostedLogs implements MetadataListener {
   private final Replication replication;
   private final ReplicaRoles roles;
   private final NewLogs newLogs;
+  private final DamagedReplicas damaged;
   private boolean open;
 
   HostedLogs(
@@ -81,6 +82,7 @@ final class HostedLogs implements MetadataListener {
     this.replication = replication;
     this.roles = new ReplicaRoles(nodeId, view, topicConfigs, replication.followers());
     this.newLogs = new NewLogs(shard, this.folders, partitions, corrections, new Creation());
+    this.damaged = new DamagedReplicas(nodeId, shard.timers(), this, partitions, epochs);
     FailedPartitions.Port port =
         new HostedRepair(this, shard.inApplicationTime().clock(), epochs, owner);
     for (DataFolder folder : folders) {
@@ -167,6 +169,12 @@ final class HostedLogs implements MetadataListener {
     HostedReplica replica = roles.begin(log, knownHighWatermark, context);
     partitions.host(replica);
     return replica;
+  }
+
+  /** Makes an empty log in the place of one that was set aside. */
+  void makeAnew(LogId id, PartitionRegistration state) {
+    applyPartition(view.image(), id, state);
+    newLogs.makeAwaited();
   }
 
   /** Frees the space of a folder that has no partition's name any more. */
@@ -265,6 +273,7 @@ final class HostedLogs implements MetadataListener {
           corrections.tell();
           folders.all().forEach(folder -> folder.forgetKnown(partitions::isOffline));
           newLogs.makeAwaited();
+          damaged.repair();
           done.run();
         });
   }
@@ -299,7 +308,7 @@ final class HostedLogs implements MetadataListener {
             : new IOException(String.valueOf(failure), failure));
   }
 
-  /** One that is damaged stays offline; all else may heal. */
+  /** One that is damaged needs another replica; all else may heal by itself. */
   private void wentOffline(LogId id, IOException why) {
     LOG.error(
         "{} cannot be opened and stays offline, other partitions serve: {}", id, why.getMessage());
@@ -307,6 +316,8 @@ final class HostedLogs implements MetadataListener {
     DataFolder folder = folders.holding(id);
     if (folder != null && !(why instanceof CorruptLog)) {
       failedIn(folder).openingFailed(id);
+    } else if (why instanceof CorruptLog && !open && replication.hasOthers()) {
+      damaged.add(id);
     }
   }
 
@@ -471,6 +482,7 @@ final class HostedLogs implements MetadataListener {
   private void deleteOffline(LogId id) {
     if (partitions.isOffline(id)) {
       partitions.removeOffline(id);
+      damaged.forget(id);
       forgetAndDelete(id, LogSettings.defaults().fileDeleteDelayMs());
     }
   }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -95,14 +96,19 @@ final class HostedTopic {
     }
   }
 
+  /** Visits the hosted partitions; {@code look} must host and remove none. */
+  void lookAtEach(Consumer<HostedReplica> look) {
+    for (HostedReplica partition : partitions) {
+      if (partition != null) {
+        look.accept(partition);
+      }
+    }
+  }
+
   /** The hosted partitions, gaps left out. */
   List<HostedReplica> hosted() {
     List<HostedReplica> hosted = new ArrayList<>(partitions.length);
-    for (HostedReplica partition : partitions) {
-      if (partition != null) {
-        hosted.add(partition);
-      }
-    }
+    lookAtEach(hosted::add);
     return hosted;
   }
 }

@@ -12,6 +12,12 @@ interface LedPartitionCalls {
   /** Asks for a new leader epoch, which is the reply. */
   void renew(LogId partition, Reply<Integer> reply);
 
+  /**
+   * Asks to count this broker's replica neither as in sync nor as eligible, since it has lost
+   * records. The metadata tell whether that was done; without other brokers there is nothing to do.
+   */
+  default void withdraw(LogId partition) {}
+
   /** Notes the data folder that the partition lies in from now on. */
   void assign(LogId partition, Uuid directoryId, Reply<Uuid> reply);
 }

@@ -24,9 +24,9 @@ record LostTailFolder(Directory parent, String name, String topic, int partition
   /** Ends the name of a folder that a partition has left, with nothing in it but lost tails. */
   static final String SUFFIX = "-losttails";
 
-  /** Also one that was set aside, since its partition was moved while the broker was down. */
+  /** Also one that was set aside: damaged, or moved to others while the broker was down. */
   private static final Pattern LEFT =
-      Pattern.compile("(.+)-(\\d+)\\.[A-Za-z0-9_]{22}(?:\\.\\d+)?-(?:losttails|stray)");
+      Pattern.compile("(.+)-(\\d+)\\.[A-Za-z0-9_]{22}(?:\\.\\d+)?-(?:losttails|stray|damaged)");
 
   /** The folder of a partition that lies in {@code parent}. */
   static LostTailFolder of(LogId id, Directory parent) {

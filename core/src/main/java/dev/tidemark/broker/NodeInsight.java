@@ -31,7 +31,7 @@ public final class NodeInsight {
 
   /** All replicas whose logs are open here, by topic name and partition. */
   public void forEachReplica(Consumer<HostedReplica> action) {
-    partitions.forEachReplica(action);
+    partitions.lookAtEachReplica(action);
   }
 
   /** Its role in a partition; null if it has none. */

@@ -353,6 +353,11 @@ public final class Partitions implements LedPartitions {
     }
   }
 
+  /** The same without a copy; {@code look} must host and remove none. */
+  void lookAtEachReplica(Consumer<HostedReplica> look) {
+    byName.values().forEach(topic -> topic.lookAtEach(look));
+  }
+
   /** The roles of this broker in all partitions, by topic name and partition. */
   public void forEach(Consumer<PartitionReplica> action) {
     forEachReplica(

@@ -16,6 +16,8 @@ public enum Probe {
   TRUNCATION_OF_EPOCHS_ALONE,
   /** A log begins anew at another offset. */
   LOG_BEGINS_ANEW,
+  /** A replica that a start found damaged or missing is copied from its leader again. */
+  DAMAGED_REPLICA_BEGINS_ANEW,
   /** A batch of an idempotent producer comes again and is not appended. */
   DUPLICATE_BATCH,
 

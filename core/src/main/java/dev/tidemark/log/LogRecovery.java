@@ -270,7 +270,7 @@ final class LogRecovery {
             + opening.recoveryPoint()
             + " was synced before, so this is not an interrupted write. "
             + state.id
-            + " stays offline; restore it from another replica, or move the folder away.");
+            + " stays offline unless another replica leads, from which a start copies it anew; else restore it from a copy.");
   }
 
   // --- what follows from the segments ---

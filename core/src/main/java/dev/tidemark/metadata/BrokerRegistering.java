@@ -1,6 +1,7 @@
 package dev.tidemark.metadata;
 
 import dev.tidemark.env.Probe;
+import dev.tidemark.protocol.KnownRegistrationField;
 import java.util.List;
 import java.util.function.Function;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
@@ -56,6 +57,7 @@ final class BrokerRegistering {
         return Decision.of(new Registered(existing.epoch(), false)); // the answer was lost
       }
       checkDuplicate(context, existing, request, nowMs);
+      checkIsLater(existing, request);
     }
     return decide(image, context, request, false, nextOffset);
   }
@@ -68,6 +70,17 @@ final class BrokerRegistering {
       Function<MetadataImage, Long> nextOffset) {
     RegistrationRules.checkRequest(image, request);
     return decide(image, context, request, true, nextOffset);
+  }
+
+  /** Only a run that has seen the last registration has held the folder's lock after that one. */
+  private static void checkIsLater(
+      BrokerRegistration existing, BrokerRegistrationRequestData request) {
+    if (KnownRegistrationField.isOlderThan(request, existing.epoch())) {
+      throw new Refusal(
+          Errors.STALE_BROKER_EPOCH,
+          "Broker %d has epoch %d, of which this registration knows nothing: it is of an earlier run, or has to catch up first."
+              .formatted(existing.id(), existing.epoch()));
+    }
   }
 
   private static void checkDuplicate(

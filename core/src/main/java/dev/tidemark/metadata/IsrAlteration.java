@@ -75,6 +75,9 @@ final class IsrAlteration {
     List<BrokerState> proposed = proposed(asked);
     List<Integer> isr = proposed.stream().map(BrokerState::brokerId).toList();
     LeaderRecoveryState recovery = recovery(asked);
+    if (RenewedLeadership.isAskedFor(asked) && isWithdrawal(state, asked)) {
+      return renew(key, state);
+    }
     checkEpochs(key, state, asked);
     if (RenewedLeadership.isAskedFor(asked)) {
       return renew(key, state);
@@ -107,6 +110,16 @@ final class IsrAlteration {
   }
 
   /**
+   * A follower that has lost records says so of the partition as it is now, and is not the last.
+   */
+  private boolean isWithdrawal(
+      PartitionRegistration state, AlterPartitionRequestData.PartitionData asked) {
+    return state.leader != leaderId
+        && asked.partitionEpoch() == state.partitionEpoch
+        && state.isr.length + state.elr.length > 1;
+  }
+
+  /**
    * The leader's log was closed meanwhile and may lack what was not synced. Others that have it all
    * lead then; it leads on, in a new epoch, where there are none.
    */
@@ -122,7 +135,7 @@ final class IsrAlteration {
     return answer(
         key,
         change.leader(),
-        state.leaderEpoch + 1,
+        state.leaderEpoch + (change.beginsEpoch() ? 1 : 0),
         change.isr(),
         state.leaderRecoveryState,
         state.partitionEpoch + epochs);

@@ -1,9 +1,6 @@
 package dev.tidemark.protocol;
 
-import java.nio.ByteBuffer;
-import java.util.List;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
  * The controller's broker.session.timeout.ms, in its answers to heartbeats: a tagged field of our
@@ -17,19 +14,12 @@ public final class SessionField {
 
   /** Puts it into an answer; in milliseconds, at least 1. */
   public static void put(ApiMessage answer, long sessionMs) {
-    byte[] bytes = ByteBuffer.allocate(Long.BYTES).putLong(sessionMs).array();
-    answer.unknownTaggedFields().add(new RawTaggedField(TAG, bytes));
+    TaggedLong.put(answer, TAG, sessionMs);
   }
 
   /** The shorter of what an answer tells and {@code ownMs}, which holds where it tells nothing. */
   public static long shorter(ApiMessage answer, long ownMs) {
-    List<RawTaggedField> fields = answer.unknownTaggedFields();
-    for (RawTaggedField field : fields) {
-      if (field.tag() == TAG && field.data().length == Long.BYTES) {
-        long told = ByteBuffer.wrap(field.data()).getLong();
-        return told < 1 ? ownMs : Math.min(told, ownMs);
-      }
-    }
-    return ownMs;
+    long told = TaggedLong.get(answer, TAG, ownMs);
+    return told < 1 ? ownMs : Math.min(told, ownMs);
   }
 }

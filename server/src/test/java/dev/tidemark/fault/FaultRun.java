@@ -78,6 +78,7 @@ final class FaultRun {
       assignToAll(cluster);
       cluster.awaitInSync(TOPIC);
       started.stopWriting();
+      started.readToTheEnd();
     } finally {
       started.end();
     }
@@ -138,7 +139,14 @@ final class FaultRun {
         history.acknowledged(one.offset(), one.key());
       }
     }
-    load.seen(partition).forEach(seen -> seen.forEach(history::seen));
+    for (Polled one : load.polled()) {
+      if (one.partition() == partition) {
+        history.read(one.position(), one.offset());
+        history.seen(one.offset(), one.key());
+      }
+    }
+    history.requireSeen(
+        records.stream().filter(one -> one.offset() < history.acknowledgedEnd()).toList());
     assertThat(history.verify(records)).as("%s", this).isEmpty();
   }
 }

@@ -14,7 +14,7 @@ final class KcatReader {
   private final String bootstrap;
   private final List<String> arguments;
   private final List<Kcat> runs = new ArrayList<>();
-  private final Map<Integer, TreeMap<Long, String>> seen = new TreeMap<>();
+  private final List<Polled> polled = new ArrayList<>();
   private final List<String> violations = new ArrayList<>();
 
   KcatReader(String bootstrap, String topic) throws IOException {
@@ -42,7 +42,7 @@ final class KcatReader {
     }
   }
 
-  /** Ends reading; then {@link #seen} and {@link #violations} can be asked. */
+  /** Ends reading; then {@link #polled} and {@link #violations} can be asked. */
   void stop() throws IOException, InterruptedException {
     for (Kcat run : runs) {
       try (run) {
@@ -62,19 +62,8 @@ final class KcatReader {
       String[] parts = line.split(" ", -1);
       int partition = Integer.parseInt(parts[0]);
       long offset = Long.parseLong(parts[1]);
-      long expected = next.getOrDefault(partition, 0L);
-      if (offset != expected) {
-        violations.add(
-            "kcat read offset %d of partition %d where %d comes next"
-                .formatted(offset, partition, expected));
-      }
+      polled.add(new Polled(partition, next.getOrDefault(partition, 0L), offset, parts[2]));
       next.put(partition, offset + 1);
-      String before = seen.computeIfAbsent(partition, key -> new TreeMap<>()).put(offset, parts[2]);
-      if (before != null && !before.equals(parts[2])) {
-        violations.add(
-            "kcat read %s at offset %d of partition %d, then %s"
-                .formatted(before, offset, partition, parts[2]));
-      }
     }
   }
 
@@ -82,9 +71,9 @@ final class KcatReader {
     return runs.size();
   }
 
-  /** What was read of a partition, by offset. */
-  Map<Long, String> seen(int partition) {
-    return seen.getOrDefault(partition, new TreeMap<>());
+  /** What was read, in its order. */
+  List<Polled> polled() {
+    return polled;
   }
 
   /** What must not have happened. */

@@ -5,7 +5,6 @@ import dev.tidemark.sim.check.LeaderAnswer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /** Who writes and reads a topic during a run, and what they were told. */
 final class Load {
@@ -86,10 +85,15 @@ final class Load {
     return all;
   }
 
-  /** What each reader saw of a partition, by offset. */
-  List<Map<Long, String>> seen(int partition) {
-    List<Map<Long, String>> all = new ArrayList<>(List.of(reader.seen(partition)));
-    kcatReaders.forEach(one -> all.add(one.seen(partition)));
+  /** Lets the Java reader come to the end of what was acknowledged. */
+  void readToTheEnd() throws InterruptedException {
+    reader.awaitPast(acknowledged());
+  }
+
+  /** What the readers were given. */
+  List<Polled> polled() {
+    List<Polled> all = new ArrayList<>(reader.polled());
+    kcatReaders.forEach(one -> all.addAll(one.polled()));
     return all;
   }
 

@@ -1,11 +1,13 @@
 package dev.tidemark.fault;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -25,7 +27,8 @@ final class Reader {
   private final List<TopicPartition> partitions;
   private final KafkaConsumer<String, byte[]> consumer;
   private final Thread thread;
-  private final Map<TopicPartition, TreeMap<Long, String>> seen = new HashMap<>();
+  private final List<Polled> polled = new ArrayList<>();
+  private final Map<Integer, Long> positions = new HashMap<>();
   private final Map<TopicPartition, Long> ends = new HashMap<>();
   private final ConcurrentLinkedQueue<String> violations = new ConcurrentLinkedQueue<>();
   private volatile boolean stopped;
@@ -50,7 +53,7 @@ final class Reader {
   private void run() {
     consumer.assign(partitions);
     partitions.forEach(partition -> consumer.seek(partition, 0));
-    partitions.forEach(partition -> seen.put(partition, new TreeMap<>()));
+
     while (!stopped) {
       try {
         consumer.poll(POLL).forEach(this::see);
@@ -64,15 +67,22 @@ final class Reader {
     }
   }
 
-  private void see(ConsumerRecord<String, byte[]> record) {
-    TopicPartition partition = new TopicPartition(record.topic(), record.partition());
-    TreeMap<Long, String> records = seen.get(partition);
-    long expected = records.isEmpty() ? 0 : records.lastKey() + 1;
-    if (record.offset() != expected) {
-      violations.add(
-          "%s: read offset %d where %d comes next".formatted(partition, record.offset(), expected));
+  private synchronized void see(ConsumerRecord<String, byte[]> record) {
+    long position = positions.getOrDefault(record.partition(), 0L);
+    polled.add(new Polled(record.partition(), position, record.offset(), record.key()));
+    positions.put(record.partition(), record.offset() + 1);
+    notifyAll();
+  }
+
+  /** Waits until it is past all these, at most a minute; what it has not read by then is unseen. */
+  synchronized void awaitPast(List<Writer.Acknowledged> records) throws InterruptedException {
+    long endNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+    for (Writer.Acknowledged one : records) {
+      while (positions.getOrDefault(one.partition(), 0L) <= one.offset()
+          && System.nanoTime() < endNs) {
+        TimeUnit.NANOSECONDS.timedWait(this, endNs - System.nanoTime());
+      }
     }
-    records.put(record.offset(), record.key());
   }
 
   private void askEnds() {
@@ -94,9 +104,9 @@ final class Reader {
     consumer.close();
   }
 
-  /** What was read of a partition, by offset; after {@link #stop}. */
-  Map<Long, String> seen(int partition) {
-    return seen.get(partitions.get(partition));
+  /** What was read, in its order; after {@link #stop}. */
+  List<Polled> polled() {
+    return polled;
   }
 
   /** What must not have happened. */

@@ -1,5 +1,7 @@
 package dev.tidemark.sim;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.tidemark.broker.Broker;
 import dev.tidemark.broker.BrokerSettings;
 import dev.tidemark.broker.NodeControls;
@@ -22,11 +24,15 @@ public final class ClusterNode {
   /** Of the listener for clients and other brokers. */
   public static final int PORT = 9092;
 
-  static final int CONTROLLER_PORT = 9093;
+  /** Of the listener of a controller. */
+  public static final int CONTROLLER_PORT = 9093;
+
+  private static final long NS_PER_MS = 1_000_000;
   private static final long RESTART_NS = 1_000_000_000;
   static final String CLUSTER = "cluster";
 
   private final int id;
+  private final String roles;
   private final SimNode machine;
   private final VirtualNetwork network;
   private final FirstVoters voters;
@@ -36,6 +42,7 @@ public final class ClusterNode {
   private Runnable afterEvents = () -> {};
   private @Nullable Broker broker;
   private @Nullable NodeInsight insight;
+  private @Nullable Shards shards;
   private boolean supervised;
   private int powerLosses;
   private int gaveUp;
@@ -43,6 +50,8 @@ public final class ClusterNode {
   private boolean ready;
   private boolean stopped;
   private boolean running;
+
+  private record Shards(SimShard data, SimShard control) {}
 
   /**
    * @param roles process.roles
@@ -58,6 +67,7 @@ public final class ClusterNode {
       Map<String, String> more)
       throws IOException {
     this.id = id;
+    this.roles = roles;
     this.machine = machine;
     this.network = network;
     String host = machine.host();
@@ -104,8 +114,26 @@ public final class ClusterNode {
     }
   }
 
+  /** Tells who watches that the files in a replica's folder are about to be damaged. */
+  public void noteDamage(String folderName) {
+    watch.beforeDamage(this, folderName);
+  }
+
   public int id() {
     return id;
+  }
+
+  public boolean isBroker() {
+    return roles.contains("broker");
+  }
+
+  public boolean isVoter() {
+    return roles.contains("controller");
+  }
+
+  /** How often its machine has lost its power or its disk. */
+  public int powerLosses() {
+    return powerLosses;
   }
 
   public String host() {
@@ -137,17 +165,7 @@ public final class ClusterNode {
             NodeControls.none(),
             new NodeDialers(new VirtualDialer(data), new VirtualDialer(control)));
     broker = started;
-    insight = started.insight();
-    data.afterEach(
-        () -> {
-          watch.afterData(this);
-          afterEvents.run();
-        });
-    control.afterEach(
-        () -> {
-          watch.afterControl(this);
-          afterEvents.run();
-        });
+    lookInto(started.insight(), data, control);
     if (settings.cluster().isBroker()) {
       network.bind(data, PORT);
     }
@@ -174,6 +192,38 @@ public final class ClusterNode {
             onGivingUp(String.valueOf(cause));
           }
         });
+  }
+
+  private void lookInto(NodeInsight known, SimShard data, SimShard control) {
+    insight = known;
+    shards = new Shards(data, control);
+    machine.holdsLeaseWhile(known::mayServe);
+    data.afterEach(
+        () -> {
+          watch.afterData(this);
+          afterEvents.run();
+        });
+    control.afterEach(
+        () -> {
+          watch.afterControl(this);
+          afterEvents.run();
+        });
+  }
+
+  /** Whether the shard of the metadata log stands still while the other one goes on. */
+  public void stallMetadata(boolean stalls) {
+    requireNonNull(shards).control.stall(stalls);
+  }
+
+  /** From now on what this process learns of metadata reaches its partitions so much later. */
+  public void delayMetadata(long ms) {
+    Shards both = requireNonNull(shards);
+    both.data.delayFrom(both.control, ms * NS_PER_MS);
+  }
+
+  /** Runs {@code event} on the shard of partitions, unless the process has ended by then. */
+  public void onDataShard(Runnable event) {
+    requireNonNull(shards).data.execute(event);
   }
 
   /** Its disk has failed: the process ends, and whoever looks after it starts it again. */
@@ -261,6 +311,7 @@ public final class ClusterNode {
   private final class Stopped implements Broker.Outcome {
     @Override
     public void onDone() {
+      watch.afterStop(ClusterNode.this);
       stopped = true;
       running = false;
       ready = false;

@@ -1,6 +1,8 @@
 package dev.tidemark.sim;
 
 import java.io.IOException;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,7 @@ public final class DiskFaults {
     }
   }
 
+  private final Set<String> failedPaths = new HashSet<>();
   private long changes;
   private long syncs;
   private long powerOffAt = -1;
@@ -47,8 +50,14 @@ public final class DiskFaults {
   private long capacityBytes = Long.MAX_VALUE;
   private boolean failedSyncsDrop;
   private LongConsumer syncCost = bytes -> {};
+  private Runnable accessCost = () -> {};
   private @Nullable String failingPrefix;
   private @Nullable String hangingPrefix;
+
+  /** Whether a change of a file whose path begins so was ever made to fail. */
+  public boolean hasFailedUnder(String prefix) {
+    return failedPaths.stream().anyMatch(path -> path.startsWith(prefix));
+  }
 
   /** How many changes there were. */
   public long changes() {
@@ -61,6 +70,15 @@ public final class DiskFaults {
    */
   public void syncCost(LongConsumer cost) {
     syncCost = cost;
+  }
+
+  /** Called before each read and write of a file, so that time may pass for it. */
+  void accessCost(Runnable cost) {
+    accessCost = cost;
+  }
+
+  void spendOnAccess() {
+    accessCost.run();
   }
 
   void spendOnSync(long bytes) {
@@ -156,6 +174,7 @@ public final class DiskFaults {
       fails |= failAfter-- == 0;
     }
     if (fails) {
+      failedPaths.add(path);
       if (kind == Change.WRITE) {
         return true;
       }

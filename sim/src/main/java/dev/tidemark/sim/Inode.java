@@ -62,6 +62,11 @@ final class Inode {
     return unsynced.isEmpty();
   }
 
+  /** Whether these bytes would be as they are after a loss of power. */
+  boolean isDurable(int from, int to) {
+    return to <= durable.size && Arrays.equals(seen.bytes, from, to, durable.bytes, from, to);
+  }
+
   byte[] content() {
     return Arrays.copyOf(seen.bytes, seen.size);
   }

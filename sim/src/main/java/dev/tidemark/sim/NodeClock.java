@@ -9,7 +9,7 @@ public final class NodeClock implements Clock {
 
   private final Scheduler scheduler;
   private final long startWallMs;
-  private final int driftPpm;
+  private int driftPpm;
   private long wallOffsetMs;
 
   NodeClock(Scheduler scheduler, long startWallMs, int driftPpm) {
@@ -26,7 +26,7 @@ public final class NodeClock implements Clock {
   @Override
   public long monotonicNs() {
     long trueNs = scheduler.nowNs();
-    return trueNs + trueNs / MILLION * driftPpm;
+    return trueNs + trueNs / MILLION * driftPpm + trueNs % MILLION * driftPpm / MILLION;
   }
 
   /** True time that passes while this clock shows {@code ms} more; at least as long. */
@@ -37,5 +37,15 @@ public final class NodeClock implements Clock {
   /** Sets the wall clock forward or back without time passing, as an operator or NTP does. */
   public void jumpWallMs(long ms) {
     wallOffsetMs += ms;
+  }
+
+  /** From now on the wall clock is so far ahead of where it would be without jumps. */
+  public void setWallOffsetMs(long ms) {
+    wallOffsetMs = ms;
+  }
+
+  /** How much faster it runs, in millionths; to be set before any time has passed. */
+  void drift(int ppm) {
+    driftPpm = ppm;
   }
 }

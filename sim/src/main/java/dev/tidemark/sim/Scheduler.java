@@ -11,11 +11,14 @@ import org.jspecify.annotations.Nullable;
 public final class Scheduler {
   private static final long NS_PER_MS = 1_000_000;
 
+  private static final int LEAST_SWEPT = 128;
+
   private final PriorityQueue<Event> events = new PriorityQueue<>();
   private final Trace trace;
   private long eventNs;
   private long spentNs;
   private long scheduled;
+  private int sweepAt = LEAST_SWEPT;
 
   public Scheduler(Trace trace) {
     this.trace = trace;
@@ -76,6 +79,10 @@ public final class Scheduler {
     }
     Event event = new Event(nowNs() + delayNs, scheduled++, where, what, work);
     events.add(event);
+    if (events.size() >= sweepAt) { // most time-outs are cancelled long before they are due
+      events.removeIf(one -> one.work == null);
+      sweepAt = Math.max(LEAST_SWEPT, 2 * events.size());
+    }
     return event;
   }
 

@@ -2,6 +2,7 @@ package dev.tidemark.sim;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimNode {
   private static final long NS_PER_MS = 1_000_000;
+  private static final long NS_PER_US = 1_000;
 
   private final String host;
   private final Scheduler scheduler;
@@ -21,6 +23,8 @@ public final class SimNode {
   private @Nullable Incarnation process;
   private int runs;
   private boolean frozen;
+  private boolean working;
+  private BooleanSupplier lease = () -> false;
 
   /** Whether it still runs: what a dead process had scheduled does nothing. */
   static final class Incarnation {
@@ -105,6 +109,33 @@ public final class SimNode {
             maxMs == 0 ? bytes -> {} : bytes -> scheduler.spend(NS_PER_MS * draws.nextInt(maxMs)));
   }
 
+  /** From now on each read and write of its process takes up to so long; 0 for no time. */
+  public void slowAccess(int maxUs) {
+    SeededRandomness draws = randomness.fork("access at " + scheduler.nowNs());
+    disk.faults()
+        .accessCost(
+            () -> {
+              if (working && maxUs > 0) { // who looks from outside takes no time
+                scheduler.spend(NS_PER_US * draws.nextInt(maxUs));
+              }
+            });
+  }
+
+  /** Code of its process begins to run, or ends. */
+  void setWorking(boolean now) {
+    working = now;
+  }
+
+  /** What tells whether its process may answer as a leader. */
+  void holdsLeaseWhile(BooleanSupplier condition) {
+    lease = condition;
+  }
+
+  /** Of a frame that leaves now. */
+  Departure departure() {
+    return new Departure(scheduler.nowNs(), lease.getAsBoolean());
+  }
+
   /** The process has ended in order; its sockets are closed by the system. */
   public void exited() {
     end();
@@ -117,6 +148,7 @@ public final class SimNode {
       process = null;
     }
     shards.clear();
+    working = false;
     frozen = false;
   }
 

@@ -36,6 +36,10 @@ public final class SimShard implements Shard, Timers, Background {
   private boolean turnScheduled;
   private boolean frozen;
   private boolean running;
+  private boolean stalled;
+  private @Nullable SimShard lateFrom;
+  private long lateNs;
+  private long lastLateNs;
 
   SimShard(SimNode node, SimNode.Incarnation process, String name, SeededRandomness randomness) {
     this.node = node;
@@ -68,7 +72,29 @@ public final class SimShard implements Shard, Timers, Background {
 
   @Override
   public void execute(Runnable event) {
-    after(0, "event", event);
+    long delayNs = 0;
+    if (lateFrom != null && lateFrom.running) {
+      long nowNs = node.scheduler().nowNs();
+      lastLateNs = Math.max(lastLateNs, nowNs + lateNs);
+      delayNs = lastLateNs - nowNs;
+    }
+    after(delayNs, "event", event);
+  }
+
+  /** From now on what another shard hands over comes so much later, and still in its order. */
+  void delayFrom(SimShard other, long ns) {
+    lateFrom = other;
+    lateNs = ns;
+  }
+
+  /** Whether this thread alone stands still, whatever its process does. */
+  void stall(boolean now) {
+    stalled = now;
+    scheduleTurn();
+  }
+
+  private boolean standsStill() {
+    return frozen || stalled;
   }
 
   /** Runs {@code event} here, {@code delayNs} after the moment that the caller has come to. */
@@ -87,7 +113,7 @@ public final class SimShard implements Shard, Timers, Background {
   void arrive(Runnable event) {
     if (process.isAlive()) {
       ready.add(event);
-      if (!turnScheduled && !frozen && busyUntilNs <= node.scheduler().nowNs()) {
+      if (!turnScheduled && !standsStill() && busyUntilNs <= node.scheduler().nowNs()) {
         turn();
       } else {
         scheduleTurn();
@@ -95,8 +121,19 @@ public final class SimShard implements Shard, Timers, Background {
     }
   }
 
+  /** The same for news that takes no time and changes nothing that checks look at. */
+  void mention(Runnable news) {
+    if (process.isAlive() && !standsStill()) {
+      running = true;
+      news.run();
+      running = false;
+    } else {
+      arrive(news);
+    }
+  }
+
   private void scheduleTurn() {
-    if (!turnScheduled && !frozen && !ready.isEmpty()) {
+    if (!turnScheduled && !standsStill() && !ready.isEmpty()) {
       turnScheduled = true;
       long waitNs = Math.max(0, busyUntilNs - node.scheduler().nowNs());
       var unused = node.scheduler().after(waitNs, where, "turn", this::turn);
@@ -105,14 +142,16 @@ public final class SimShard implements Shard, Timers, Background {
 
   private void turn() {
     turnScheduled = false;
-    if (!process.isAlive() || frozen) {
+    if (!process.isAlive() || standsStill()) {
       return;
     }
     Runnable event = ready.remove();
     running = true;
     node.scheduler().spend(NS_PER_US * (1 + durations.nextInt(MAX_EVENT_US)));
     try {
+      node.setWorking(true);
       event.run();
+      node.setWorking(false);
       if (process.isAlive()) {
         afterEach.run();
       }
@@ -201,11 +240,13 @@ public final class SimShard implements Shard, Timers, Background {
     }
     T result = null;
     Exception failure = null;
+    node.setWorking(true);
     try {
       result = work.run();
     } catch (Exception e) {
       failure = e;
     }
+    node.setWorking(false);
     T done = result;
     Exception failed = failure;
     execute(() -> completion.onDone(done, failed));

@@ -113,6 +113,11 @@ public final class SimulatedCluster {
     return List.copyOf(nodes.values());
   }
 
+  /** Those that clients talk to, in the order of their ids. */
+  public List<ClusterNode> brokers() {
+    return nodes.values().stream().filter(ClusterNode::isBroker).toList();
+  }
+
   /** Starts all nodes and waits until they are ready. */
   public SimulatedCluster startAll() {
     nodes.values().forEach(ClusterNode::start);

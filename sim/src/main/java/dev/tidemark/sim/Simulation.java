@@ -4,68 +4,52 @@ import dev.tidemark.sim.check.Anomaly;
 import dev.tidemark.sim.check.ClusterChecks;
 import dev.tidemark.sim.check.GroupHistory;
 import dev.tidemark.sim.check.PartitionHistory;
-import dev.tidemark.sim.check.ReplicaLog;
-import dev.tidemark.sim.check.StoredRecord;
+import dev.tidemark.sim.check.ToldHighWatermarks;
 import dev.tidemark.sim.check.Violations;
 import dev.tidemark.sim.fault.FaultKind;
 import dev.tidemark.sim.fault.FaultMix;
-import dev.tidemark.sim.load.GroupMember;
-import dev.tidemark.sim.load.LeaderWatch;
-import dev.tidemark.sim.load.OffsetsWatch;
-import dev.tidemark.sim.load.OnceWriter;
-import dev.tidemark.sim.load.PatientReader;
-import dev.tidemark.sim.load.Pruner;
-import dev.tidemark.sim.load.Reader;
-import dev.tidemark.sim.load.Writer;
+import dev.tidemark.sim.fault.FaultShape;
+import dev.tidemark.sim.load.Workload;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.apache.kafka.common.message.MetadataRequestData;
-import org.apache.kafka.common.message.MetadataResponseData;
-import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A whole cluster under clients and faults, from a seed: nodes that are brokers and voters, two
- * idempotent writers, a reader, and a watch that asks all nodes who leads. In the end all is
- * healed; then every partition must have its full ISR, equal logs, and what its clients were told,
- * within a bounded virtual time.
+ * A whole cluster under clients and faults, from a seed. In the end all is healed; then every
+ * partition must have its full ISR, equal logs, and what its clients were told, within a bounded
+ * virtual time.
  */
 public final class Simulation {
-  /** Partitions of the one topic, each with a replica on up to three nodes. */
-  static final int PARTITIONS = 3;
+  /** Begins the line of a trace that tells of a violation. */
+  public static final String BROKEN = "BROKEN: ";
 
   private static final String TOPIC = "tides";
   private static final int REPLICAS = 3;
-  private static final int PERCENT_LOOSE = 5;
-  private static final int METADATA_VERSION = 12;
+  private static final int PERCENT_LOOSE = 25;
   private static final long MS_PER_S = 1_000;
   private static final long NS_PER_MS = 1_000_000;
-  private static final long HEALED_WITHIN_MS = 90_000;
-  private static final long LOOK_MS = 50;
   private static final long COMPARE_MS = 200;
-
-  /** Records of this partition are deleted now and then. */
-  private static final int PRUNED_PARTITION = 0;
-
-  /** Nobody writes to this partition towards the end: what is wrong there stays. */
-  private static final int LEFT_PARTITION = 2;
+  private static final Map<String, String> LOOSE =
+      Map.of(
+          "unclean.leader.election.enable",
+          "true",
+          "min.insync.replicas",
+          "1",
+          "flush.messages",
+          String.valueOf(Long.MAX_VALUE));
 
   private final long seed;
   private final Plan plan;
   private final List<PartitionHistory> histories = new ArrayList<>();
+  private final PartitionHistory looseHistory = new PartitionHistory(0);
   private final SimulatedCluster cluster;
   private final Violations violations;
   private final ClusterChecks checks;
@@ -76,15 +60,15 @@ public final class Simulation {
   /**
    * How a run is to be.
    *
-   * @param nodes 3 or more
    * @param seconds of virtual time with faults, 1 or more
-   * @param kinds which faults may come
+   * @param faults which may come, how often and for how long
    * @param without numbers of faults that are left out; the others stay when and what they are
    */
-  public record Plan(int nodes, int seconds, Set<FaultKind> kinds, Set<Integer> without) {
-    /** A run with all its faults. */
-    public Plan(int nodes, int seconds, Set<FaultKind> kinds) {
-      this(nodes, seconds, kinds, Set.of());
+  public record Plan(
+      Layout layout, int seconds, Map<FaultKind, FaultShape> faults, Set<Integer> without) {
+    /** A run with all kinds of faults, as its seed draws them. */
+    public Plan(Layout layout, int seconds) {
+      this(layout, seconds, FaultShape.all(), Set.of());
     }
   }
 
@@ -122,14 +106,17 @@ public final class Simulation {
     this.seed = seed;
     this.plan = plan;
     this.cluster = new SimulatedCluster(seed, lines);
-    this.violations = new Violations(() -> cluster.scheduler.nowNs() / NS_PER_MS);
+    this.violations =
+        new Violations(
+            () -> cluster.scheduler.nowNs() / NS_PER_MS,
+            lines == null ? one -> {} : one -> lines.accept(BROKEN + one));
     this.surroundings =
         Surroundings.draw(
             cluster.randomness("surroundings"),
-            plan.kinds.equals(Set.of(FaultKind.POWER_LOSS_ALL)));
+            plan.faults.keySet().equals(Set.of(FaultKind.POWER_LOSS_ALL)));
     this.checks = new ClusterChecks(violations);
     this.group = new GroupHistory(violations);
-    for (int i = 0; i < PARTITIONS; i++) {
+    for (int i = 0; i < plan.layout.partitions(); i++) {
       histories.add(new PartitionHistory(i));
     }
   }
@@ -143,6 +130,10 @@ public final class Simulation {
       e.printStackTrace(new PrintWriter(text));
       violations.add("an event failed: " + text);
     }
+    histories.forEach(history -> history.violations().forEach(violations::add));
+    looseHistory
+        .violations()
+        .forEach(one -> violations.add(ClusterChecks.LOOSE_TOPIC + ", " + one));
     requireNoGivingUp();
     cluster.failures().forEach(failure -> violations.add("a node failed: " + failure));
     Scheduler scheduler = cluster.scheduler;
@@ -181,72 +172,66 @@ public final class Simulation {
   }
 
   private void runAll() throws IOException {
-    cluster.formatted(
-        Collections.nCopies(plan.nodes, "broker,controller"), surroundings.settings());
+    cluster.formatted(plan.layout.roles(), surroundings.settings());
     surroundings.place(cluster);
+    cluster.network.tap(new ToldHighWatermarks(cluster.brokers(), violations));
     for (ClusterNode node : cluster.all()) {
       node.watch(checks);
       node.supervise();
     }
     compareLogsNowAndThen();
     cluster.startAll();
-    Errors created = cluster.create(1, TOPIC, PARTITIONS, REPLICAS, surroundings.topicConfigs());
-    if (created != Errors.NONE) {
-      throw new IllegalStateException("the topic was not created: " + created);
+    create(TOPIC, histories.size(), surroundings.topicConfigs());
+    Workload load = new Workload(cluster, TOPIC, histories, group, plan.layout.recordsPerSecond());
+    boolean hasLoose = cluster.randomness(ClusterChecks.LOOSE_TOPIC).chance(PERCENT_LOOSE);
+    if (hasLoose) {
+      create(ClusterChecks.LOOSE_TOPIC, 1, LOOSE);
+      load.writeLoosely(ClusterChecks.LOOSE_TOPIC, looseHistory);
     }
-    List<Writer> writers =
-        List.of(
-            new Writer(cluster, "a", TOPIC, histories), new Writer(cluster, "b", TOPIC, histories));
-    Reader reader = new Reader(cluster, "reader", TOPIC, histories);
-    List<OnceWriter> others = new ArrayList<>();
-    others.add(new OnceWriter(cluster, "one", 1, TOPIC, histories));
-    others.add(new OnceWriter(cluster, "none", 0, TOPIC, histories));
-    if (cluster.randomness(ClusterChecks.LOOSE_TOPIC).chance(PERCENT_LOOSE)) {
-      others.add(writerOfLooseTopic());
+    FaultMix faults = runFaults(load);
+    Convergence end = new Convergence(cluster, checks, load, violations);
+    if (isBroken() || !end.heals(faults, group)) {
+      return;
     }
-    new LeaderWatch(cluster, TOPIC, histories);
-    for (ClusterNode node : cluster.all()) {
-      new PatientReader(cluster, node, TOPIC, histories);
+    for (int i = 0; i < histories.size(); i++) {
+      end.verify(TOPIC, i, histories.get(i));
     }
-    Pruner pruner = new Pruner(cluster, TOPIC, PRUNED_PARTITION, histories.get(PRUNED_PARTITION));
-    new OffsetsWatch(cluster, TOPIC, PARTITIONS, group);
-    new GroupMember(cluster, "member1", TOPIC, group);
-    new GroupMember(cluster, "member2", TOPIC, group);
+    if (hasLoose) {
+      end.verify(ClusterChecks.LOOSE_TOPIC, 0, looseHistory);
+    }
+  }
+
+  /** Until the time is over, or an invariant is broken. */
+  private FaultMix runFaults(Workload load) {
     FaultMix faults =
         new FaultMix(
             cluster,
             cluster.randomness("faults"),
-            plan.kinds,
+            plan.faults,
             plan.without,
             TOPIC,
-            PARTITIONS,
+            histories.size(),
             surroundings.syncs(),
             checks);
     mix = faults;
     faults.begin();
     long leftMs = plan.seconds * MS_PER_S * 2 / 5;
-    cluster.scheduler.runForMs(plan.seconds * MS_PER_S - leftMs);
-    writers.forEach(writer -> writer.leave(LEFT_PARTITION));
-    others.forEach(writer -> writer.leave(LEFT_PARTITION));
-    cluster.scheduler.runForMs(leftMs);
+    boolean unused = cluster.scheduler.runUntil(this::isBroken, plan.seconds * MS_PER_S - leftMs);
+    load.leaveOnePartition();
+    unused = cluster.scheduler.runUntil(this::isBroken, leftMs);
     faults.end();
-    pruner.stop();
-    others.forEach(OnceWriter::stop);
-    if (heals(faults, writers)) {
-      compare(reader);
-    }
+    return faults;
   }
 
-  /** What brokers do after unclean elections, which the other topics do not allow. */
-  private OnceWriter writerOfLooseTopic() {
-    String topic = ClusterChecks.LOOSE_TOPIC;
-    Map<String, String> configs =
-        Map.of("unclean.leader.election.enable", "true", "min.insync.replicas", "1");
-    Errors created = cluster.create(1, topic, 1, REPLICAS, configs);
+  private boolean isBroken() {
+    return !violations.all().isEmpty();
+  }
+
+  private void create(String topic, int partitions, Map<String, String> configs) {
+    Errors created = cluster.create(1, topic, partitions, REPLICAS, configs);
     if (created != Errors.NONE) {
       throw new IllegalStateException(topic + " was not created: " + created);
     }
-    return new OnceWriter(cluster, "spray", 1, topic, List.of(new PartitionHistory(0)));
   }
 
   private void compareLogsNowAndThen() {
@@ -254,104 +239,5 @@ public final class Simulation {
     Scheduler.Event unused =
         cluster.scheduler.after(
             COMPARE_MS * NS_PER_MS, "checks", "compare logs", this::compareLogsNowAndThen);
-  }
-
-  /** Faults end; then all must come back within a bounded time. */
-  private boolean heals(FaultMix faults, List<Writer> writers) {
-    int commits = group.commits();
-    boolean healed =
-        reached("the end of the last fault", faults::isOver)
-            && reached(
-                "all nodes to be ready",
-                () -> cluster.all().stream().allMatch(ClusterNode::isReady))
-            && isInSync()
-            && reached("a commit of the group", () -> group.commits() > commits);
-    writers.forEach(Writer::stop);
-    return healed
-        && reached("the end of what was written", () -> writers.stream().allMatch(Writer::isIdle))
-        && reached("all replicas to know what is committed", checks::isKnownToBeCommitted);
-  }
-
-  private boolean isInSync() {
-    boolean isInSync = reached("full ISRs", () -> isFullyInSync() && checks.isWhole());
-    if (!isInSync) {
-      violations.add("not in sync: " + checks.notInSync());
-    }
-    return isInSync;
-  }
-
-  /** Looks now and then, as looking may take requests of its own. */
-  private boolean reached(String what, BooleanSupplier condition) {
-    long endNs = cluster.scheduler.nowNs() + HEALED_WITHIN_MS * NS_PER_MS;
-    while (!condition.getAsBoolean()) {
-      if (cluster.scheduler.nowNs() > endNs) {
-        violations.add("waited in vain for " + what);
-        return false;
-      }
-      cluster.scheduler.runForMs(LOOK_MS);
-    }
-    return true;
-  }
-
-  private boolean isFullyInSync() {
-    var answer =
-        (MetadataResponseData) cluster.tryCall(1, ApiKeys.METADATA, METADATA_VERSION, all());
-    var topic = answer == null ? null : answer.topics().find(TOPIC);
-    if (topic == null || topic.partitions().size() != PARTITIONS) {
-      return false;
-    }
-    for (MetadataResponsePartition one : topic.partitions()) {
-      if (one.leaderId() < 0 || one.isrNodes().size() != one.replicaNodes().size()) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private static MetadataRequestData all() {
-    return new MetadataRequestData().setTopics(null);
-  }
-
-  private void compare(Reader reader) throws IOException {
-    reader.readOn();
-    for (int i = 0; i < PARTITIONS; i++) {
-      int partition = i;
-      if (reached("equal logs of partition " + partition, () -> isEqual(partition))) {
-        long start = checks.startOffset(TOPIC, partition);
-        if (start == 0) {
-          checks.compareProducers(TOPIC, partition);
-        }
-        histories.get(partition).beginsAt(start);
-        List<StoredRecord> records =
-            StoredRecord.of(log(partition, checks.assigned(TOPIC, partition).get(0))).stream()
-                .filter(record -> record.offset() >= start)
-                .toList();
-        long end = records.isEmpty() ? start : records.get(records.size() - 1).offset() + 1;
-        boolean unused =
-            reached(
-                "the reader at the end of partition " + partition,
-                () -> reader.position(partition) >= end);
-        histories
-            .get(partition)
-            .verify(records, checks.lost(TOPIC, partition))
-            .forEach(violations::add);
-      }
-    }
-  }
-
-  /** A reassignment may end only now. */
-  private boolean isEqual(int partition) {
-    List<Integer> replicas = checks.assigned(TOPIC, partition);
-    ByteBuffer first = log(partition, replicas.get(0));
-    return replicas.stream().allMatch(id -> log(partition, id).equals(first));
-  }
-
-  private ByteBuffer log(int partition, int nodeId) {
-    try {
-      return ReplicaLog.read(
-          cluster.node(nodeId).folder(), TOPIC, partition, checks.startOffset(TOPIC, partition));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

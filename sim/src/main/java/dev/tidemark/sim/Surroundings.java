@@ -29,6 +29,8 @@ record Surroundings(
   private static final int SHORT_LAG_MS = 1_500;
   private static final int LAG_MS = 5_000;
   private static final int FAR_MS = 30;
+  private static final int MAX_OFFSET_MS = 30_000;
+  private static final int MAX_DRIFT_PPM = 1_000;
   private static final int HEARTBEATS_IN_A_SESSION = 5;
 
   static Surroundings draw(SeededRandomness randomness, boolean mustSync) {
@@ -67,10 +69,13 @@ record Surroundings(
     return Map.of("internal.segment.bytes", String.valueOf(segmentBytes));
   }
 
-  /** Puts the nodes where they are: each link has a length of its own. */
+  /** Puts the nodes where they are: each link has a length, and each clock an error of its own. */
   void place(SimulatedCluster cluster) {
     SeededRandomness randomness = cluster.randomness("distances");
     for (ClusterNode from : cluster.all()) {
+      NodeClock clock = from.machine().clock();
+      clock.setWallOffsetMs(randomness.nextInt(2 * MAX_OFFSET_MS) - MAX_OFFSET_MS);
+      clock.drift(randomness.nextInt(2 * MAX_DRIFT_PPM) - MAX_DRIFT_PPM);
       for (ClusterNode to : cluster.all()) {
         if (maxDistanceMs > 0 && from != to) {
           cluster.network.distance(from.host(), to.host(), randomness.nextInt(maxDistanceMs));

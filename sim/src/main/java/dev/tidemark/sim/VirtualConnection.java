@@ -22,7 +22,7 @@ final class VirtualConnection implements Connection {
   private final int number;
   private final String peerHost;
   private final String id;
-  private final ArrayDeque<ByteBuffer> arrived = new ArrayDeque<>();
+  private final ArrayDeque<VirtualFrame> arrived = new ArrayDeque<>();
   private @Nullable VirtualConnection peer;
   private Connection.@Nullable Listener listener;
   private long lastArrivalNs;
@@ -96,9 +96,10 @@ final class VirtualConnection implements Connection {
       throw new IllegalStateException(id() + " sends a frame whose length is not its own");
     }
     Scheduler scheduler = shard.node().scheduler();
-    long leftNs = scheduler.nowNs();
-    scheduler.trace().addFrame(leftNs, id, bytes);
+    Departure departure = shard.node().departure();
+    scheduler.trace().addFrame(departure.atNs(), id, bytes);
     VirtualConnection other = requireNonNull(peer);
+    network.leaving(new SentFrame(number, host(), peerHost, other.listenerName, bytes));
     underWay++;
     if (mute) {
       return;
@@ -113,9 +114,11 @@ final class VirtualConnection implements Connection {
                 refuse();
                 return;
               }
-              network.carry(peerHost, host(), () -> shard.arrive(this::onSent));
-              network.arrived(host(), peerHost, leftNs);
-              other.onArrived(bytes.position(LENGTH_BYTES));
+              if (--underWay == 0) {
+                shard.mention(this::onDrained);
+              }
+
+              other.onArrived(new VirtualFrame(bytes.position(LENGTH_BYTES), departure));
             });
   }
 
@@ -133,8 +136,7 @@ final class VirtualConnection implements Connection {
     }
   }
 
-  private void onSent() {
-    underWay--;
+  private void onDrained() {
     Connection.Listener owner = listener;
     if (underWay == 0 && !closed && owner != null) {
       owner.onDrained(this);
@@ -143,7 +145,7 @@ final class VirtualConnection implements Connection {
 
   // --- receiving ---
 
-  private void onArrived(ByteBuffer frame) {
+  private void onArrived(VirtualFrame frame) {
     arrived.add(frame);
     shard.arrive(this::deliver);
   }
@@ -154,14 +156,16 @@ final class VirtualConnection implements Connection {
       return;
     }
     while (!arrived.isEmpty() && !paused && !closed) {
-      owner.onFrame(this, new VirtualFrame(arrived.remove()));
+      VirtualFrame frame = arrived.remove();
+      network.delivering(frame.departure);
+      owner.onFrame(this, frame);
     }
     if (peerClosed && arrived.isEmpty() && !closed) {
       end(owner);
     }
   }
 
-  private record VirtualFrame(ByteBuffer buffer) implements InboundFrame {
+  private record VirtualFrame(ByteBuffer buffer, Departure departure) implements InboundFrame {
     @Override
     public void release() {}
   }

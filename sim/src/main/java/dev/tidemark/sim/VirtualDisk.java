@@ -1,8 +1,8 @@
 package dev.tidemark.sim;
 
 import dev.tidemark.env.Directory;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * A disk in memory that lies as a real one may. What was not synced is seen at once, stays when the
@@ -19,7 +19,7 @@ public final class VirtualDisk {
   private int mostOpenFiles;
   private int slicesInUse;
   private int powerLosses;
-  private final Map<String, Long> looks = new TreeMap<>();
+  private final Map<String, Long> looks = new HashMap<>();
 
   /** A disk whose partial writes are drawn from {@code seed}. */
   public VirtualDisk(long seed) {
@@ -112,12 +112,21 @@ public final class VirtualDisk {
 
   /** Damages the byte at {@code position} of a file, given by its path from the root. */
   public void rot(String path, int position) {
+    file(path).rot(position);
+  }
+
+  /** Whether the bytes of a file from one position up to another survive a loss of power. */
+  public boolean isDurable(String path, int from, int to) {
+    return file(path).isDurable(from, to);
+  }
+
+  private Inode file(String path) {
     VirtualFolder folder = root;
     String[] names = path.split("/", -1);
-    for (int i = 0; i < names.length - 1; i++) {
+    for (int i = path.startsWith("/") ? 1 : 0; i < names.length - 1; i++) {
       folder = folder.folder(names[i]);
     }
-    folder.file(names[names.length - 1]).rot(position);
+    return folder.file(names[names.length - 1]);
   }
 
   int life() {

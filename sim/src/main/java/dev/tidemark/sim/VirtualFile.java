@@ -55,6 +55,7 @@ final class VirtualFile implements LogFile {
   @Override
   public void write(ByteBuffer source, long position) throws IOException {
     boolean fails = beforeChange(DiskFaults.Change.WRITE);
+    disk.faults().spendOnAccess();
     long free = disk.freeBytes();
     long growth = position + source.remaining() - inode.size();
     if (fails || growth > free) {
@@ -71,6 +72,7 @@ final class VirtualFile implements LogFile {
   @Override
   public int read(ByteBuffer target, long position) throws IOException {
     requireOpen();
+    disk.faults().spendOnAccess();
     return inode.read(target, position);
   }
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The entries of a folder as the process sees them, and as they were synced. */
 final class VirtualFolder {
-  private TreeMap<String, Object> synced = new TreeMap<>();
+  private final TreeMap<String, Object> synced = new TreeMap<>();
   private TreeMap<String, Object> entries = new TreeMap<>();
   private final List<Consumer<Map<String, Object>>> unsynced = new ArrayList<>();
 
@@ -77,7 +77,7 @@ final class VirtualFolder {
   }
 
   void sync() {
-    synced = new TreeMap<>(entries);
+    unsynced.forEach(change -> change.accept(synced));
     unsynced.clear();
   }
 

@@ -36,10 +36,12 @@ public final class VirtualNetwork {
   private final Set<String> cuts = new LinkedHashSet<>();
   private final Map<String, Long> slow = new HashMap<>();
   private final Map<String, Long> distances = new HashMap<>();
-  private final Map<String, Long> departures = new HashMap<>();
+  private final Map<String, Map<String, String>> linkNames = new HashMap<>();
   private final Set<String> stepped = new LinkedHashSet<>();
   private final Set<String> switchedOff = new LinkedHashSet<>();
   private int opened;
+  private Departure delivered = new Departure(0, false);
+  private Consumer<SentFrame> taps = frame -> {};
 
   /** What a cut link holds back: a frame, or that a connection begins, ends or has sent. */
   private record Held(boolean isFrame, Runnable arrival) {}
@@ -172,8 +174,11 @@ public final class VirtualNetwork {
     return arrivesNs;
   }
 
-  private static String link(String from, String to) {
-    return from + ">" + to;
+  /** One string for each link, whose hash is then known. */
+  private String link(String from, String to) {
+    return linkNames
+        .computeIfAbsent(from, key -> new HashMap<>())
+        .computeIfAbsent(to, key -> from + ">" + to);
   }
 
   /** Nothing gets from one host to another any more, and nothing back. */
@@ -222,14 +227,23 @@ public final class VirtualNetwork {
     distances.put(link(from, to), ms * NS_PER_MS);
   }
 
-  /** A frame that left a host then has come to another. */
-  void arrived(String from, String to, long leftNs) {
-    departures.put(link(from, to), leftNs);
+  /** A frame is handed to its receiver. */
+  void delivering(Departure departure) {
+    delivered = departure;
   }
 
-  /** When the frame left that came last from one host to another. */
-  public long departureNs(String from, String to) {
-    return departures.getOrDefault(link(from, to), 0L);
+  /** Of the frame that its receiver is looking at. */
+  public Departure departure() {
+    return delivered;
+  }
+
+  /** From now on {@code tap} sees all frames as they leave. */
+  public void tap(Consumer<SentFrame> tap) {
+    taps = taps.andThen(tap);
+  }
+
+  void leaving(SentFrame frame) {
+    taps.accept(frame);
   }
 
   /** From now on the way from one host to another takes so much longer; 0 for no longer. */

@@ -2,10 +2,13 @@ package dev.tidemark.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.protocol.ReceivedRequest;
+import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.sim.stage.ReplicaStage;
 import dev.tidemark.sim.stage.StagePlan;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -106,5 +109,48 @@ class FencingOnBrokersTest {
 
   private static Uuid topicId(ReplicaStage stage) {
     return stage.cluster.metadata(2, "events").topics().find("events").topicId();
+  }
+
+  @Test
+  void aFetchThatComesLateOverAnOldConnectionCostsAnIdleFollowerNothing() throws IOException {
+    ReplicaStage stage = new ReplicaStage(StagePlan.of(3, 2));
+    List<ReceivedRequest> fetches = new ArrayList<>();
+    stage.cluster.network.tap(
+        frame -> {
+          if (frame.from().equals("n2") && frame.to().equals("n1") && frame.asks(ApiKeys.FETCH)) {
+            fetches.add(frame.request());
+          }
+        });
+    stage.cluster.network.resetBetween("n1", "n2");
+    stage.await("a fetch that begins a session", () -> !fetches.isEmpty());
+    produce(stage, 1, "a");
+
+    ReceivedRequest old = fetches.get(0);
+    var unused =
+        stage.cluster.send(
+            1, ClusterNode.PORT, ApiKeys.FETCH, old.header().apiVersion(), old.body().data());
+    stage.cluster.scheduler.runForMs(2_000);
+
+    assertThat(((PartitionLeader) stage.replica(1)).followerEndOffset(2)).isEqualTo(1);
+  }
+
+  @Test
+  void aLeaderThatCameBackWithoutItsLogStaysListedThroughARestartOfItsSuccessor()
+      throws IOException {
+    ReplicaStage stage = new ReplicaStage(StagePlan.of(3, 2));
+    produce(stage, 1, "a");
+    stage.kill(List.of(1));
+    stage.remove(1);
+    stage.start(List.of(1));
+    stage.awaitIsr(List.of(1, 2, 3));
+    stage.settle();
+
+    stage.kill(List.of(2));
+    stage.start(List.of(2));
+    stage.cluster.scheduler.runForMs(60_000);
+
+    assertThat(stage.node(2).folder().readAll("tidemark-open-losses"))
+        .asString()
+        .contains(" GONE 1 ");
   }
 }

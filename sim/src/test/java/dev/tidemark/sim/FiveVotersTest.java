@@ -57,7 +57,7 @@ class FiveVotersTest {
             .formatted(Collections.nCopies(NODES, "broker,controller"), Map.of())
             .startAll();
     assertThat(cluster.create(1, TOPIC, PARTITIONS, NODES)).isEqualTo(Errors.NONE);
-    Writer writer = new Writer(cluster, "a", TOPIC, histories);
+    Writer writer = new Writer(cluster, "a", TOPIC, histories, 100);
     new LeaderWatch(cluster, TOPIC, histories);
     assertWritesGoOn(cluster);
 

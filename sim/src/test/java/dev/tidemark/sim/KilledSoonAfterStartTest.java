@@ -48,17 +48,5 @@ class KilledSoonAfterStartTest {
         lost.set(true);
       }
     }
-
-    @Override
-    public void afterData(ClusterNode node) {}
-
-    @Override
-    public void beforeEnd(ClusterNode node, boolean losesPower) {}
-
-    @Override
-    public void afterPowerLoss(ClusterNode node) {}
-
-    @Override
-    public void beforeEmptied(ClusterNode node) {}
   }
 }

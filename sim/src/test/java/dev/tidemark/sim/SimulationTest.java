@@ -3,9 +3,10 @@ package dev.tidemark.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.sim.fault.FaultKind;
-import java.util.EnumSet;
+import java.nio.file.Path;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Runs of {@link Simulation}: for other seeds {@code -Dtidemark.sim.seed=N}. */
@@ -13,33 +14,73 @@ class SimulationTest {
   private static final long SEED = Long.getLong("tidemark.sim.seed", 1);
   private static final boolean IS_LONG = Long.getLong("tidemark.rounds", 1) > 1;
   private static final int RUNS = Integer.getInteger("tidemark.sim.runs", IS_LONG ? 1_000 : 50);
-  private static final int SECONDS = 60;
-  private static final Simulation.Plan ALL_FAULTS =
-      new Simulation.Plan(3, SECONDS, EnumSet.allOf(FaultKind.class));
+  private static final Simulation.Plan USUAL = new Simulation.Plan(Layout.USUAL, 60);
+
+  static Batch holds(Simulation.Plan plan, int runs) {
+    long beganMs = System.currentTimeMillis();
+    Batch batch = new Batch(seed -> new Simulation(seed, plan, null).run());
+    for (long seed = SEED; seed < SEED + runs; seed++) {
+      Simulation.Outcome outcome = batch.run(seed);
+      assertThat(outcome.violations()).as("seed %d", seed).isEmpty();
+      assertThat(outcome.acknowledged()).as("seed %d", seed).isPositive();
+    }
+    String summary = batch.summary(System.currentTimeMillis() - beganMs);
+    System.out.printf("%s from seed %d%n%s%n", plan.layout(), SEED, summary);
+    assertThat(batch.held()).as(summary).isTrue();
+    return batch;
+  }
 
   @Test
   void whatWasPromisedHoldsUnderAllFaults() {
-    Map<FaultKind, Integer> faults = new TreeMap<>();
-    for (int i = 0; i < RUNS; i++) {
-      Simulation.Outcome outcome = new Simulation(SEED + i, ALL_FAULTS, null).run();
-      assertThat(outcome.violations()).as("seed %d", outcome.seed()).isEmpty();
-      assertThat(outcome.acknowledged()).as("seed %d", outcome.seed()).isPositive();
-      outcome.faults().forEach((kind, count) -> faults.merge(kind, count, Integer::sum));
+    Batch batch = holds(USUAL, RUNS);
+    assertThat(batch.faultKinds()).containsExactly(FaultKind.values());
+    if (IS_LONG) {
+      assertThat(batch.missedProbes()).isEmpty();
     }
-    System.out.println("simulations from seed " + SEED + ": " + RUNS + ", faults " + faults);
   }
 
   @Test
-  void aSeedIsOneRunInEveryProcess() throws Exception {
+  void alsoWithVotersApartAndManyPartitions() {
+    var unused = holds(new Simulation.Plan(new Layout(3, true, 30, 200), 60), IS_LONG ? 20 : 2);
+  }
+
+  @Test
+  void alsoWithFiveNodes() {
+    var unused = holds(new Simulation.Plan(new Layout(5, false, 3, 200), 60), IS_LONG ? 20 : 2);
+  }
+
+  @Test
+  void aSeedIsOneRunInEveryProcessAndOnEveryJdk() throws Exception {
     long hash = hashOf(SEED);
-    assertThat(OtherProcess.lastLineOf(SimulationTest.class, String.valueOf(SEED)))
-        .isEqualTo(String.valueOf(hash));
+    for (Path jdk : OtherProcess.jdks()) {
+      System.out.println("the same seed on " + jdk.getFileName());
+      assertThat(OtherProcess.lastLineOf(jdk, SimulationTest.class, String.valueOf(SEED)))
+          .as("on %s", jdk)
+          .isEqualTo(String.valueOf(hash));
+    }
     assertThat(hashOf(SEED + 1)).isNotEqualTo(hash);
   }
 
+  @Test
+  void aBatchNoticesASeedThatGivesTwoRuns() {
+    AtomicInteger seconds = new AtomicInteger();
+    Batch batch =
+        new Batch(
+            seed ->
+                new Simulation(
+                        seed,
+                        new Simulation.Plan(
+                            Layout.USUAL, seconds.incrementAndGet(), Map.of(), Set.of()),
+                        null)
+                    .run());
+    assertThat(batch.run(1).violations()).isEmpty();
+    assertThat(batch.run(2).violations()).isEmpty();
+    assertThat(batch.held()).isFalse();
+    assertThat(batch.summary(1)).contains("another run came of seeds [2]");
+  }
+
   private static long hashOf(long seed) {
-    Simulation.Plan plan = new Simulation.Plan(3, 10, EnumSet.allOf(FaultKind.class));
-    return new Simulation(seed, plan, null).run().hash();
+    return new Simulation(seed, new Simulation.Plan(Layout.USUAL, 20), null).run().hash();
   }
 
   /** Prints the hash of the run of a seed. */

@@ -6,6 +6,7 @@ import dev.tidemark.env.Timers;
 import dev.tidemark.metadata.BrokerIncarnation;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.protocol.KnownRegistrationField;
 import dev.tidemark.protocol.PeerConnection;
 import dev.tidemark.protocol.SessionField;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.common.message.BrokerHeartbeatResponseData;
+import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.apache.kafka.common.message.BrokerRegistrationResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -203,9 +205,13 @@ public final class BrokerLife implements MetadataListener {
   }
 
   private void register() {
+    BrokerRegistrationRequestData request =
+        incarnation.registration(settings.clusterId(), previousEpoch());
+    BrokerRegistration known = view.image().cluster().broker(id());
+    KnownRegistrationField.put(request, known == null ? -1 : known.epoch());
     channel.send(
         ApiKeys.BROKER_REGISTRATION,
-        incarnation.registration(settings.clusterId(), previousEpoch()),
+        request,
         settings.sessionTimeoutMs(),
         new PeerConnection.Answer() {
           @Override
@@ -240,6 +246,7 @@ public final class BrokerLife implements MetadataListener {
       case INCONSISTENT_CLUSTER_ID, INVALID_REGISTRATION, UNSUPPORTED_VERSION ->
           fail(RegistrationTrouble.refused(id(), error));
       case DUPLICATE_BROKER_REGISTRATION -> registerLater(RegistrationTrouble.duplicate(id()));
+      case STALE_BROKER_EPOCH -> registerLater("it has yet to catch up with the metadata");
       default -> registerLater("the controller answered %s: %s".formatted(error, error.message()));
     }
   }

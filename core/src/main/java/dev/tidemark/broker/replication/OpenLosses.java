@@ -67,10 +67,12 @@ public final class OpenLosses implements MetadataListener {
   private static final class Open {
     private final ElectionLoss loss;
     private Uuid folder;
+    private State noted;
 
     Open(ElectionLoss loss, Uuid folder) {
       this.loss = loss;
       this.folder = folder;
+      this.noted = loss.certainty();
     }
 
     boolean hasItsLog(PartitionRegistration state) {
@@ -173,12 +175,17 @@ public final class OpenLosses implements MetadataListener {
   public void onMetadataUpdate(MetadataDelta delta, MetadataImage image) {
     if (delta.topicsDelta() != null) {
       byPartition.forEach(this::noteRemoved);
+      writeChanges();
     }
   }
 
   private void noteRemoved(LogId id, List<Open> losses) {
     PartitionRegistration state = view.partition(id.topicId(), id.partition());
     for (Open one : losses) {
+      if (one.loss.certainty() == State.GONE && one.noted != State.GONE) {
+        one.noted = State.GONE; // or the next run takes its return to the ISR for a truncation
+        changed = true;
+      }
       if (state != null && !one.hasItsLog(state) && !one.folder.equals(DirectoryId.LOST)) {
         boolean known = !DirectoryId.reserved(one.folder);
         one.folder = known ? DirectoryId.LOST : folderOf(one.loss, state);

@@ -28,6 +28,7 @@ final class FollowerSession {
   private final Set<FetchedFollower> news = new LinkedHashSet<>();
   private final Map<PartitionKey, LogId> unwanted = new LinkedHashMap<>();
   private FetchMetadata next = FetchMetadata.INITIAL;
+  private long brokerEpoch = -1;
 
   FollowerSession(int partitionMaxBytes) {
     this.partitionMaxBytes = partitionMaxBytes;
@@ -73,6 +74,10 @@ final class FollowerSession {
 
   /** Fills in the next request; with its answer or its end the session goes on. */
   void fill(FetchRequestData request) {
+    if (request.replicaState().replicaEpoch() != brokerEpoch) {
+      brokerEpoch = request.replicaState().replicaEpoch();
+      restart(); // what the leader remembers of another registration lets nobody into an ISR
+    }
     request.setSessionId(next.sessionId()).setSessionEpoch(next.epoch());
     Map<Uuid, FetchTopic> topics = new LinkedHashMap<>();
     for (FetchedFollower one : next.isFull() ? wanted.values() : news) {

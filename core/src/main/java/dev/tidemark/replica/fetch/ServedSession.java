@@ -159,6 +159,15 @@ public final class ServedSession implements ServedPartition.Owner {
     withheld.clear();
   }
 
+  /** Its follower has begun another one: a fetch that waits here, or still comes, is refused. */
+  public void supersede() {
+    Answer waits = answer;
+    close();
+    if (waits != null) {
+      waits.send(new FetchResponseData().setErrorCode(Errors.FETCH_SESSION_ID_NOT_FOUND.code()));
+    }
+  }
+
   /** The follower's connection is gone, or the broker stops: nothing is answered any more. */
   public void close() {
     endWait();

@@ -4,9 +4,11 @@ import dev.tidemark.env.Directory;
 import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.sim.VirtualDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,7 @@ final class BatchChain {
   private final boolean readsRecords;
   private @Nullable String segment;
   private long position;
+  private long endOffset;
 
   BatchChain() {
     this(false);
@@ -35,10 +38,29 @@ final class BatchChain {
   /** What tells one batch from another. */
   record Link(long baseOffset, long lastOffset, int leaderEpoch, int crc) {}
 
-  /** Begins at the first segment again. */
-  void rewind() {
-    segment = null;
-    position = 0;
+  /** Whether the batch that is being told would survive a loss of power. */
+  boolean isDurable(VirtualDisk disk, Directory folder) {
+    return disk.isDurable(
+        folder.path() + "/" + segment, (int) position, (int) (position + header.sizeInBytes()));
+  }
+
+  /** Reads on as far as batches end below an offset; lists the folder only for the next segment. */
+  void readBelow(long offset, Directory folder, Consumer<Link> reader) throws IOException {
+    Predicate<Link> below =
+        batch -> {
+          if (batch.lastOffset() >= offset) {
+            return false;
+          }
+          reader.accept(batch);
+          endOffset = batch.lastOffset() + 1;
+          return true;
+        };
+    if (endOffset < offset && segment != null && folder.exists(segment)) {
+      boolean unused = readSegment(folder, segment, below);
+    }
+    if (endOffset < offset) {
+      readOn(folder, below);
+    }
   }
 
   /** Reads on until the end, or until {@code reader} refuses a batch, which then comes again. */

@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * that an event costs a few comparisons for each replica on its node.
  */
 public final class ClusterChecks implements NodeWatch, Committed {
-  /** Nothing is promised of this topic: any replica may lead it. */
+  /** Any replica may lead this topic, and one is enough: faults go beyond what it promises. */
   public static final String LOOSE_TOPIC = "froth";
 
   private static final String METADATA = "__cluster_metadata-0";
@@ -74,9 +75,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
     }
 
     private void look(HostedReplica replica) {
-      if (replica.log().id().topic().equals(LOOSE_TOPIC)) {
-        return;
-      }
+
       if (next == replicas.size() || replicas.get(next).replica != replica) {
         ReplicaTrack found = find(replica.log().id());
         if (found == null || found.replica != replica) {
@@ -132,12 +131,31 @@ public final class ClusterChecks implements NodeWatch, Committed {
     for (ReplicaTrack one : track.replicas) {
       PartitionRegistration state = metadata.partition(one.log.id());
       if (state != null && CommittedMetadata.contains(state.replicas, node.id())) {
-        recovered.onEnd(node, one.log, losesPower); // of others the next run sets the log aside
+        recovered.onEnd(node, one, losesPower); // of others the next run sets the log aside
       }
     }
     track.replicas.clear();
     metadataLogs.forget(node.id());
-    voters.onEnd(node);
+    if (node.isVoter()) {
+      voters.onEnd(node);
+    }
+  }
+
+  @Override
+  public void afterStop(ClusterNode node) {
+    beforeEnd(node, false);
+  }
+
+  @Override
+  public void beforeDamage(ClusterNode node, String folderName) {
+    Predicate<LogId> damaged = id -> id.folderName().equals(folderName);
+    recovered.onDiskLost(node.id(), damaged);
+    truths.keySet().stream().filter(damaged).forEach(id -> rememberTails(node, id));
+  }
+
+  @Override
+  public List<PartitionRegistration> states(LogId id) {
+    return metadata.states(id);
   }
 
   @Override
@@ -154,7 +172,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
 
   @Override
   public void beforeEmptied(ClusterNode node) {
-    recovered.onDiskLost(node.id(), id -> truth(id).endOffset());
+    recovered.onDiskLost(node.id(), id -> true);
     metadataLogs.forget(node.id());
     truths.keySet().forEach(id -> rememberTails(node, id));
     try {
@@ -188,16 +206,23 @@ public final class ClusterChecks implements NodeWatch, Committed {
   }
 
   private void compareLogs(NodeTrack node, NodeInsight insight) throws IOException {
-    int id = node.node.id();
     for (ReplicaTrack one : node.replicas) {
+      if (!one.truth.isPromised()) {
+        continue;
+      }
       logs.computeIfAbsent(
               one.log.id(),
               key -> new MatchingLogs(key.toString(), Invariant.LOG_MATCHING, violations))
-          .look(id, one.log.folder(), one.replica.highWatermark());
+          .look(
+              node.node,
+              one.log.folder(),
+              one.replica.highWatermark(),
+              one.log.settings().syncBeforeAck());
     }
     Directory folder = node.node.folder();
     if (folder.exists(METADATA)) {
-      metadataLogs.look(id, folder.directory(METADATA), insight.committed().offset() + 1);
+      metadataLogs.look(
+          node.node, folder.directory(METADATA), insight.committed().offset() + 1, false);
     }
   }
 
@@ -333,8 +358,10 @@ public final class ClusterChecks implements NodeWatch, Committed {
       requireComplete(truth, node, null);
       if (!CommittedMetadata.contains(now.replicas, node.node.id())) {
         ReplicaTrack leaving = node.find(id);
-        PartitionLog open = leaving == null ? null : leaving.log;
-        recovered.onMovedAway(node.node.id(), id, truth.endOffset(), open);
+        if (leaving != null) {
+          recovered.onMovedAway(node.node.id(), leaving);
+        }
+        recovered.onMovedAway(node.node.id(), id);
         rememberTails(node.node, id);
       }
     }

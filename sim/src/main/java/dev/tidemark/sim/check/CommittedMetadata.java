@@ -19,6 +19,7 @@ final class CommittedMetadata {
   private final Violations violations;
   private final Listener listener;
   private final Map<LogId, PartitionRegistration> partitions = new HashMap<>();
+  private final Map<LogId, List<PartitionRegistration>> states = new HashMap<>();
   private MetadataImage newest = MetadataImage.EMPTY;
 
   /** Hears of each partition that is new or has changed. */
@@ -36,6 +37,11 @@ final class CommittedMetadata {
     return partitions.get(id);
   }
 
+  /** All states that a partition was seen in, the oldest first. */
+  List<PartitionRegistration> states(LogId id) {
+    return states.getOrDefault(id, List.of());
+  }
+
   MetadataImage newest() {
     return newest;
   }
@@ -49,8 +55,7 @@ final class CommittedMetadata {
     newest = image;
     if (image.topics() != before.topics()) {
       for (TopicImage topic : image.topics().topicsByName().values()) {
-        if (topic != before.topics().getTopic(topic.id())
-            && !topic.name().equals(ClusterChecks.LOOSE_TOPIC)) {
+        if (topic != before.topics().getTopic(topic.id())) {
           topic.partitions().forEach((index, now) -> compare(topic, index, now));
         }
       }
@@ -60,7 +65,7 @@ final class CommittedMetadata {
   private void compare(TopicImage topic, int index, PartitionRegistration now) {
     LogId id = new LogId(topic.name(), index, topic.id());
     PartitionRegistration before = partitions.put(id, now);
-    if (before == now) {
+    if (now.equals(before)) {
       return;
     }
     if (before != null) {
@@ -71,10 +76,12 @@ final class CommittedMetadata {
       if (now.partitionEpoch == before.partitionEpoch + 1
           && now.leader >= 0
           && now.leader != before.leader
+          && !topic.name().equals(ClusterChecks.LOOSE_TOPIC)
           && !mayLead(before, now)) {
         violations.add(Invariant.CLEAN_ELECTION, id + " was " + before + " and is " + now);
       }
     }
+    states.computeIfAbsent(id, key -> new ArrayList<>()).add(now);
     listener.onPartition(id, now);
   }
 

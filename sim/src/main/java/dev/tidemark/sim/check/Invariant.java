@@ -14,6 +14,8 @@ public enum Invariant {
   HIGH_WATERMARK_COUNTS_ALL,
   /** Within a leader epoch the high watermark never goes back. */
   MONOTONIC_HIGH_WATERMARK,
+  /** A follower that asks with an old high watermark hears of the newer one in the next answer. */
+  HIGH_WATERMARK_IS_TOLD,
   /** No replica takes more for committed than it has. */
   HIGH_WATERMARK_WITHIN_LOG,
   /** Replicas with equal logs know the same producers, as any of them may lead next. */
@@ -22,6 +24,14 @@ public enum Invariant {
   MONOTONIC_EPOCHS,
   /** At most one node may answer as the leader of a partition at any moment. */
   ONE_LEADER,
+  /** What only a leader may say leaves a node only while its lease holds. */
+  ANSWER_UNDER_LEASE,
+  /** On a topic that syncs, what a replica takes for committed would survive its loss of power. */
+  COMMITTED_IS_SYNCED,
+  /**
+   * What a follower cuts off stands in its list of lost tails, from the first offset to the last.
+   */
+  LOST_TAIL_EXACT,
   /** Who is elected was in the ISR or ELR, or led last when both are empty. */
   CLEAN_ELECTION,
   /** What a node finds after a crash is the beginning of what it had, in whole batches. */

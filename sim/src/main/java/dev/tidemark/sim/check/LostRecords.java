@@ -50,9 +50,7 @@ public final class LostRecords {
   static List<LostTailEntry> listed(LogId id, int nodeId, Directory dataFolder) throws IOException {
     List<LostTailEntry> listed = new ArrayList<>();
     for (String name : dataFolder.list()) {
-      boolean isLeft =
-          name.startsWith(id.folderName() + ".")
-              && (name.endsWith("-losttails") || name.endsWith("-stray"));
+      boolean isLeft = name.startsWith(id.folderName() + ".") && !name.endsWith("-delete");
       if (isLeft || name.equals(id.folderName())) {
         for (LostTail tail : LostTails.listedIn(dataFolder.directory(name))) {
           listed.add(tail.entry(id.topic(), id.partition(), nodeId));

@@ -1,6 +1,7 @@
 package dev.tidemark.sim.check;
 
 import dev.tidemark.env.Directory;
+import dev.tidemark.sim.ClusterNode;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -31,19 +32,21 @@ final class MatchingLogs {
     chains.remove(nodeId);
   }
 
-  /** Reads what has come since on a node. */
-  void look(int nodeId, Directory folder, long committedEndOffset) throws IOException {
-    chains
-        .computeIfAbsent(nodeId, id -> new BatchChain())
-        .readOn(
-            folder,
-            batch -> {
-              if (batch.lastOffset() >= committedEndOffset) {
-                return false;
-              }
-              compare(nodeId, batch);
-              return true;
-            });
+  /** Reads what has come since on a node; with {@code isSynced} that has to be on its disk. */
+  void look(ClusterNode node, Directory folder, long committedEndOffset, boolean isSynced)
+      throws IOException {
+    BatchChain chain = chains.computeIfAbsent(node.id(), id -> new BatchChain());
+    chain.readBelow(
+        committedEndOffset,
+        folder,
+        batch -> {
+          compare(node.id(), batch);
+          if (isSynced && !chain.isDurable(node.machine().disk(), folder)) {
+            violations.add(
+                Invariant.COMMITTED_IS_SYNCED,
+                "%s: node %d would lose %s with its power".formatted(name, node.id(), batch));
+          }
+        });
   }
 
   private void compare(int nodeId, BatchChain.Link batch) {

@@ -23,7 +23,7 @@ public final class PartitionHistory {
   private final int partition;
   private final Map<Long, String> acknowledged = new LinkedHashMap<>();
   private final Set<String> acknowledgedAgain = new LinkedHashSet<>();
-  private final Map<Long, String> byLeaderAlone = new LinkedHashMap<>();
+  private final Map<String, Long> byLeaderAlone = new LinkedHashMap<>();
   private final Map<Long, String> seen = new LinkedHashMap<>();
   private final Set<String> onceWriters = new HashSet<>();
   private final List<LeaderAnswer> answers = new ArrayList<>();
@@ -86,7 +86,7 @@ public final class PartitionHistory {
 
   /** The leader alone has a record, as far as its writer was told (acks=1). */
   public void acknowledgedByLeader(long offset, String key) {
-    byLeaderAlone.put(offset, key);
+    byLeaderAlone.put(key, offset);
   }
 
   /** A reader was given a record. */
@@ -124,6 +124,11 @@ public final class PartitionHistory {
     }
   }
 
+  /** What is known by now that must not be. */
+  public List<String> violations() {
+    return violations;
+  }
+
   /** How many records the cluster promised to keep. */
   public int acknowledged() {
     return acknowledged.size();
@@ -156,6 +161,21 @@ public final class PartitionHistory {
 
   /** The same when a reader has read all, and it is known what was lost that a leader alone had. */
   public List<String> verify(List<StoredRecord> records, LostRecords lost) {
+    requireSeen(records);
+    lost.withCommitted()
+        .forEach(tail -> violation("records that had been committed were cut: " + tail));
+    return verifyBeyondPromise(records, lost);
+  }
+
+  /** A reader has come to the end of these, so it must have been given each. */
+  public void requireSeen(List<StoredRecord> records) {
+    records.stream()
+        .filter(record -> !seen.containsKey(record.offset()))
+        .forEach(record -> anomaly(Anomaly.UNSEEN, record.toString()));
+  }
+
+  /** Of a partition that may lose even what was committed: nothing goes without a word. */
+  public List<String> verifyBeyondPromise(List<StoredRecord> records, LostRecords lost) {
     long next = startOffset;
     Map<Long, String> stored = new HashMap<>();
     for (StoredRecord record : records) {
@@ -164,19 +184,14 @@ public final class PartitionHistory {
         violation("no record is at offset %d, the next is %s".formatted(next, record));
       }
       next = record.offset() + 1;
-      if (!seen.containsKey(record.offset())) {
-        anomaly(Anomaly.UNSEEN, record.toString());
-      }
     }
-    lost.withCommitted()
-        .forEach(tail -> violation("records that had been committed were cut: " + tail));
     byLeaderAlone.forEach(
-        (offset, key) -> {
+        (key, offset) -> {
           if (offset >= startOffset
               && !key.equals(stored.get(offset))
               && lost.whoTells(offset) == null) {
             violation(
-                "offset %d was acknowledged with acks=1 as %s and is gone, and no lost tail says so"
+                "offset %d was acknowledged as %s and is gone, and no lost tail says so"
                     .formatted(offset, key));
           }
         });

@@ -11,6 +11,8 @@ final class PartitionTruth {
   private int lastEpoch = -1;
   private int byNode;
   private int inEpoch;
+  private int servingNode;
+  private int servingEpoch = -1;
 
   PartitionTruth(LogId id) {
     this.id = id;
@@ -18,7 +20,7 @@ final class PartitionTruth {
 
   /** A leader's high watermark is here; true if none was as far before. */
   boolean advance(int nodeId, int leaderEpoch, long highWatermark, PartitionLog log) {
-    if (highWatermark <= endOffset) {
+    if (highWatermark <= endOffset || !isPromised()) {
       return false;
     }
     endOffset = highWatermark;
@@ -28,8 +30,20 @@ final class PartitionTruth {
     return true;
   }
 
-  long endOffset() {
-    return endOffset;
+  /** False where any replica may lead: nothing counts as committed for good there. */
+  boolean isPromised() {
+    return !id.topic().equals(ClusterChecks.LOOSE_TOPIC);
+  }
+
+  /** A node may answer as the leader; null, or who has taken over from it before. */
+  @Nullable String serve(int nodeId, int leaderEpoch) {
+    if (leaderEpoch > servingEpoch) {
+      servingEpoch = leaderEpoch;
+      servingNode = nodeId;
+    }
+    return servingNode == nodeId
+        ? null
+        : "node %d in epoch %d".formatted(servingNode, servingEpoch);
   }
 
   /** What of it a log lacks; null if it has all. */

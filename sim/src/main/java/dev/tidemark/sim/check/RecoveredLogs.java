@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.ToLongFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +29,8 @@ final class RecoveredLogs {
   private record Place(int nodeId, LogId id) {}
 
   /** A log as the process saw it last. */
-  private record Before(List<BatchChain.Link> batches, long syncedEndOffset, boolean lostPower) {}
+  private record Before(
+      List<BatchChain.Link> batches, long syncedEndOffset, long safeEndOffset, boolean lostPower) {}
 
   /** The process of a node ends, also one that had not opened its logs yet. */
   void onEnd(int nodeId, boolean losesPower) {
@@ -37,46 +38,41 @@ final class RecoveredLogs {
       ended.replaceAll(
           (place, before) ->
               place.nodeId == nodeId
-                  ? new Before(before.batches, before.syncedEndOffset, true)
+                  ? new Before(before.batches, before.syncedEndOffset, before.safeEndOffset, true)
                   : before);
     }
   }
 
   /** The same for a log that is open. */
-  void onEnd(ClusterNode node, PartitionLog log, boolean losesPower) {
+  void onEnd(ClusterNode node, ReplicaTrack replica, boolean losesPower) {
+    PartitionLog log = replica.log;
     List<BatchChain.Link> batches = batches(log);
     if (batches != null) {
       ended.put(
-          new Place(node.id(), log.id()), new Before(batches, log.syncedEndOffset(), losesPower));
+          new Place(node.id(), log.id()),
+          new Before(batches, log.syncedEndOffset(), replica.safeEndOffset(), losesPower));
     }
   }
 
-  /**
-   * A replica is moved away from a node, and what it alone had goes with it.
-   *
-   * @param committedEnd up to where others have what it had
-   * @param open its log; null if it is not open
-   */
-  void onMovedAway(int nodeId, LogId id, long committedEnd, @Nullable PartitionLog open) {
+  /** A replica is moved away from a node that is down, and what it alone had goes with it. */
+  void onMovedAway(int nodeId, LogId id) {
     Before before = ended.remove(new Place(nodeId, id));
     if (before != null) {
-      noteLost(id, committedEnd, before, REPLICA, nodeId);
-    }
-    if (open != null) {
-      noteLost(id, committedEnd, open.logEndOffset(), REPLICA, nodeId);
+      noteLost(id, before.safeEndOffset, before, REPLICA, nodeId);
     }
   }
 
-  /**
-   * The disk of a node is lost.
-   *
-   * @param committedEnd up to where others have what it had
-   */
-  void onDiskLost(int nodeId, ToLongFunction<LogId> committedEnd) {
+  /** The same for one whose log is open. */
+  void onMovedAway(int nodeId, ReplicaTrack open) {
+    noteLost(open.log.id(), open.safeEndOffset(), open.log.logEndOffset(), REPLICA, nodeId);
+  }
+
+  /** The disk of a node is lost, or {@code which} of its replicas. */
+  void onDiskLost(int nodeId, Predicate<LogId> which) {
     for (Map.Entry<Place, Before> one : List.copyOf(ended.entrySet())) {
       Place place = one.getKey();
-      if (place.nodeId == nodeId) {
-        noteLost(place.id, committedEnd.applyAsLong(place.id), one.getValue(), "disk", nodeId);
+      if (place.nodeId == nodeId && which.test(place.id)) {
+        noteLost(place.id, one.getValue().safeEndOffset, one.getValue(), "disk", nodeId);
         ended.remove(place);
       }
     }

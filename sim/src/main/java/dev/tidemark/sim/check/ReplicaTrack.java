@@ -2,7 +2,12 @@ package dev.tidemark.sim.check;
 
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.replica.HostedReplica;
+import dev.tidemark.replica.LostTailEntry;
+import dev.tidemark.replica.LostTails;
 import dev.tidemark.replica.PartitionLeader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A replica as it was after the last event of its node. */
@@ -23,8 +28,9 @@ final class ReplicaTrack {
     this.truth = truth;
   }
 
-  boolean isServing() {
-    return serving;
+  /** Up to where other replicas surely have what this one has. */
+  long safeEndOffset() {
+    return truth.isPromised() ? replica.highWatermark() : 0;
   }
 
   int leaderEpoch() {
@@ -48,12 +54,47 @@ final class ReplicaTrack {
     if (end < endOffset || endOffset < 0) {
       checks.onShorter(this, nodeId);
     }
+    if (end < endOffset && end > log.logStartOffset()) {
+      requireListed(checks, nodeId, end);
+    }
     endOffset = end;
     boolean serves = leads != null && mayServe;
     if (serves && !serving) {
       checks.onServing(this, nodeId);
     }
     serving = serves;
+    String successor = serves ? truth.serve(nodeId, leaderEpoch) : null;
+    if (successor != null) {
+      checks.violation(
+          Invariant.ONE_LEADER,
+          "%s: node %d may answer in leader epoch %d after %s could"
+              .formatted(log.id(), nodeId, leaderEpoch, successor));
+    }
+  }
+
+  private void requireListed(ClusterChecks checks, int nodeId, long newEndOffset) {
+    List<LostTailEntry> listed;
+    try {
+      listed =
+          LostTails.listedIn(log.folder()).stream()
+              .map(tail -> tail.entry(log.id().topic(), log.id().partition(), nodeId))
+              .toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    boolean isListed =
+        listed.stream()
+            .anyMatch(
+                one ->
+                    one.startOffset() == newEndOffset
+                        && one.endOffset() == endOffset
+                        && one.records() == endOffset - newEndOffset);
+    if (!isListed && log.failure() == null) {
+      checks.violation(
+          Invariant.LOST_TAIL_EXACT,
+          "%s on node %d was cut from %d to %d, and lists %s"
+              .formatted(log.id(), nodeId, endOffset, newEndOffset, listed));
+    }
   }
 
   private void lookAtLeader(ClusterChecks checks, int nodeId, PartitionLeader leads) {

@@ -20,12 +20,14 @@ public record StoredRecord(long offset, String key, String from) {
     List<StoredRecord> records = new ArrayList<>();
     for (RecordBatch batch : MemoryRecords.readableRecords(log.duplicate()).batches()) {
       String from =
-          "leader epoch %d, producer %d epoch %d, batch from sequence %d"
-              .formatted(
-                  batch.partitionLeaderEpoch(),
-                  batch.producerId(),
-                  batch.producerEpoch(),
-                  batch.baseSequence());
+          "leader epoch "
+              + batch.partitionLeaderEpoch()
+              + ", producer "
+              + batch.producerId()
+              + " epoch "
+              + batch.producerEpoch()
+              + ", batch from sequence "
+              + batch.baseSequence();
       for (Record record : batch) {
         String key = StandardCharsets.UTF_8.decode(record.key()).toString();
         records.add(new StoredRecord(record.offset(), key, from));

@@ -1,5 +1,7 @@
 package dev.tidemark.sim.check;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.tidemark.env.Directory;
 import dev.tidemark.sim.ClusterNode;
 import java.io.IOException;
@@ -35,7 +37,12 @@ final class VoterDisks {
     if (newest == null) {
       return;
     }
-    last.put(node.id(), newest);
+    // What a write or a sync has failed for was acknowledged to nobody.
+    boolean hasFailed =
+        node.machine().disk().faults().hasFailedUnder(node.folder().directory(METADATA).path());
+    if (!hasFailed || newest.lastOffset() <= requireNonNull(node.insight()).committed().offset()) {
+      last.put(node.id(), newest);
+    }
     int known = knownEpoch(node);
     if (known < newest.leaderEpoch()) {
       violations.add(

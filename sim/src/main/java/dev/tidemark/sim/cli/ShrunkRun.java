@@ -55,7 +55,7 @@ record ShrunkRun(Simulation.Plan plan, Simulation.Outcome outcome) {
         return false;
       }
       Simulation.Plan plan =
-          new Simulation.Plan(best.plan.nodes(), seconds, best.plan.kinds(), without);
+          new Simulation.Plan(best.plan.layout(), seconds, best.plan.faults(), without);
       Simulation.Outcome outcome = runner.apply(plan);
       if (outcome.violations().stream().noneMatch(one -> signOf(one).equals(sign))) {
         return false;

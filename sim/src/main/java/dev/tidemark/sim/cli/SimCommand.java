@@ -1,8 +1,11 @@
 package dev.tidemark.sim.cli;
 
-import dev.tidemark.env.Probe;
+import dev.tidemark.sim.Batch;
+import dev.tidemark.sim.Layout;
 import dev.tidemark.sim.Simulation;
 import dev.tidemark.sim.fault.FaultKind;
+import dev.tidemark.sim.fault.FaultShape;
+import dev.tidemark.sim.load.Workload;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -10,12 +13,12 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -36,6 +39,9 @@ public final class SimCommand implements Callable<Integer> {
   private static final int LAST_EVENTS = 40;
   private static final int MAX_NODES = 5;
   private static final int LEAST_NODES = 3;
+  private static final int MAX_PARTITIONS = 100;
+  private static final int MAX_RATE = 2_000;
+  private static final long NS_PER_MS = 1_000_000;
   private static final long NS_PER_MINUTE = 60_000_000_000L;
   private static final double NS_PER_S = 1e9;
   private static final double MS_PER_S = 1e3;
@@ -65,7 +71,24 @@ public final class SimCommand implements Callable<Integer> {
       names = "--nodes",
       paramLabel = "N",
       description = "Nodes, 3 to 5, each a broker and a voter (default: ${DEFAULT-VALUE}).")
-  private int nodes = LEAST_NODES;
+  private int nodes = Layout.USUAL.nodes();
+
+  @Option(
+      names = "--voters-apart",
+      description = "The nodes are only brokers, and three more nodes vote.")
+  private boolean votersApart;
+
+  @Option(
+      names = "--partitions",
+      paramLabel = "N",
+      description = "Partitions that clients use, 3 to 100 (default: ${DEFAULT-VALUE}).")
+  private int partitions = Layout.USUAL.partitions();
+
+  @Option(
+      names = "--rate",
+      paramLabel = "N",
+      description = "Records that writers offer in a virtual second (default: ${DEFAULT-VALUE}).")
+  private int rate = Layout.USUAL.recordsPerSecond();
 
   @Option(
       names = "--seconds",
@@ -76,8 +99,10 @@ public final class SimCommand implements Callable<Integer> {
   @Option(
       names = "--faults",
       paramLabel = "LIST",
-      description = "Comma separated: which faults may come (default: all; none: none).")
-  private @Nullable String faults;
+      description =
+          "Comma separated: which faults may come, each KIND[:RATE[:MS]] with its share among the"
+              + " others and its longest duration. all (the default): each kind, as the seed draws it; none.")
+  private String faults = "all";
 
   @Option(
       names = "--without",
@@ -102,7 +127,7 @@ public final class SimCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    Simulation.Plan plan = new Simulation.Plan(checkedNodes(), checkedSeconds(), kinds(), without);
+    Simulation.Plan plan = new Simulation.Plan(layout(), checkedSeconds(), shapes(), without);
     Path file = trace;
     if (file != null && seed == null) {
       throw mistake("--trace is for one run: give --seed as well");
@@ -113,32 +138,40 @@ public final class SimCommand implements Callable<Integer> {
     if (minutes < 1) {
       throw mistake("--minutes " + minutes + ": at least 1 is possible");
     }
+    long beganNs = System.nanoTime();
+    Batch batch =
+        new Batch(
+            one -> file == null ? new Simulation(one, plan, null).run() : traced(one, plan, file));
+    chosenSeeds(beganNs).forEach(one -> run(batch, one, plan));
+    out.println(batch.summary((System.nanoTime() - beganNs) / NS_PER_MS));
+    return batch.held() ? HELD : VIOLATION;
+  }
+
+  private LongStream chosenSeeds(long beganNs) {
     if (seed != null) {
-      return run(seed, plan, file) ? HELD : VIOLATION;
+      return LongStream.of(seed);
     }
-    Probe.forgetAll();
-    int code = seeds != null ? runRange(plan, seeds) : runMinutes(plan);
-    tellProbes();
-    return code;
+    return seeds != null
+        ? range(seeds)
+        : LongStream.iterate(
+            System.currentTimeMillis(),
+            one -> (System.nanoTime() - beganNs) / NS_PER_MINUTE < minutes,
+            one -> one + 1);
   }
 
-  /** What no run came through is not proven either. */
-  private void tellProbes() {
-    List<String> missed =
-        Stream.of(Probe.values()).filter(probe -> probe.count() == 0).map(Probe::name).toList();
-    int all = Probe.values().length;
-    out.printf(
-        "rare branches reached: %d of %d%s%n",
-        all - missed.size(),
-        all,
-        missed.isEmpty() ? "" : "; not reached: " + String.join(", ", missed));
+  private Layout layout() {
+    return new Layout(
+        within("--nodes", nodes, LEAST_NODES, MAX_NODES),
+        votersApart,
+        within("--partitions", partitions, Workload.LEAST_PARTITIONS, MAX_PARTITIONS),
+        within("--rate", rate, 1, MAX_RATE));
   }
 
-  private int checkedNodes() {
-    if (nodes < LEAST_NODES || nodes > MAX_NODES) {
-      throw mistake("--nodes " + nodes + ": from 3 to 5 are possible");
+  private int within(String option, int value, int least, int most) {
+    if (value < least || value > most) {
+      throw mistake("%s %d: from %d to %d are possible".formatted(option, value, least, most));
     }
-    return nodes;
+    return value;
   }
 
   private int checkedSeconds() {
@@ -148,26 +181,12 @@ public final class SimCommand implements Callable<Integer> {
     return seconds;
   }
 
-  private Set<FaultKind> kinds() {
-    Set<FaultKind> kinds = EnumSet.noneOf(FaultKind.class);
-    if (faults == null) {
-      return EnumSet.allOf(FaultKind.class);
+  private Map<FaultKind, FaultShape> shapes() {
+    try {
+      return FaultList.parse(faults);
+    } catch (IllegalArgumentException e) {
+      throw mistake("--faults: " + e.getMessage());
     }
-    for (String word : faults.split(",", -1)) {
-      if (!word.equals("none")) {
-        kinds.add(
-            Stream.of(FaultKind.values())
-                .filter(kind -> kind.word().equals(word.trim()))
-                .findFirst()
-                .orElseThrow(
-                    () -> mistake("--faults: there is no '" + word + "', but " + words())));
-      }
-    }
-    return kinds;
-  }
-
-  private static String words() {
-    return Stream.of(FaultKind.values()).map(FaultKind::word).collect(Collectors.joining(", "));
   }
 
   private CommandLine.ParameterException mistake(String what) {
@@ -178,7 +197,7 @@ public final class SimCommand implements Callable<Integer> {
     return new CommandLine.ParameterException(known.commandLine(), what);
   }
 
-  private int runRange(Simulation.Plan plan, String range) {
+  private LongStream range(String range) {
     String[] ends = range.split("\\.\\.", -1);
     long first;
     long last;
@@ -191,36 +210,17 @@ public final class SimCommand implements Callable<Integer> {
     if (ends.length > 2 || last < first) {
       throw mistake("--seeds " + range + ": write it like 1..200");
     }
-    int code = HELD;
-    for (long one = first; one <= last; one++) {
-      if (!run(one, plan, null)) {
-        code = VIOLATION;
-      }
-    }
-    return code;
+    return LongStream.rangeClosed(first, last);
   }
 
-  private int runMinutes(Simulation.Plan plan) {
-    long endNs = System.nanoTime() + minutes * NS_PER_MINUTE;
-    long first = System.currentTimeMillis();
-    int code = HELD;
-    for (long one = first; System.nanoTime() < endNs; one++) {
-      if (!run(one, plan, null)) {
-        code = VIOLATION;
-      }
-    }
-    return code;
-  }
-
-  private boolean run(long one, Simulation.Plan plan, @Nullable Path file) {
+  private void run(Batch batch, long one, Simulation.Plan plan) {
     long beganNs = System.nanoTime();
-    Simulation.Outcome outcome =
-        file == null ? new Simulation(one, plan, null).run() : traced(one, plan, file);
+    Simulation.Outcome outcome = batch.run(one);
     double tookS = (System.nanoTime() - beganNs) / NS_PER_S;
     boolean held = outcome.violations().isEmpty();
     out.printf(
         "seed %d: %s, %.1f virtual s in %.1f s, %,d events, %,d records acknowledged, %,d answers"
-            + " of leaders, %,d commits of a group, faults %s, hash %016x%n",
+            + " of leaders, %,d commits of a group, %d faults, hash %016x%n",
         one,
         held ? "held" : "BROKEN",
         outcome.virtualMs() / MS_PER_S,
@@ -229,12 +229,11 @@ public final class SimCommand implements Callable<Integer> {
         outcome.acknowledged(),
         outcome.answers(),
         outcome.commits(),
-        outcome.faults(),
+        outcome.story().size(),
         outcome.hash());
     if (!held) {
       report(outcome, plan);
     }
-    return held;
   }
 
   private Simulation.Outcome traced(long one, Simulation.Plan plan, Path file) {
@@ -278,7 +277,9 @@ public final class SimCommand implements Callable<Integer> {
                 run.outcome().seed(),
                 run.plan(),
                 line -> {
-                  last.add(line);
+                  if (last.isEmpty() || !last.getLast().startsWith(Simulation.BROKEN)) {
+                    last.add(line);
+                  }
                   if (last.size() > LAST_EVENTS) {
                     last.remove();
                   }
@@ -290,16 +291,15 @@ public final class SimCommand implements Callable<Integer> {
     return List.copyOf(last);
   }
 
-  private static String command(long seed, Simulation.Plan plan) {
-    String line =
-        "tidemark sim --seed %d --nodes %d --seconds %d"
-            .formatted(seed, plan.nodes(), plan.seconds());
-    if (plan.kinds().size() < FaultKind.values().length) {
+  private String command(long one, Simulation.Plan plan) {
+    String line = "tidemark sim --seed %d --seconds %d".formatted(one, plan.seconds());
+    if (!plan.layout().equals(Layout.USUAL)) {
       line +=
-          " --faults "
-              + (plan.kinds().isEmpty()
-                  ? "none"
-                  : plan.kinds().stream().map(FaultKind::word).collect(Collectors.joining(",")));
+          " --nodes %d --partitions %d --rate %d%s"
+              .formatted(nodes, partitions, rate, votersApart ? " --voters-apart" : "");
+    }
+    if (!faults.equals("all")) {
+      line += " --faults " + faults.replace(" ", "");
     }
     return plan.without().isEmpty()
         ? line

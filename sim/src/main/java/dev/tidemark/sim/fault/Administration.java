@@ -38,7 +38,7 @@ final class Administration {
 
   private void ask(ApiKeys api, int version, ApiMessage request) {
     SimulatedCluster cluster = stage.cluster;
-    List<ClusterNode> nodes = cluster.all();
+    List<ClusterNode> nodes = cluster.brokers();
     int asked = nodes.get(stage.randomness.nextInt(nodes.size())).id();
     var unused = cluster.send(asked, ClusterNode.PORT, api, version, request);
   }
@@ -56,7 +56,8 @@ final class Administration {
   /** All nodes in another order, or all but some, never fewer than two. */
   void reassign() {
     List<Integer> replicas =
-        new ArrayList<>(stage.shuffled().stream().map(ClusterNode::id).toList());
+        new ArrayList<>(
+            stage.shuffled().stream().filter(ClusterNode::isBroker).map(ClusterNode::id).toList());
     while (replicas.size() > REPLICAS
         || (replicas.size() > LEAST_REPLICAS && stage.randomness.chance(40))) {
       replicas.remove(0);

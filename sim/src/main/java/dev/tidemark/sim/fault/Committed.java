@@ -1,6 +1,9 @@
 package dev.tidemark.sim.fault;
 
+import dev.tidemark.log.LogId;
 import dev.tidemark.sim.ClusterNode;
+import java.util.List;
+import org.apache.kafka.metadata.PartitionRegistration;
 
 /** How safe what the cluster has promised to keep is at the moment. */
 public interface Committed {
@@ -15,4 +18,7 @@ public interface Committed {
 
   /** The id of the node that leads a partition; -1 if none does. */
   int leader(String topic, int partition);
+
+  /** All states that a partition has had, the oldest first. */
+  List<PartitionRegistration> states(LogId id);
 }

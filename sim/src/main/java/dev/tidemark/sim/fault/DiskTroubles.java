@@ -7,7 +7,8 @@ import java.util.List;
 /** Disks that are slow, fail or are full for a while; {@code over} is called when they work. */
 final class DiskTroubles {
   private static final int MAX_SYNC_MS = 500;
-  private static final int MAX_CHANGES_BETWEEN = 200;
+  private static final int MAX_ACCESS_US = 5_000;
+  private static final int MAX_CHANGES_BETWEEN = 60;
   private static final int MAX_ROOM_BYTES = 20_000;
   private static final int ERROR_PAUSE_MS = 500;
   private static final List<DiskFaults.Change> FAILING =
@@ -22,12 +23,14 @@ final class DiskTroubles {
   }
 
   void slow(ClusterNode node, int durationMs) {
-    node.machine().slowSyncs(MAX_SYNC_MS);
+    node.machine().slowSyncs(1 + stage.randomness.nextInt(MAX_SYNC_MS));
+    node.machine().slowAccess(stage.randomness.nextInt(MAX_ACCESS_US));
     stage.after(
         durationMs,
         "disk is fast again",
         () -> {
           node.machine().slowSyncs(0);
+          node.machine().slowAccess(0);
           over.run();
         });
   }

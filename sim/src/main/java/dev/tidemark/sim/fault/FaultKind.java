@@ -22,7 +22,11 @@ public enum FaultKind {
   POWER_LOSS_ALL(Lane.MACHINES),
   /** A node loses its data folder, and begins anew with an empty one. */
   EMPTY_DISK(Lane.MACHINES),
-  /** Syncs of a node take up to half a second. */
+  /** Bits of a replica's newest records flip while its machine is without power. */
+  BIT_ROT(Lane.MACHINES),
+  /** The folder of one replica is removed while its node is stopped. */
+  LOST_REPLICA(Lane.MACHINES),
+  /** Syncs of a node take up to half a second, reads and writes up to some milliseconds. */
   SLOW_DISK(Lane.MACHINES),
   /** Some writes and syncs of a node fail. */
   DISK_ERRORS(Lane.MACHINES),
@@ -38,7 +42,7 @@ public enum FaultKind {
   CUT_ONE_WAY(Lane.LINKS),
   /** A node is cut off from all other nodes; clients still reach it. */
   ISOLATE(Lane.LINKS),
-  /** The same for the leader of a partition, mostly for longer than its lease lasts. */
+  /** The same for the leader of a partition, often for longer than its lease lasts. */
   ISOLATE_LEADER(Lane.LINKS),
   /** All connections between two nodes end. */
   RESET_CONNECTIONS(Lane.LINKS),
@@ -48,6 +52,16 @@ public enum FaultKind {
   SLOW_LINK(Lane.LINKS),
   /** What was sent over old connections between two nodes comes after what new ones bring. */
   LATE_FRAMES(Lane.LINKS),
+  /** Links clog one after the other, each in one direction, and come free in another order. */
+  CLOG(Lane.LINKS),
+  /** A node learns no metadata any more, while its partitions and heartbeats go on. */
+  STALE_METADATA(Lane.METADATA),
+  /** What a node learns of metadata reaches its partitions seconds later. */
+  LATE_METADATA(Lane.METADATA),
+  /** Replicas are told again of leaders and ISRs that are long past. */
+  REPEATED_METADATA(Lane.METADATA),
+  /** Controllers get old registrations, heartbeats and proposals of ISRs again. */
+  REPEATED_REQUESTS(Lane.METADATA),
   /** The wall clock of a node jumps forward or back. */
   CLOCK_JUMP(Lane.MACHINES),
   /** Preferred leaders are elected. */
@@ -63,7 +77,8 @@ public enum FaultKind {
   enum Lane {
     MACHINES(1),
     LINKS(1_001),
-    REQUESTS(2_001);
+    REQUESTS(2_001),
+    METADATA(3_001);
 
     /** Faults are numbered in the order in which they come, those of a lane from here on. */
     final int firstNumber;
@@ -77,6 +92,11 @@ public enum FaultKind {
 
   FaultKind(Lane lane) {
     this.lane = lane;
+  }
+
+  /** Whether it befalls the leader of a partition, and not just any node. */
+  boolean isAimedAtLeaders() {
+    return this == FREEZE || this == FREEZE_AND_KILL || this == ISOLATE_LEADER;
   }
 
   Lane lane() {

@@ -1,31 +1,37 @@
 package dev.tidemark.sim.fault;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.tidemark.sim.ClusterNode;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /** Faults of which one comes after the other. */
 final class FaultLane {
-  private static final int MAX_PAUSE_MS = 1_500;
-  private static final int MAX_DURATION_MS = 5_000;
+  /** One of these is the longest pause between two faults of a run. */
+  private static final List<Integer> MAX_PAUSES_MS = List.of(500, 1_500, 1_500, 6_000);
 
   /** For all replicas to be in sync, where a fault needs that. */
   private static final int MAX_WAIT_MS = 3_000;
 
-  private static final int MAX_FREEZE_MS = 14_000;
   private static final int PERCENT = 100;
   private static final int PERCENT_FROZEN = 20;
   private static final int PERCENT_WITHOUT_POWER = 60;
   private static final int MAX_JUMP_MS = 600_000;
 
-  /** Often longer than a lease. */
-  private static final int LONG_MS = 3_000;
-
-  private static final int MAX_LONGER_MS = 10_000;
-
   private final FaultMix mix;
   private final FaultStage stage;
-  private final List<FaultKind> kinds;
+  private final Map<FaultKind, FaultShape> shapes;
+
+  /** Each kind as often as its rate says. */
+  private final List<FaultKind> kinds = new ArrayList<>();
+
+  private final int maxPauseMs;
+  private final MetadataFaults metadata;
+  private final ReplicaDamage damage;
   private final Administration administration;
   private final Committed committed;
   private final ProcessFaults processes;
@@ -41,13 +47,16 @@ final class FaultLane {
       FaultMix mix,
       FaultStage stage,
       FaultKind.Lane lane,
-      List<FaultKind> kinds,
-      Administration administration,
+      Map<FaultKind, FaultShape> shapes,
       Committed committed) {
     this.mix = mix;
     this.stage = stage;
-    this.kinds = kinds;
-    this.administration = administration;
+    this.shapes = shapes;
+    shapes.forEach((kind, shape) -> kinds.addAll(Collections.nCopies(shape.rate(), kind)));
+    this.maxPauseMs = MAX_PAUSES_MS.get(stage.randomness.nextInt(MAX_PAUSES_MS.size()));
+    this.metadata = new MetadataFaults(stage, committed, this::pause);
+    this.damage = new ReplicaDamage(stage, committed, this::pause);
+    this.administration = new Administration(stage);
     this.committed = committed;
     this.firstNumber = lane.firstNumber;
     this.processes = new ProcessFaults(stage, this::pause);
@@ -56,6 +65,9 @@ final class FaultLane {
   }
 
   void begin() {
+    if (kinds.contains(FaultKind.REPEATED_REQUESTS)) {
+      metadata.recordRequests();
+    }
     if (!kinds.isEmpty()) {
       pause();
     }
@@ -82,7 +94,7 @@ final class FaultLane {
   private void pause() {
     underWay = false;
     withoutDisk = false;
-    stage.after(stage.randomness.nextInt(MAX_PAUSE_MS), "next fault", this::inject);
+    stage.after(stage.randomness.nextInt(maxPauseMs), "next fault", this::inject);
   }
 
   private void inject() {
@@ -92,7 +104,10 @@ final class FaultLane {
     underWay = true;
     FaultKind kind = kinds.get(stage.randomness.nextInt(kinds.size()));
     List<ClusterNode> nodes = stage.shuffled();
-    int durationMs = 1 + stage.randomness.nextInt(MAX_DURATION_MS);
+    int durationMs = 1 + stage.randomness.nextInt(requireNonNull(shapes.get(kind)).maxDurationMs());
+    if (kind.isAimedAtLeaders()) {
+      Collections.swap(nodes, 0, nodes.indexOf(stage.anyLeader(committed, nodes.get(0))));
+    }
     int number = firstNumber + count++;
     if (mix.isLeftOut(number)) {
       stage.after(durationMs, "left out", this::pause); // the next ones come when they came before
@@ -127,34 +142,31 @@ final class FaultLane {
         withoutDisk = true;
         processes.emptyDisk(one, committed);
       }
-      case FREEZE ->
-          processes.freeze(
-              stage.anyLeader(committed, one), 1 + stage.randomness.nextInt(MAX_FREEZE_MS));
-      case FREEZE_AND_KILL -> freezeAndKill(one, other, durationMs);
+      case BIT_ROT -> damage.rot(one, durationMs);
+      case LOST_REPLICA -> damage.remove(one, durationMs);
+      case FREEZE -> processes.freeze(one, durationMs);
+      case FREEZE_AND_KILL -> processes.freezeAndKill(one, other, durationMs);
       case SLOW_DISK -> disks.slow(one, durationMs);
       case DISK_ERRORS -> disks.errors(one, durationMs);
       case FULL_DISK -> disks.full(one, durationMs);
       case CLOCK_JUMP -> jump(one);
       case CUT_TWO -> links.cutTwo(one, other, durationMs);
       case CUT_ONE_WAY -> links.cutOneWay(one, other, durationMs);
-      case ISOLATE -> links.isolate(one, durationMs);
-      case ISOLATE_LEADER ->
-          links.isolate(
-              stage.anyLeader(committed, one), LONG_MS + stage.randomness.nextInt(MAX_LONGER_MS));
+      case ISOLATE, ISOLATE_LEADER -> links.isolate(one, durationMs);
+      case CLOG -> links.clog(durationMs);
       case RESET_CONNECTIONS -> links.reset(one, other);
       case HALF_OPEN -> links.halfOpen(one, other);
       case SLOW_LINK -> links.slow(one, other, durationMs);
       case LATE_FRAMES -> links.late(one, other);
+      case STALE_METADATA -> metadata.stall(one, durationMs);
+      case LATE_METADATA -> metadata.delay(one, durationMs);
+      case REPEATED_METADATA -> metadata.repeatStates(one, durationMs);
+      case REPEATED_REQUESTS -> metadata.repeatRequests(durationMs);
       case ELECT -> ask(administration::elect);
       case REASSIGN -> ask(administration::reassign);
       case MIN_ISR -> ask(administration::alterMinIsr);
       case TOPICS -> ask(administration::changeTopics);
     }
-  }
-
-  private void freezeAndKill(ClusterNode one, ClusterNode other, int durationMs) {
-    ClusterNode leader = stage.anyLeader(committed, one);
-    processes.freezeAndKill(leader, leader == other ? one : other, durationMs);
   }
 
   private void ambush(int durationMs) {
@@ -182,7 +194,7 @@ final class FaultLane {
 
   private void jump(ClusterNode node) {
     int jumpMs = stage.randomness.nextInt(2 * MAX_JUMP_MS) - MAX_JUMP_MS;
-    node.machine().clock().jumpWallMs(jumpMs);
+    node.machine().clock().setWallOffsetMs(jumpMs);
     pause();
   }
 }

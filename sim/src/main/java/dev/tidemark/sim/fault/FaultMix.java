@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Faults drawn from a seed, in three lanes beside each other: what befalls machines, what befalls
- * links, and what administrators ask for. In each lane one comes after the other, lasts a while, is
- * undone, and the cluster has a moment before the next one.
+ * Faults drawn from a seed, in four lanes beside each other: what befalls machines, what befalls
+ * links, how metadata misbehave, and what administrators ask for. In each lane one comes after the
+ * other, lasts a while, is undone, and the cluster has a moment before the next one.
  *
  * <p>A topic that does not sync survives a loss of power by its replicas: the next machine loses
  * power, or its disk, only when all replicas are in sync again.
@@ -38,7 +38,7 @@ public final class FaultMix {
   public FaultMix(
       SimulatedCluster cluster,
       SeededRandomness randomness,
-      Set<FaultKind> kinds,
+      Map<FaultKind, FaultShape> shapes,
       Set<Integer> without,
       String topic,
       int partitions,
@@ -49,10 +49,16 @@ public final class FaultMix {
     this.committed = committed;
     this.syncs = syncs;
     for (FaultKind.Lane lane : FaultKind.Lane.values()) {
-      List<FaultKind> drawn = kinds.stream().filter(kind -> kind.lane() == lane).sorted().toList();
+      Map<FaultKind, FaultShape> drawn = new EnumMap<>(FaultKind.class);
+      shapes.forEach(
+          (kind, shape) -> {
+            if (kind.lane() == lane) {
+              drawn.put(kind, shape.draw(kind, randomness.fork(kind.name())));
+            }
+          });
       FaultStage stage = new FaultStage(cluster, randomness.fork(lane.name()), topic, partitions);
-      Administration administration = new Administration(stage);
-      lanes.put(lane, new FaultLane(this, stage, lane, drawn, administration, committed));
+
+      lanes.put(lane, new FaultLane(this, stage, lane, drawn, committed));
     }
   }
 
@@ -96,7 +102,11 @@ public final class FaultMix {
     return switch (kind) {
       case POWER_LOSS, DISK_ERRORS -> syncs || committed.isWhole();
       case POWER_LOSS_ALL -> syncs;
-      case EMPTY_DISK -> committed.isWhole() && isResting(FaultKind.Lane.LINKS);
+      case BIT_ROT, LOST_REPLICA -> committed.isWhole();
+      case EMPTY_DISK ->
+          committed.isWhole()
+              && isResting(FaultKind.Lane.LINKS)
+              && isResting(FaultKind.Lane.METADATA);
       case AMBUSH -> !begins;
       default -> !begins || kind.lane() == FaultKind.Lane.REQUESTS;
     };

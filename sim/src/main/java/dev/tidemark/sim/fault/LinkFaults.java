@@ -59,6 +59,21 @@ final class LinkFaults {
         });
   }
 
+  /** About half of all links, each for a part of the time. */
+  void clog(int durationMs) {
+    for (ClusterNode from : stage.cluster.all()) {
+      for (ClusterNode to : stage.cluster.all()) {
+        if (from != to && stage.randomness.chance(50)) {
+          int beginMs = stage.randomness.nextInt(durationMs);
+          int endMs = beginMs + stage.randomness.nextInt(durationMs - beginMs);
+          stage.after(beginMs, "clog", () -> network.cutOneWay(from.host(), to.host()));
+          stage.after(endMs, "free", () -> network.healOneWay(from.host(), to.host()));
+        }
+      }
+    }
+    stage.after(durationMs, "all are free", over);
+  }
+
   void reset(ClusterNode one, ClusterNode other) {
     network.resetBetween(one.host(), other.host());
     over.run();

@@ -80,6 +80,11 @@ final class ProcessFaults {
   }
 
   void stop(ClusterNode node, int durationMs) {
+    stop(node, durationMs, () -> {});
+  }
+
+  /** {@code whenStopped} runs if it has stopped in order. */
+  void stop(ClusterNode node, int durationMs, Runnable whenStopped) {
     if (!node.isReady()) {
       over.run();
       return;
@@ -91,6 +96,7 @@ final class ProcessFaults {
         STOP_LIMIT_MS,
         () -> {
           if (node.isStopped()) {
+            whenStopped.run();
             stage.after(durationMs, "start again", () -> startAgain(List.of(node)));
           } else {
             kill(List.of(node), durationMs);

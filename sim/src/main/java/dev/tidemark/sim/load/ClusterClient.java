@@ -2,10 +2,14 @@ package dev.tidemark.sim.load;
 
 import dev.tidemark.protocol.PeerConnection;
 import dev.tidemark.sim.ClusterNode;
+import dev.tidemark.sim.Departure;
 import dev.tidemark.sim.SeededRandomness;
 import dev.tidemark.sim.SimShard;
 import dev.tidemark.sim.SimulatedCluster;
 import dev.tidemark.sim.VirtualDialer;
+import dev.tidemark.sim.VirtualNetwork;
+import dev.tidemark.sim.check.Invariant;
+import dev.tidemark.sim.check.PartitionHistory;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -28,10 +32,14 @@ final class ClusterClient {
   /** So long after a request without an answer its connection is closed. */
   private static final long UNANSWERED_MS = 500;
 
+  /** Between two questions for metadata. */
+  private static final long REFRESH_NS = 50_000_000;
+
   private static final short METADATA_VERSION = 12;
   private static final int PORT = ClusterNode.PORT;
 
   private final SimShard shard;
+  private final VirtualNetwork network;
   private final String name;
   private final String topic;
   private final List<ClusterNode> nodes;
@@ -39,6 +47,7 @@ final class ClusterClient {
   private final Map<Integer, PeerConnection> connections = new TreeMap<>();
   private final Map<Integer, Leader> leaders = new TreeMap<>();
   private boolean refreshing;
+  private long refreshAtNs;
 
   /** Who leads a partition, as far as is known. */
   private record Leader(int nodeId, int epoch) {}
@@ -47,7 +56,8 @@ final class ClusterClient {
     this.shard = cluster.newMachine(name).newShard("client");
     this.name = name;
     this.topic = topic;
-    this.nodes = cluster.all();
+    this.nodes = cluster.brokers();
+    this.network = cluster.network;
     this.randomness = cluster.randomness("client " + name);
   }
 
@@ -121,7 +131,38 @@ final class ClusterClient {
       ApiMessage request,
       long timeoutMs,
       Consumer<@Nullable ApiMessage> then) {
-    PeerConnection peer = connections.computeIfAbsent(nodeId, this::connect);
+    send(
+        connections.computeIfAbsent(nodeId, this::connect), api, version, request, timeoutMs, then);
+  }
+
+  /** The same over a connection of its own, which ends with the call. */
+  void callApart(
+      int nodeId,
+      ApiKeys api,
+      int version,
+      ApiMessage request,
+      long timeoutMs,
+      Consumer<@Nullable ApiMessage> then) {
+    PeerConnection peer = connect(nodeId);
+    send(
+        peer,
+        api,
+        version,
+        request,
+        timeoutMs,
+        answer -> {
+          peer.close();
+          then.accept(answer);
+        });
+  }
+
+  private static void send(
+      PeerConnection peer,
+      ApiKeys api,
+      int version,
+      ApiMessage request,
+      long timeoutMs,
+      Consumer<@Nullable ApiMessage> then) {
     peer.send(
         api,
         (short) version,
@@ -142,20 +183,22 @@ final class ClusterClient {
 
   /** Sends a request that is not answered, over a connection of its own. */
   void sendOnly(int nodeId, ApiKeys api, int version, ApiMessage request) {
-    PeerConnection peer = connect(nodeId);
-    peer.send(
-        api,
-        (short) version,
-        request,
-        TIMEOUT_MS,
-        new PeerConnection.Answer() {
-          @Override
-          public void onResponse(ApiMessage response) {}
+    callApart(nodeId, api, version, request, UNANSWERED_MS, none -> {});
+  }
 
-          @Override
-          public void onFailed(PeerConnection.Failure failure) {}
-        });
-    after(UNANSWERED_MS, peer::close);
+  /**
+   * The answer that is being looked at is one that only a leader under its lease may send.
+   *
+   * @return when it left the node
+   */
+  long requireLease(int nodeId, PartitionHistory history) {
+    Departure departure = network.departure();
+    if (!departure.underLease()) {
+      history.violation(
+          "%s: node %d answered %s as the leader at %,d ns, when its lease had ended"
+              .formatted(Invariant.ANSWER_UNDER_LEASE.word(), nodeId, name, departure.atNs()));
+    }
+    return departure.atNs();
   }
 
   private PeerConnection connect(int nodeId) {
@@ -164,9 +207,10 @@ final class ClusterClient {
 
   /** Asks a node who leads; one question is under way at a time. */
   void refresh() {
-    if (refreshing) {
+    if (refreshing || nowNs() < refreshAtNs) {
       return;
     }
+    refreshAtNs = nowNs() + REFRESH_NS;
     refreshing = true;
     MetadataRequestData request = new MetadataRequestData().setAllowAutoTopicCreation(false);
     request.topics().add(new MetadataRequestData.MetadataRequestTopic().setName(topic));

@@ -44,6 +44,7 @@ public final class GroupMember {
   private int coordinator = NONE;
   private int epoch;
   private boolean tellsShares = true;
+  private boolean missedAnswer;
 
   /** Joins the group. */
   public GroupMember(SimulatedCluster cluster, String name, String topic, GroupHistory history) {
@@ -68,12 +69,13 @@ public final class GroupMember {
             .setMemberId(client.name())
             .setMemberEpoch(epoch)
             .setTopicPartitions(tellsShares ? told() : null);
-    if (epoch == 0) {
+    if (epoch == 0 || missedAnswer) { // only who says all is told its assignment again
       request
           .setRebalanceTimeoutMs(REBALANCE_MS)
           .setSubscribedTopicNames(List.of(client.topic()))
-          .setTopicPartitions(List.of());
+          .setTopicPartitions(told());
     }
+    missedAnswer = true;
     client.call(
         coordinator,
         ApiKeys.CONSUMER_GROUP_HEARTBEAT,
@@ -105,6 +107,7 @@ public final class GroupMember {
       Errors error = Errors.forCode(told.errorCode());
       if (error == Errors.NONE) {
         epoch = told.memberEpoch();
+        missedAnswer = false;
         tellsShares = told.assignment() != null;
         if (told.assignment() != null) {
           take(told.assignment().topicPartitions());
@@ -157,7 +160,8 @@ public final class GroupMember {
     }
 
     private void later(Runnable next) {
-      client.after(1 + client.randomness().nextInt(MAX_PAUSE_MS), next);
+      client.after(
+          1 + client.randomness().nextInt(MAX_PAUSE_MS * Math.max(1, shares.size())), next);
     }
 
     private void askOffset() {
@@ -255,23 +259,13 @@ public final class GroupMember {
       long known = history.known(partition);
       long offset = position;
       OffsetCommitRequestData request =
-          new OffsetCommitRequestData()
-              .setGroupId(GROUP)
+          Requests.commit(GROUP, client.topic(), partition, offset)
               .setMemberId(client.name())
-              .setGenerationIdOrMemberEpoch(epoch)
-              .setTopics(
-                  List.of(
-                      new OffsetCommitRequestData.OffsetCommitRequestTopic()
-                          .setName(client.topic())
-                          .setPartitions(
-                              List.of(
-                                  new OffsetCommitRequestData.OffsetCommitRequestPartition()
-                                      .setPartitionIndex(partition)
-                                      .setCommittedOffset(offset)))));
+              .setGenerationIdOrMemberEpoch(epoch);
       client.call(
           coordinator == NONE ? client.anyNode() : coordinator,
           ApiKeys.OFFSET_COMMIT,
-          OFFSETS_VERSION,
+          Requests.COMMIT_VERSION,
           request,
           answer -> onCommitted(offset, known, answer));
     }

@@ -22,13 +22,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeaderWatch {
   private static final int VERSION = 9;
-  private static final int MAX_PAUSE_MS = 80;
+
+  /** For each partition in a question. */
+  private static final int MAX_PAUSE_MS = 30;
 
   private final ClusterClient client;
   private static final int NOT_STAMPED = -1;
   private static final int PERCENT_STAMPED = 20;
 
-  private final SimulatedCluster cluster;
   private final List<PartitionHistory> histories;
   private final int[] epochs;
 
@@ -39,10 +40,10 @@ public final class LeaderWatch {
    */
   public LeaderWatch(SimulatedCluster cluster, String topic, List<PartitionHistory> histories) {
     this.client = new ClusterClient(cluster, "watch", topic);
-    this.cluster = cluster;
+
     this.histories = histories;
     this.epochs = new int[histories.size()];
-    for (ClusterNode node : cluster.all()) {
+    for (ClusterNode node : cluster.brokers()) {
       client.execute(() -> ask(node.id()));
     }
   }
@@ -69,7 +70,8 @@ public final class LeaderWatch {
         request,
         answer -> {
           onAnswer(nodeId, stamps, answer);
-          client.after(1 + client.randomness().nextInt(MAX_PAUSE_MS), () -> ask(nodeId));
+          client.after(
+              1 + client.randomness().nextInt(MAX_PAUSE_MS * stamps.length), () -> ask(nodeId));
         });
   }
 
@@ -84,7 +86,7 @@ public final class LeaderWatch {
     if (answer == null) {
       return;
     }
-    long leftNs = cluster.network.departureNs("n" + nodeId, client.name());
+
     long receivedNs = client.nowNs();
     for (var topic : ((ListOffsetsResponseData) answer).topics()) {
       for (var one : topic.partitions()) {
@@ -92,6 +94,7 @@ public final class LeaderWatch {
           int partition = one.partitionIndex();
           int epoch = one.leaderEpoch();
           PartitionHistory history = histories.get(partition);
+          long leftNs = client.requireLease(nodeId, history);
           history.answered(new LeaderAnswer(nodeId, epoch, one.offset(), leftNs, receivedNs));
           if (stamps[partition] != NOT_STAMPED && stamps[partition] != epoch) {
             history.violation(

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 public final class OffsetsWatch {
   private static final int FIND_VERSION = 4;
   private static final int OFFSETS_VERSION = 9;
-  private static final int MAX_PAUSE_MS = 100;
+
+  /** For each partition in a question. */
+  private static final int MAX_PAUSE_MS = 40;
+
   private static final int NONE = -1;
 
   private final ClusterClient client;
@@ -64,7 +67,7 @@ public final class OffsetsWatch {
   }
 
   private void later() {
-    client.after(1 + client.randomness().nextInt(MAX_PAUSE_MS), this::ask);
+    client.after(1 + client.randomness().nextInt(MAX_PAUSE_MS * partitions.size()), this::ask);
   }
 
   private void onCoordinator(@Nullable ApiMessage answer) {

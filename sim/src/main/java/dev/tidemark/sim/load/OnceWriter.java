@@ -2,25 +2,18 @@ package dev.tidemark.sim.load;
 
 import dev.tidemark.sim.SimulatedCluster;
 import dev.tidemark.sim.check.PartitionHistory;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
-import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A producer with acks=1 or acks=0 that sends each record once, whatever comes of it: what it loses
- * is to be found in lost tails.
+ * A producer that sends each record once, whatever comes of it: what it loses is to be found in
+ * lost tails.
  */
 public final class OnceWriter {
-  private static final int PRODUCE_VERSION = 9;
-  private static final int PRODUCE_WAIT_MS = 2_000;
+
   private static final int MAX_PAUSE_MS = 300;
 
   private final ClusterClient client;
@@ -34,7 +27,7 @@ public final class OnceWriter {
    * Starts to write.
    *
    * @param name without a dash; the first part of all keys
-   * @param acks 1 or 0
+   * @param acks 0, 1, or -1 for a topic that may lose even what all in-sync replicas had
    * @param histories of the partitions, in their order
    */
   public OnceWriter(
@@ -72,17 +65,18 @@ public final class OnceWriter {
       return;
     }
     String key = client.name() + "-" + number++;
-    ProduceRequestData request = request(partition, key);
+    ProduceRequestData request = Requests.produce(client, partition, acks, key);
     if (acks == 0) {
-      client.sendOnly(leader, ApiKeys.PRODUCE, PRODUCE_VERSION, request);
+      client.sendOnly(leader, ApiKeys.PRODUCE, Requests.PRODUCE_VERSION, request);
+      client.refresh();
       rest();
     } else {
       client.call(
           leader,
           ApiKeys.PRODUCE,
-          PRODUCE_VERSION,
+          Requests.PRODUCE_VERSION,
           request,
-          answer -> onAnswer(partition, key, answer));
+          answer -> onAnswer(leader, partition, key, answer));
     }
   }
 
@@ -90,29 +84,13 @@ public final class OnceWriter {
     client.after(1 + client.randomness().nextInt(MAX_PAUSE_MS), this::next);
   }
 
-  private ProduceRequestData request(int partition, String key) {
-    SimpleRecord record =
-        new SimpleRecord(client.wallMs(), key.getBytes(StandardCharsets.UTF_8), new byte[1]);
-    ProduceRequestData request =
-        new ProduceRequestData().setAcks(acks).setTimeoutMs(PRODUCE_WAIT_MS);
-    request
-        .topicData()
-        .add(
-            new ProduceRequestData.TopicProduceData()
-                .setName(client.topic())
-                .setPartitionData(
-                    List.of(
-                        new ProduceRequestData.PartitionProduceData()
-                            .setIndex(partition)
-                            .setRecords(MemoryRecords.withRecords(Compression.NONE, record)))));
-    return request;
-  }
-
-  private void onAnswer(int partition, String key, @Nullable ApiMessage answer) {
-    if (answer instanceof ProduceResponseData told) {
-      var one = told.responses().iterator().next().partitionResponses().get(0);
-      if (one.errorCode() == Errors.NONE.code()) {
-        histories.get(partition).acknowledgedByLeader(one.baseOffset(), key);
+  private void onAnswer(int leader, int partition, String key, @Nullable ApiMessage answer) {
+    long offset = Requests.producedAt(answer);
+    if (offset >= 0) {
+      PartitionHistory history = histories.get(partition);
+      history.acknowledgedByLeader(offset, key);
+      if (acks == 1) {
+        long unused = client.requireLease(leader, history);
       }
     }
     client.refresh();

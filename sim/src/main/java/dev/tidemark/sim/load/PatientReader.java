@@ -22,7 +22,6 @@ public final class PatientReader {
   private static final int MORE_BYTES = 1 << 24;
   private static final int MAX_PAUSE_MS = 200;
 
-  private final SimulatedCluster cluster;
   private final ClusterClient client;
   private final ClusterNode node;
   private final List<PartitionHistory> histories;
@@ -30,7 +29,7 @@ public final class PatientReader {
   /** Begins to ask; {@code histories} are of the partitions, in their order. */
   public PatientReader(
       SimulatedCluster cluster, ClusterNode node, String topic, List<PartitionHistory> histories) {
-    this.cluster = cluster;
+
     this.client = new ClusterClient(cluster, "patient" + node.id(), topic);
     this.node = node;
     this.histories = histories;
@@ -70,7 +69,7 @@ public final class PatientReader {
   private void onAnswer(int partition, int epoch, @Nullable ApiMessage answer) {
     FetchResponseData.PartitionData data = PartitionFetch.data(answer);
     if (data != null && data.errorCode() == Errors.NONE.code()) {
-      long leftNs = cluster.network.departureNs(node.host(), client.name());
+      long leftNs = client.requireLease(node.id(), histories.get(partition));
       histories
           .get(partition)
           .answered(

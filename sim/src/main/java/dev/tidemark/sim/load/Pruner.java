@@ -2,16 +2,12 @@ package dev.tidemark.sim.load;
 
 import dev.tidemark.sim.SimulatedCluster;
 import dev.tidemark.sim.check.PartitionHistory;
-import java.util.List;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
-import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
-import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** An administrator who deletes the older records of one partition now and then. */
 public final class Pruner {
-  private static final int VERSION = 2;
-  private static final int WAIT_MS = 2_000;
+
   private static final int MAX_PAUSE_MS = 4_000;
 
   private final ClusterClient client;
@@ -49,18 +45,8 @@ public final class Pruner {
     }
     long offset = 1L + client.randomness().nextInt((int) end);
     history.mayDeleteBelow(offset);
-    DeleteRecordsRequestData request =
-        new DeleteRecordsRequestData()
-            .setTimeoutMs(WAIT_MS)
-            .setTopics(
-                List.of(
-                    new DeleteRecordsTopic()
-                        .setName(client.topic())
-                        .setPartitions(
-                            List.of(
-                                new DeleteRecordsPartition()
-                                    .setPartitionIndex(partition)
-                                    .setOffset(offset)))));
-    client.call(leader, ApiKeys.DELETE_RECORDS, VERSION, request, answer -> later());
+    DeleteRecordsRequestData request = Requests.deleteBelow(client.topic(), partition, offset);
+    client.call(
+        leader, ApiKeys.DELETE_RECORDS, Requests.DELETE_VERSION, request, answer -> later());
   }
 }

@@ -54,7 +54,6 @@ public final class Reader {
   /** From now on it reads nothing again, so that it comes to the end. */
   public void readOn() {
     readsAgain = false;
-    lanes.forEach(lane -> lane.position = lane.furthest);
   }
 
   /** Up to where it has read a partition, exclusive. */
@@ -78,7 +77,9 @@ public final class Reader {
         again();
         return;
       }
-      if (readsAgain && furthest > 0 && client.randomness().chance(PERCENT_AGAIN)) {
+      if (!readsAgain) {
+        position = furthest;
+      } else if (furthest > 0 && client.randomness().chance(PERCENT_AGAIN)) {
         position = client.randomness().nextInt((int) furthest);
       }
       int asked = client.randomness().chance(PERCENT_ELSEWHERE) ? client.anyNode() : leader;

@@ -10,7 +10,6 @@ import java.util.Set;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
-import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -25,13 +24,15 @@ import org.jspecify.annotations.Nullable;
  * is acknowledged. Now and then it goes on under a new producer id.
  */
 public final class Writer {
-  private static final int PRODUCE_VERSION = 9;
+
   private static final int INIT_VERSION = 4;
-  private static final int PRODUCE_WAIT_MS = 2_000;
+
   private static final int TOO_FEW_PAUSE_MS = 100;
   private static final int MAX_RECORDS = 3;
   private static final int MAX_VALUE_BYTES = 200;
-  private static final int MAX_PAUSE_MS = 60;
+
+  /** A lane writes 2.5 records at a time on average, and pauses half as long as it may. */
+  private static final int MAX_PAUSE_MS_AT_ONE_A_SECOND = 5_000;
 
   /** Of the third partition, which is quiet: what goes wrong there is not soon written over. */
   private static final int MAX_LONG_PAUSE_MS = 2_000;
@@ -58,6 +59,7 @@ public final class Writer {
   private final ClusterClient client;
   private final List<PartitionHistory> histories;
   private final List<Lane> lanes = new ArrayList<>();
+  private final int maxPauseMs;
   private long producerId;
   private short producerEpoch;
   private int batchesLeft;
@@ -70,15 +72,23 @@ public final class Writer {
    *
    * @param name without a dash; the first part of all keys
    * @param histories of the partitions, in their order
+   * @param recordsPerSecond what it offers on average, 1 or more
    */
   public Writer(
-      SimulatedCluster cluster, String name, String topic, List<PartitionHistory> histories) {
+      SimulatedCluster cluster,
+      String name,
+      String topic,
+      List<PartitionHistory> histories,
+      int recordsPerSecond) {
+    this.maxPauseMs =
+        Math.max(1, MAX_PAUSE_MS_AT_ONE_A_SECOND * (histories.size() - 1) / recordsPerSecond);
     this.client = new ClusterClient(cluster, name, topic);
     this.histories = histories;
     for (int i = 0; i < histories.size(); i++) {
       lanes.add(new Lane(i));
     }
     client.execute(this::askForId);
+    lanes.forEach(lane -> client.execute(lane::next));
   }
 
   private void askForId() {
@@ -100,7 +110,9 @@ public final class Writer {
     producerId = given.producerId();
     producerEpoch = given.producerEpoch();
     batchesLeft = 1 + client.randomness().nextInt(MAX_BATCHES_OF_AN_ID);
-    lanes.forEach(Lane::begin);
+    if (!stopping) {
+      lanes.forEach(Lane::begin);
+    }
   }
 
   /** All lanes have come to the end of what this producer id writes. */
@@ -143,7 +155,7 @@ public final class Writer {
     private final ArrayDeque<Batch> batches = new ArrayDeque<>();
     private int sequence;
     private boolean waits;
-    private boolean idle;
+    private boolean idle = true;
     private boolean failed;
 
     /** Where batches were sent last; -1 before the first one. */
@@ -160,7 +172,6 @@ public final class Writer {
       sequence = 0;
       isKnown = false;
       idle = false;
-      next();
     }
 
     /** Writes one more, or several at once. */
@@ -173,9 +184,10 @@ public final class Writer {
       }
       send();
       if (stopping || failed || batchesLeft == 0) {
-        endIfDone();
-      } else {
-        int maxMs = partition == QUIET_PARTITION ? MAX_LONG_PAUSE_MS : MAX_PAUSE_MS;
+        lanes.forEach(Lane::endIfDone);
+      }
+      if (!stopping && !failed) {
+        int maxMs = partition == QUIET_PARTITION ? MAX_LONG_PAUSE_MS : maxPauseMs;
         client.after(1 + client.randomness().nextInt(maxMs), this::next);
       }
     }
@@ -215,8 +227,8 @@ public final class Writer {
           client.call(
               leader,
               ApiKeys.PRODUCE,
-              PRODUCE_VERSION,
-              request(batch),
+              Requests.PRODUCE_VERSION,
+              Requests.produce(client.topic(), partition, Requests.ACKS_ALL, batch.records),
               told -> onAnswer(batch, told));
         }
       }
@@ -228,22 +240,6 @@ public final class Writer {
      */
     private boolean awaitsAnother(int leader) {
       return !isKnown && leader != sentTo && batches.stream().anyMatch(batch -> batch.isUnderWay);
-    }
-
-    private ProduceRequestData request(Batch batch) {
-      ProduceRequestData request =
-          new ProduceRequestData().setAcks((short) -1).setTimeoutMs(PRODUCE_WAIT_MS);
-      request
-          .topicData()
-          .add(
-              new ProduceRequestData.TopicProduceData()
-                  .setName(client.topic())
-                  .setPartitionData(
-                      List.of(
-                          new ProduceRequestData.PartitionProduceData()
-                              .setIndex(partition)
-                              .setRecords(batch.records))));
-      return request;
     }
 
     private void retryLater() {

@@ -53,6 +53,12 @@ final class FaultSteps {
               (play, said) -> play.stage().breakDisk(play.broker(said.number(BROKER)), false)),
           Step.of("tear NUMBER bytes off NAME of BROKER", FaultSteps::tear),
           Step.of(
+              "damage the first record of BROKER",
+              (play, said) -> play.stage().damage(down(play, said))),
+          Step.of(
+              "remove the replica of BROKER",
+              (play, said) -> play.stage().remove(down(play, said))),
+          Step.of(
               "wait NUMBER UNIT",
               (play, said) ->
                   play.stage()
@@ -92,11 +98,15 @@ final class FaultSteps {
 
   /** What a write leaves that a crash has interrupted. */
   private static void tear(Play play, Phrase.Said said) throws IOException {
+    play.stage().tear(down(play, said), said.one(NAME), said.number(NUMBER));
+  }
+
+  private static int down(Play play, Phrase.Said said) {
     int broker = play.broker(said.number(BROKER));
     if (play.stage().node(broker).isRunning()) {
       throw new Mistake("broker " + broker + " runs; kill it before its files are changed");
     }
-    play.stage().tear(broker, said.one(NAME), said.number(NUMBER));
+    return broker;
   }
 
   private static long msPer(String unit) {

@@ -4,6 +4,7 @@ import dev.tidemark.broker.NodeInsight;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.log.TailCopy;
+import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.sim.SimulatedCluster;
@@ -364,6 +365,22 @@ public final class ReplicaStage {
     try (LogFile torn = folder.open(file, Directory.OpenMode.READ_WRITE)) {
       torn.truncate(Math.max(0, torn.size() - bytes));
     }
+  }
+
+  /** Flips bits in the first record of a broker's replica; its process must not run. */
+  public void damage(int broker) throws IOException {
+    if (!logBytes(broker).hasRemaining()) {
+      throw new AssertionError("broker " + broker + " has no record");
+    }
+    Directory folder = node(broker).folder().directory(folderName());
+    String first =
+        Collections.min(folder.list().stream().filter(name -> name.endsWith(".log")).toList());
+    node(broker).machine().disk().rot(folder.path() + "/" + first, BatchHeader.SIZE + 1);
+  }
+
+  /** Deletes the folder of a broker's replica; its process must not run. */
+  public void remove(int broker) throws IOException {
+    node(broker).folder().delete(folderName());
   }
 
   /** What a broker has cut from its log because its leader had something else there. */

@@ -2,9 +2,8 @@ package dev.tidemark.sim.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.sim.Layout;
 import dev.tidemark.sim.Simulation;
-import dev.tidemark.sim.fault.FaultKind;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -12,8 +11,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ShrunkRunTest {
-  private static final Simulation.Plan ALL =
-      new Simulation.Plan(3, 60, EnumSet.allOf(FaultKind.class));
+  private static final Simulation.Plan ALL = new Simulation.Plan(Layout.USUAL, 60);
 
   /** Ten faults, one in each six seconds; the third and the fifth together break a promise. */
   private static Simulation.Outcome run(Simulation.Plan plan) {

@@ -2,8 +2,13 @@ package dev.tidemark.sim.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.sim.Layout;
+import dev.tidemark.sim.Simulation;
+import dev.tidemark.sim.fault.FaultKind;
+import dev.tidemark.sim.fault.FaultShape;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -27,6 +32,10 @@ class SimCommandTest {
     isRefused("--minutes 0: at least 1", "--minutes", "0");
     isRefused("1..200", "--seeds", "5..1");
     isRefused("1..200", "--seeds", "1..2..3");
+    isRefused("from 3 to 100", "--seed", "1", "--partitions", "2");
+    isRefused("--rate 0", "--seed", "1", "--rate", "0");
+    isRefused("like kill, kill:3", "--seed", "1", "--faults", "kill:often");
+    isRefused("1 to 30000", "--seed", "1", "--faults", "kill:1:30001");
     isRefused("exclude", "--seed", "1", "--seeds", "1..2");
     isRefused("give --seed", "--trace", "file");
     isRefused("cannot be written", "--seed", "1", "--trace", "/no/such/folder/file");
@@ -36,5 +45,20 @@ class SimCommandTest {
   @Test
   void aRunThatHoldsIsZero() {
     assertThat(run("--seeds", "1..2", "--seconds", "1", "--faults", "none")).isZero();
+  }
+
+  @Test
+  void namedFaultsComeAsOftenAsTheyAreNamed() {
+    var faults = FaultList.parse("cut-two:1:10, isolate:0, slow-link:9:10");
+    var came =
+        new Simulation(1, new Simulation.Plan(Layout.USUAL, 40, faults, Set.of()), null)
+            .run()
+            .faults();
+    assertThat(came).doesNotContainKey(FaultKind.ISOLATE);
+    assertThat(came.get(FaultKind.SLOW_LINK))
+        .isGreaterThan(3 * came.getOrDefault(FaultKind.CUT_TWO, 1));
+    assertThat(FaultList.parse("kill:0,all"))
+        .hasSize(FaultKind.values().length)
+        .containsEntry(FaultKind.KILL, new FaultShape(0, FaultShape.DRAWN));
   }
 }

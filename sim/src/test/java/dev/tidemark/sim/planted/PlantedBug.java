@@ -12,11 +12,10 @@ import javax.tools.ToolProvider;
  * Small changes to source files of the core that break a rule.
  *
  * @param name what goes wrong, in a few words
- * @param files what is changed; a bug that no seed has caught yet has {@code not caught yet} before
- *     them
+ * @param files what is changed
  */
-record PlantedBug(String name, boolean isCaught, List<ChangedFile> files) {
-  private static final String NOT_CAUGHT = "not caught yet";
+record PlantedBug(String name, List<ChangedFile> files) {
+
   private static final String NAME = "# ";
   private static final String SOURCE = "in ";
   private static final String CLASS_PATH = System.getProperty("java.class.path");
@@ -43,9 +42,7 @@ record PlantedBug(String name, boolean isCaught, List<ChangedFile> files) {
     for (String line : Files.readAllLines(file)) {
       String kind = line.isEmpty() ? "" : line.substring(0, 1);
       if (line.startsWith(NAME)) {
-        bugs.add(new PlantedBug(line.substring(NAME.length()), true, new ArrayList<>()));
-      } else if (line.equals(NOT_CAUGHT)) {
-        bugs.add(new PlantedBug(bugs.remove(bugs.size() - 1).name, false, new ArrayList<>()));
+        bugs.add(new PlantedBug(line.substring(NAME.length()), new ArrayList<>()));
       } else if (line.startsWith(SOURCE) && line.endsWith(".java")) {
         String source = line.substring(SOURCE.length());
         lastOf(bugs).files.add(new ChangedFile(source, new ArrayList<>()));

@@ -2,7 +2,6 @@ package dev.tidemark.sim.planted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.sim.OtherProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,13 +13,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Does the simulator bite? Each build looks for a few planted bugs, the nightly profile for all
- * that were ever caught. {@code -Dtidemark.planted.seeds=200} gives each so many seeds; {@code
- * -Dtidemark.planted.only=REGEX} takes those whose name matches, also of those not caught yet.
+ * Does the simulator bite? Each build looks for a few planted bugs, the nightly profile for all.
+ * {@code -Dtidemark.planted.seeds=200} gives each so many seeds; {@code
+ * -Dtidemark.planted.only=REGEX} takes those whose name matches.
  */
 class PlantedBugsTest {
   private static final boolean IS_LONG = Long.getLong("tidemark.rounds", 1) > 1;
-  private static final int SEEDS = Integer.getInteger("tidemark.planted.seeds", IS_LONG ? 200 : 3);
+  private static final int SEEDS = Integer.getInteger("tidemark.planted.seeds", 200);
   private static final @Nullable String ONLY = System.getProperty("tidemark.planted.only");
 
   /** One of the first seeds is enough for them. */
@@ -45,7 +44,7 @@ class PlantedBugsTest {
     if (ONLY != null) {
       return bug.name().matches(ONLY);
     }
-    return IS_LONG ? bug.isCaught() : bug.name().matches(QUICK);
+    return IS_LONG || bug.name().matches(QUICK);
   }
 
   @Test
@@ -72,7 +71,7 @@ class PlantedBugsTest {
       PlantedBug bug = bugs.get(i);
       Path classes = Files.createDirectory(folder.resolve(String.valueOf(i)));
       bug.compileInto(classes);
-      String told = OtherProcess.lastLineOf(classes, PlantedRun.class, "1", String.valueOf(SEEDS));
+      String told = new PlantedClasses(classes).run(SEEDS);
       System.out.println(bug.name() + ": " + told);
       if (!told.startsWith(PlantedRun.CAUGHT)) {
         missed.add(bug.name());

@@ -1,35 +1,26 @@
 package dev.tidemark.sim.planted;
 
+import dev.tidemark.sim.Layout;
 import dev.tidemark.sim.Simulation;
-import dev.tidemark.sim.fault.FaultKind;
-import java.util.EnumSet;
+import java.util.List;
+import java.util.function.IntFunction;
 
-/** The process in which a planted bug runs: simulations until one of them breaks a promise. */
-final class PlantedRun {
+/** Simulations until one of them breaks a promise; loaded beside the classes of a planted bug. */
+public final class PlantedRun implements IntFunction<String> {
   static final String CAUGHT = "caught by seed ";
-  private static final int NODES = 3;
-  private static final int SECONDS = 30;
 
-  private PlantedRun() {}
+  /** The runs that {@code SimulationTest} finds clean without the bug. */
+  private static final Simulation.Plan PLAN = new Simulation.Plan(Layout.USUAL, 60);
 
-  /** Takes the first and the last seed; the last line that it prints tells what came of them. */
-  public static void main(String[] args) {
-    java.util.logging.LogManager.getLogManager().reset();
-    int last = Integer.parseInt(args[1]);
-    for (int seed = Integer.parseInt(args[0]); seed <= last; seed++) {
-      Simulation.Outcome outcome =
-          new Simulation(
-                  seed, new Simulation.Plan(NODES, SECONDS, EnumSet.allOf(FaultKind.class)), null)
-              .run();
-      if (!outcome.violations().isEmpty()) {
-        System.out.println(CAUGHT + seed + ": " + firstLine(outcome.violations().get(0)));
-        return;
+  /** Runs the seeds from 1 to {@code last}; tells what came of them. */
+  @Override
+  public String apply(int last) {
+    for (int seed = 1; seed <= last; seed++) {
+      List<String> violations = new Simulation(seed, PLAN, null).run().violations();
+      if (!violations.isEmpty()) {
+        return CAUGHT + seed + ": " + violations.get(0).lines().findFirst().orElse("");
       }
     }
-    System.out.println("not caught by " + args[0] + " to " + last);
-  }
-
-  private static String firstLine(String text) {
-    return text.lines().findFirst().orElse("");
+    return "not caught by seeds 1 to " + last;
   }
 }

@@ -1,0 +1,109 @@
+package dev.tidemark.sim;
+
+import dev.tidemark.sim.check.ClusterChecks;
+import dev.tidemark.sim.check.GroupHistory;
+import dev.tidemark.sim.check.PartitionHistory;
+import dev.tidemark.sim.check.ReplicaLog;
+import dev.tidemark.sim.check.StoredRecord;
+import dev.tidemark.sim.check.Violations;
+import dev.tidemark.sim.fault.FaultMix;
+import dev.tidemark.sim.load.Workload;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The end of a simulation, after the last fault has begun: all has to come back, each step within a
+ * bounded virtual time, and then the replicas have to hold what clients were told.
+ */
+final class Convergence {
+  private static final long WITHIN_MS = 90_000;
+  private static final long LOOK_MS = 50;
+
+  private final SimulatedCluster cluster;
+  private final ClusterChecks checks;
+  private final Workload load;
+  private final Violations violations;
+
+  Convergence(
+      SimulatedCluster cluster, ClusterChecks checks, Workload load, Violations violations) {
+    this.cluster = cluster;
+    this.checks = checks;
+    this.load = load;
+    this.violations = violations;
+  }
+
+  /** False if something did not come back. */
+  boolean heals(FaultMix faults, GroupHistory group) {
+    load.calmDown();
+    boolean isWhole =
+        reached(() -> "the end of the last fault: " + checks.notInSync(), faults::isOver)
+            && reached(() -> "answers: " + load.waiting(), () -> load.waiting().isEmpty())
+            && reached(() -> "all nodes and full ISRs: " + checks.notInSync(), checks::isWhole);
+    int commits = group.commits();
+    if (!isWhole || !reached(() -> "a commit of the group", () -> group.commits() > commits)) {
+      return false;
+    }
+    load.finish();
+    load.reader().readOn();
+    return reached(() -> "the end of what was written", load::isWritten)
+        && reached(
+            () -> "all replicas to know what is committed",
+            () -> checks.isWhole() && checks.isKnownToBeCommitted());
+  }
+
+  private boolean reached(Supplier<String> what, BooleanSupplier condition) {
+    for (long ms = 0; !condition.getAsBoolean(); ms += LOOK_MS) {
+      if (ms > WITHIN_MS) {
+        violations.add("waited in vain for " + what.get());
+        return false;
+      }
+      cluster.scheduler.runForMs(LOOK_MS);
+    }
+    return true;
+  }
+
+  /** Compares a partition with its history, which notes what does not hold. */
+  void verify(String topic, int partition, PartitionHistory history) throws IOException {
+    String name = topic + "-" + partition;
+    if (!reached(() -> "equal logs of " + name, () -> isEqual(topic, partition))) {
+      return;
+    }
+    long start = checks.startOffset(topic, partition);
+    if (start == 0) {
+      checks.compareProducers(topic, partition);
+    }
+    history.beginsAt(start);
+    ByteBuffer log = log(topic, partition, checks.assigned(topic, partition).get(0));
+    List<StoredRecord> records =
+        StoredRecord.of(log).stream().filter(record -> record.offset() >= start).toList();
+    long end = records.isEmpty() ? start : records.get(records.size() - 1).offset() + 1;
+    if (topic.equals(ClusterChecks.LOOSE_TOPIC)) {
+      var unused = history.verifyBeyondPromise(records, checks.lost(topic, partition));
+    } else if (reached(
+        () -> "the reader at the end of " + name, () -> load.reader().position(partition) >= end)) {
+      var unused = history.verify(records, checks.lost(topic, partition));
+    }
+  }
+
+  /** A reassignment may end only now. */
+  private boolean isEqual(String topic, int partition) {
+    return checks.assigned(topic, partition).stream()
+            .map(id -> log(topic, partition, id))
+            .distinct()
+            .count()
+        == 1;
+  }
+
+  private ByteBuffer log(String topic, int partition, int nodeId) {
+    try {
+      return ReplicaLog.read(
+          cluster.node(nodeId).folder(), topic, partition, checks.startOffset(topic, partition));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,91 @@
+package dev.tidemark.sim.check;
+
+import dev.tidemark.broker.NodeInsight;
+import dev.tidemark.log.LogId;
+import dev.tidemark.protocol.ReceivedRequest;
+import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.replica.PartitionReplica;
+import dev.tidemark.sim.ClusterNode;
+import dev.tidemark.sim.SentFrame;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.image.TopicImage;
+
+/**
+ * Listens to replication: a follower's high watermark trails its leader's by one round trip, not
+ * until the next record. Who reads from a follower depends on that.
+ */
+public final class ToldHighWatermarks implements Consumer<SentFrame> {
+  private final Violations violations;
+  private final Map<String, ClusterNode> brokers = new HashMap<>();
+  private final Map<Integer, Fetch> byConnection = new HashMap<>();
+
+  /** A fetch under way, and the partitions of which it knows less than their leader. */
+  private record Fetch(RequestHeader header, List<LogId> behind) {}
+
+  public ToldHighWatermarks(List<ClusterNode> nodes, Violations violations) {
+    this.violations = violations;
+    nodes.forEach(node -> brokers.put(node.host(), node));
+  }
+
+  @Override
+  public void accept(SentFrame frame) {
+    ClusterNode receiver = brokers.get(frame.to());
+    if (receiver == null || !brokers.containsKey(frame.from())) {
+      return;
+    }
+    Fetch before = byConnection.remove(frame.connection());
+    NodeInsight leader = receiver.insight();
+    if (before != null && frame.answers(before.header)) {
+      onAnswer(frame, before);
+    } else if (leader != null
+        && frame.asks(ApiKeys.FETCH)
+        && frame.listenerName().equals("PLAINTEXT")) {
+      ReceivedRequest request = frame.request();
+      List<LogId> behind = behind((FetchRequestData) request.body().data(), leader);
+      if (!behind.isEmpty()) {
+        byConnection.put(frame.connection(), new Fetch(request.header(), behind));
+      }
+    }
+  }
+
+  private static List<LogId> behind(FetchRequestData request, NodeInsight leader) {
+    List<LogId> behind = new ArrayList<>();
+    for (var topic : request.topics()) {
+      TopicImage known = leader.applied().topics().getTopic(topic.topicId());
+      for (var asked : topic.partitions()) {
+        PartitionReplica there =
+            known == null ? null : leader.replica(known.name(), asked.partition());
+        if (there instanceof PartitionLeader
+            && there.leaderEpoch() == asked.currentLeaderEpoch()
+            && there.highWatermark() > asked.highWatermark()) {
+          behind.add(there.log().id());
+        }
+      }
+    }
+    return behind;
+  }
+
+  private void onAnswer(SentFrame frame, Fetch fetch) {
+    FetchResponseData answer = (FetchResponseData) frame.answerTo(fetch.header);
+    for (var topic : answer.responses()) {
+      for (var told : topic.partitions()) {
+        fetch.behind.removeIf(
+            id -> id.topicId().equals(topic.topicId()) && id.partition() == told.partitionIndex());
+      }
+    }
+    if (answer.errorCode() == Errors.NONE.code() && !fetch.behind.isEmpty()) {
+      violations.add(
+          Invariant.HIGH_WATERMARK_IS_TOLD,
+          "%s answers %s without a word of %s".formatted(frame.from(), frame.to(), fetch.behind));
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package dev.tidemark.sim.cli;
+
+import dev.tidemark.sim.fault.FaultKind;
+import dev.tidemark.sim.fault.FaultShape;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The value of {@code --faults}: {@code KIND[:RATE[:MS]]}, with commas between. */
+final class FaultList {
+  private static final Pattern ONE =
+      Pattern.compile("([^:]*)(?::(\\d{1,3})(?::([1-9]\\d{0,4}))?)?");
+
+  /** A run has to heal in a bounded time after its last fault began. */
+  private static final int MAX_DURATION_MS = 30_000;
+
+  private FaultList() {}
+
+  /** Throws {@link IllegalArgumentException} with what is wrong and what is possible. */
+  static Map<FaultKind, FaultShape> parse(String list) {
+    Map<FaultKind, FaultShape> faults = new EnumMap<>(FaultKind.class);
+    for (String given : list.split(",", -1)) {
+      String word = given.trim();
+      if (word.equals("all")) {
+        FaultShape.all().forEach(faults::putIfAbsent);
+      } else if (!word.equals("none")) {
+        Matcher parts = ONE.matcher(word);
+        if (!parts.matches() || number(parts.group(3), 1) > MAX_DURATION_MS) {
+          throw new IllegalArgumentException(
+              "write '%s' like kill, kill:3 (rate, 0 to 999) or kill:3:500 (at most so many ms, 1 to %d)"
+                  .formatted(word, MAX_DURATION_MS));
+        }
+        faults.put(
+            kind(parts.group(1)),
+            new FaultShape(number(parts.group(2), 1), number(parts.group(3), FaultShape.DRAWN)));
+      }
+    }
+    return faults;
+  }
+
+  private static int number(@Nullable String digits, int otherwise) {
+    return digits == null ? otherwise : Integer.parseInt(digits);
+  }
+
+  private static FaultKind kind(String word) {
+    for (FaultKind kind : FaultKind.values()) {
+      if (kind.word().equals(word)) {
+        return kind;
+      }
+    }
+    String words =
+        Stream.of(FaultKind.values()).map(FaultKind::word).collect(Collectors.joining(", "));
+    throw new IllegalArgumentException("there is no '%s', but %s".formatted(word, words));
+  }
+}

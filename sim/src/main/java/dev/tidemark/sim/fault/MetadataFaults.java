@@ -1,0 +1,163 @@
+package dev.tidemark.sim.fault;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.broker.NodeInsight;
+import dev.tidemark.log.LogId;
+import dev.tidemark.protocol.ReceivedRequest;
+import dev.tidemark.replica.CommittedPartition;
+import dev.tidemark.replica.HostedReplica;
+import dev.tidemark.sim.ClusterNode;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.metadata.Replicas;
+
+/**
+ * An election layer that misbehaves: it says nothing, says it late, or says again what is past.
+ * Epochs and leases have to make up for that. {@code over} is called when it behaves again.
+ */
+final class MetadataFaults {
+  private static final int MAX_LATE_MS = 4_000;
+  private static final int REPEAT_MS = 200;
+
+  /** The newest ones are the likeliest to be taken for current. */
+  private static final int RECENT = 6;
+
+  private static final int MIN_ISR = 2;
+
+  private final FaultStage stage;
+  private final Committed committed;
+  private final Runnable over;
+  private final List<ReceivedRequest> proposals = new ArrayList<>();
+  private final List<ReceivedRequest> registrations = new ArrayList<>();
+  private final List<ReceivedRequest> heartbeats = new ArrayList<>();
+
+  MetadataFaults(FaultStage stage, Committed committed, Runnable over) {
+    this.stage = stage;
+    this.committed = committed;
+    this.over = over;
+  }
+
+  void stall(ClusterNode node, int durationMs) {
+    node.stallMetadata(true);
+    stage.after(
+        durationMs,
+        "metadata come again",
+        () -> {
+          node.stallMetadata(false);
+          over.run();
+        });
+  }
+
+  void delay(ClusterNode node, int durationMs) {
+    node.delayMetadata(1 + stage.randomness.nextInt(Math.min(MAX_LATE_MS, durationMs)));
+    stage.after(
+        durationMs,
+        "metadata come in time",
+        () -> {
+          node.delayMetadata(0);
+          over.run();
+        });
+  }
+
+  void repeatStates(ClusterNode node, int durationMs) {
+    repeat(
+        durationMs,
+        () ->
+            node.onDataShard(
+                () -> {
+                  NodeInsight insight = requireNonNull(node.insight());
+                  insight.forEachReplica(replica -> tellPast(replica, insight.applied()));
+                }));
+  }
+
+  private void tellPast(HostedReplica replica, MetadataImage applied) {
+    LogId id = replica.log().id();
+    PartitionRegistration now = applied.topics().getPartition(id.topicId(), id.partition());
+    if (now == null
+        || replica.role() == null
+        || replica.role().isStopped()
+        || replica.role().leaderEpoch() != now.leaderEpoch) {
+      return; // it starts or stops, and is told nothing
+    }
+    List<PartitionRegistration> past =
+        committed.states(id).stream()
+            .filter(one -> one.partitionEpoch <= now.partitionEpoch)
+            .toList();
+    if (!past.isEmpty()) {
+      PartitionRegistration old = recentOf(past);
+      var unused =
+          replica.apply(
+              new CommittedPartition(
+                  old.leader,
+                  old.leaderEpoch,
+                  old.partitionEpoch,
+                  Replicas.toList(old.replicas),
+                  Replicas.toList(old.isr)),
+              MIN_ISR);
+    }
+  }
+
+  /** From now on it keeps what brokers ask of controllers on other nodes. */
+  void recordRequests() {
+    stage.cluster.network.tap(
+        frame -> {
+          if (frame.asks(ApiKeys.ALTER_PARTITION)) {
+            keep(frame.request(), proposals);
+          } else if (frame.asks(ApiKeys.BROKER_REGISTRATION)) {
+            keep(frame.request(), registrations);
+          } else if (frame.asks(ApiKeys.BROKER_HEARTBEAT)) {
+            keep(frame.request(), heartbeats);
+          }
+        });
+  }
+
+  private static void keep(ReceivedRequest request, List<ReceivedRequest> kept) {
+    if (kept.stream().noneMatch(one -> one.body().data().equals(request.body().data()))) {
+      kept.add(request);
+    }
+  }
+
+  void repeatRequests(int durationMs) {
+    List<List<ReceivedRequest>> kinds = List.of(proposals, proposals, registrations, heartbeats);
+    List<ReceivedRequest> kept = kinds.get(stage.randomness.nextInt(kinds.size()));
+    repeat(
+        durationMs,
+        () -> {
+          if (!kept.isEmpty()) {
+            ReceivedRequest old =
+                stage.randomness.chance(50)
+                    ? recentOf(kept)
+                    : kept.get(stage.randomness.nextInt(kept.size()));
+            stage.cluster.all().stream()
+                .filter(ClusterNode::isVoter)
+                .forEach(node -> send(old, node));
+          }
+        });
+  }
+
+  private void send(ReceivedRequest old, ClusterNode node) {
+    var unused =
+        stage.cluster.send(
+            node.id(),
+            ClusterNode.CONTROLLER_PORT,
+            old.header().apiKey(),
+            old.header().apiVersion(),
+            old.body().data());
+  }
+
+  private <T> T recentOf(List<T> all) {
+    return all.get(all.size() - 1 - stage.randomness.nextInt(Math.min(RECENT, all.size())));
+  }
+
+  private void repeat(int durationMs, Runnable once) {
+    once.run();
+    stage.after(
+        REPEAT_MS,
+        "repeat",
+        durationMs <= REPEAT_MS ? over : () -> repeat(durationMs - REPEAT_MS, once));
+  }
+}

@@ -1,0 +1,78 @@
+package dev.tidemark.sim.load;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.jspecify.annotations.Nullable;
+
+/** Requests about one partition that several clients send. */
+final class Requests {
+  static final int PRODUCE_VERSION = 9;
+  static final int DELETE_VERSION = 2;
+  static final int COMMIT_VERSION = 9;
+  static final int ACKS_ALL = -1;
+  private static final int WAIT_MS = 2_000;
+
+  private Requests() {}
+
+  static ProduceRequestData produce(String topic, int partition, int acks, MemoryRecords records) {
+    var data =
+        new ProduceRequestData.PartitionProduceData().setIndex(partition).setRecords(records);
+    ProduceRequestData request =
+        new ProduceRequestData().setAcks((short) acks).setTimeoutMs(WAIT_MS);
+    request
+        .topicData()
+        .add(
+            new ProduceRequestData.TopicProduceData()
+                .setName(topic)
+                .setPartitionData(List.of(data)));
+    return request;
+  }
+
+  /** One record of a producer without an id. */
+  static ProduceRequestData produce(ClusterClient client, int partition, int acks, String key) {
+    SimpleRecord record =
+        new SimpleRecord(client.wallMs(), key.getBytes(StandardCharsets.UTF_8), new byte[1]);
+    return produce(
+        client.topic(), partition, acks, MemoryRecords.withRecords(Compression.NONE, record));
+  }
+
+  /** The offset that a producer was told; -1 after an error, or without an answer. */
+  static long producedAt(@Nullable ApiMessage answer) {
+    if (answer instanceof ProduceResponseData told) {
+      var one = told.responses().iterator().next().partitionResponses().get(0);
+      return one.errorCode() == Errors.NONE.code() ? one.baseOffset() : -1;
+    }
+    return -1;
+  }
+
+  static DeleteRecordsRequestData deleteBelow(String topic, int partition, long offset) {
+    var data = new DeleteRecordsPartition().setPartitionIndex(partition).setOffset(offset);
+    return new DeleteRecordsRequestData()
+        .setTimeoutMs(WAIT_MS)
+        .setTopics(List.of(new DeleteRecordsTopic().setName(topic).setPartitions(List.of(data))));
+  }
+
+  /** Of a consumer that is no member of the group. */
+  static OffsetCommitRequestData commit(String group, String topic, int partition, long offset) {
+    var data =
+        new OffsetCommitRequestData.OffsetCommitRequestPartition()
+            .setPartitionIndex(partition)
+            .setCommittedOffset(offset);
+    var ofTopic =
+        new OffsetCommitRequestData.OffsetCommitRequestTopic()
+            .setName(topic)
+            .setPartitions(List.of(data));
+    return new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(ofTopic));
+  }
+}

@@ -1,0 +1,130 @@
+package dev.tidemark.sim.load;
+
+import dev.tidemark.sim.ClusterNode;
+import dev.tidemark.sim.SimulatedCluster;
+import dev.tidemark.sim.check.PartitionHistory;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/**
+ * A client that never gives up on a request. It asks for all that brokers answer later, each over a
+ * connection of its own: once the faults are over, none of it may be left waiting.
+ */
+final class Waiter {
+  private static final long FOR_EVER_MS = 86_400_000;
+  private static final int MAX_PAUSE_MS = 400;
+  private static final int CREATE_VERSION = 7;
+  private static final int WAIT_MS = 3_000;
+  private static final List<ApiKeys> APIS =
+      List.of(
+          ApiKeys.PRODUCE,
+          ApiKeys.FETCH,
+          ApiKeys.DELETE_RECORDS,
+          ApiKeys.OFFSET_COMMIT,
+          ApiKeys.CREATE_TOPICS);
+
+  private final SimulatedCluster cluster;
+  private final ClusterClient client;
+  private final int partition;
+  private final PartitionHistory history;
+  private final Set<Call> open = new LinkedHashSet<>();
+  private long number;
+  private boolean stopping;
+
+  private record Call(ApiKeys api, int nodeId, int powerLosses, long sentNs) {}
+
+  Waiter(SimulatedCluster cluster, String topic, int partition, PartitionHistory history) {
+    this.cluster = cluster;
+    this.client = new ClusterClient(cluster, "waiter", topic);
+    this.partition = partition;
+    this.history = history;
+    history.sentOnceBy(client.name());
+    client.execute(this::next);
+  }
+
+  /** Asks nothing new any more. */
+  void stop() {
+    stopping = true;
+  }
+
+  /** What has no answer and an open connection. A machine that loses its power tells nobody. */
+  List<String> waiting() {
+    return open.stream()
+        .filter(call -> cluster.node(call.nodeId).powerLosses() == call.powerLosses)
+        .map(call -> "%s to node %d since %,d ns".formatted(call.api, call.nodeId, call.sentNs))
+        .toList();
+  }
+
+  private void next() {
+    if (stopping) {
+      return;
+    }
+    ApiKeys api = APIS.get(client.randomness().nextInt(APIS.size()));
+    Integer leader = client.leaderOf(partition);
+    ClusterNode node =
+        cluster.node(leader == null || api == ApiKeys.OFFSET_COMMIT ? client.anyNode() : leader);
+    if (node.isRunning()) {
+      ask(new Call(api, node.id(), node.powerLosses(), client.nowNs()));
+    }
+    client.refresh();
+    client.after(1 + client.randomness().nextInt(MAX_PAUSE_MS), this::next);
+  }
+
+  private void ask(Call call) {
+    String topic = client.topic();
+    String key = client.name() + "-" + number++;
+    switch (call.api) {
+      case PRODUCE ->
+          send(
+              call,
+              Requests.PRODUCE_VERSION,
+              Requests.produce(client, partition, Requests.ACKS_ALL, key),
+              key);
+      case FETCH -> send(call, PartitionFetch.VERSION, longFetch(), key);
+      case DELETE_RECORDS ->
+          send(call, Requests.DELETE_VERSION, Requests.deleteBelow(topic, partition, 0), key);
+      case OFFSET_COMMIT ->
+          send(call, Requests.COMMIT_VERSION, Requests.commit("waiters", topic, partition, 0), key);
+      default -> send(call, CREATE_VERSION, triedCreation(key), key);
+    }
+  }
+
+  private FetchRequestData longFetch() {
+    return PartitionFetch.request(client.topic(), partition, history.acknowledgedEnd())
+        .setMinBytes(Integer.MAX_VALUE)
+        .setMaxWaitMs(WAIT_MS);
+  }
+
+  private static CreateTopicsRequestData triedCreation(String name) {
+    CreateTopicsRequestData request =
+        new CreateTopicsRequestData().setValidateOnly(true).setTimeoutMs(WAIT_MS);
+    request
+        .topics()
+        .add(
+            new CreatableTopic().setName(name).setNumPartitions(1).setReplicationFactor((short) 1));
+    return request;
+  }
+
+  private void send(Call call, int version, ApiMessage request, String key) {
+    open.add(call);
+    client.callApart(
+        call.nodeId,
+        call.api,
+        version,
+        request,
+        FOR_EVER_MS,
+        answer -> {
+          open.remove(call);
+          long offset = Requests.producedAt(answer);
+          if (offset >= 0) {
+            history.acknowledged(offset, key);
+          }
+        });
+  }
+}

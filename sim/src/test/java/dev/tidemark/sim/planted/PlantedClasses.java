@@ -1,0 +1,53 @@
+package dev.tidemark.sim.planted;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.IntFunction;
+
+/**
+ * Tidemark's classes once more, some of them with a bug. Libraries are shared with the test, so
+ * that each bug finds them compiled.
+ */
+final class PlantedClasses extends ClassLoader {
+  private final Path changed;
+
+  /** {@code changed} holds the classes that take the place of others. */
+  PlantedClasses(Path changed) {
+    super(PlantedClasses.class.getClassLoader());
+    this.changed = changed;
+  }
+
+  /** As {@link PlantedRun}, with these classes. */
+  String run(int seeds) throws ReflectiveOperationException {
+    Object run = loadClass(PlantedRun.class.getName()).getConstructor().newInstance();
+    return String.valueOf(((IntFunction<?>) run).apply(seeds));
+  }
+
+  @Override
+  protected synchronized Class<?> loadClass(String name, boolean resolve)
+      throws ClassNotFoundException {
+    if (!name.startsWith("dev.tidemark.")) {
+      return super.loadClass(name, resolve);
+    }
+    Class<?> loaded = findLoadedClass(name);
+    return loaded != null ? loaded : findClass(name);
+  }
+
+  @Override
+  protected Class<?> findClass(String name) throws ClassNotFoundException {
+    String file = name.replace('.', '/') + ".class";
+    Path planted = changed.resolve(file);
+    try (InputStream in =
+        Files.exists(planted) ? Files.newInputStream(planted) : getResourceAsStream(file)) {
+      if (in == null) {
+        throw new ClassNotFoundException(name);
+      }
+      byte[] bytes = in.readAllBytes();
+      return defineClass(name, bytes, 0, bytes.length);
+    } catch (IOException e) {
+      throw new ClassNotFoundException(name, e);
+    }
+  }
+}
