@@ -1,5 +1,7 @@
 package dev.tidemark.broker;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.tidemark.broker.control.ControllerChannel;
 import dev.tidemark.log.LogId;
 import dev.tidemark.metadata.MetadataListener;
@@ -88,16 +90,18 @@ final class ClusterPartitionCalls implements LedPartitionCalls, MetadataListener
   }
 
   @Override
-  public void withdraw(LogId id) {
-    PartitionRegistration state = state(id);
-    if (state != null) {
-      send(
-          ApiKeys.ALTER_PARTITION,
-          renewal(id, state),
-          response -> errorOf((AlterPartitionResponseData) response),
-          cause -> LOG.debug("{} is not withdrawn yet: {}", id, cause.getMessage()),
-          new Accepted(id, now -> true, now -> {}));
-    }
+  public void withdraw(LogId id, Runnable whenAnswered) {
+    AlterPartitionRequestData request = renewal(id, requireNonNull(state(id)));
+    request.topics().get(0).partitions().get(0).setNewIsrWithEpochs(List.of());
+    send(
+        ApiKeys.ALTER_PARTITION,
+        request,
+        response -> errorOf((AlterPartitionResponseData) response),
+        cause -> {
+          LOG.debug("{} is not withdrawn yet: {}", id, cause.getMessage());
+          whenAnswered.run();
+        },
+        new Accepted(id, now -> true, now -> whenAnswered.run()));
   }
 
   private AlterPartitionRequestData renewal(LogId id, PartitionRegistration state) {

@@ -17,13 +17,16 @@ import org.slf4j.LoggerFactory;
  * (docs/decisions/0020-a-damaged-replica-is-copied-anew.md). Owned by the data shard.
  *
  * <p>A replica begins anew only while another broker leads and this one is neither in sync nor
- * eligible. That stays so until it has caught up: in this run it has never fetched, so no leader
- * can propose it. One that the metadata still count asks to be taken out first. The last one that
- * may lead is left as it is, offline: its files are the best there is.
+ * eligible. No leader can propose it meanwhile, for in this run it has never fetched. One that the
+ * metadata still count asks to be taken out first. The last one that may lead is left as it is,
+ * offline: its files are the best there is.
  */
 final class DamagedReplicas {
   private static final Logger LOG = LoggerFactory.getLogger(DamagedReplicas.class);
   private static final long LOOK_MS = 500;
+
+  /** Each takes syncs on the data shard, or a request that proposals of ISRs wait behind. */
+  private static final int AT_ONCE = 8;
 
   private final int nodeId;
   private final Timers timers;
@@ -31,6 +34,7 @@ final class DamagedReplicas {
   private final Partitions partitions;
   private final LedPartitionCalls calls;
   private final Set<LogId> damaged = new LinkedHashSet<>();
+  private int withdrawing;
 
   DamagedReplicas(
       int nodeId, Timers timers, HostedLogs logs, Partitions partitions, LedPartitionCalls calls) {
@@ -56,7 +60,11 @@ final class DamagedReplicas {
     if (!logs.isOpen() || damaged.isEmpty()) {
       return;
     }
-    List.copyOf(damaged).forEach(this::repair);
+    for (LogId id : damaged.stream().limit(AT_ONCE - withdrawing).toList()) {
+      damaged.remove(id);
+      damaged.add(id); // the others come first next time
+      repair(id);
+    }
     timers.schedule(LOOK_MS, this::repair);
   }
 
@@ -66,8 +74,9 @@ final class DamagedReplicas {
       return;
     }
     if (Replicas.contains(state.isr, nodeId) || Replicas.contains(state.elr, nodeId)) {
-      if (state.isr.length + state.elr.length > 1) {
-        calls.withdraw(id);
+      if (state.replicas.length > 1) {
+        withdrawing++;
+        calls.withdraw(id, () -> withdrawing--);
       }
     } else if (state.hasLeader()) {
       beginAnew(id, state);
@@ -75,11 +84,17 @@ final class DamagedReplicas {
   }
 
   private void beginAnew(LogId id, PartitionRegistration state) {
+    List<DataFolder> folders =
+        logs.folders().stream().filter(one -> one.holds(id) || one.isKnownAs(id)).toList();
+    if (!logs.onlineFolders().containsAll(folders)) {
+      return;
+    }
     try {
-      for (DataFolder folder : logs.onlineFolders()) {
+      for (DataFolder folder : folders) {
         folder.setAsideDamaged(id);
       }
     } catch (IOException e) {
+      logs.suspectFolders();
       LOG.debug("The damaged files of {} are not set aside yet: {}", id, e.getMessage());
       return;
     }

@@ -300,6 +300,7 @@ final class DataFolder {
 
   /** A partition leaves this folder, and may be assigned to it again. Blocks. */
   void forget(LogId id) {
+    known.remove(id);
     try {
       checkpoint.forget(id);
     } catch (IOException e) {

@@ -16,7 +16,9 @@ interface LedPartitionCalls {
    * Asks to count this broker's replica neither as in sync nor as eligible, since it has lost
    * records. The metadata tell whether that was done; without other brokers there is nothing to do.
    */
-  default void withdraw(LogId partition) {}
+  default void withdraw(LogId partition, Runnable whenAnswered) {
+    whenAnswered.run();
+  }
 
   /** Notes the data folder that the partition lies in from now on. */
   void assign(LogId partition, Uuid directoryId, Reply<Uuid> reply);

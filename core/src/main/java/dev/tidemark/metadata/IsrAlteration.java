@@ -75,8 +75,8 @@ final class IsrAlteration {
     List<BrokerState> proposed = proposed(asked);
     List<Integer> isr = proposed.stream().map(BrokerState::brokerId).toList();
     LeaderRecoveryState recovery = recovery(asked);
-    if (RenewedLeadership.isAskedFor(asked) && isWithdrawal(state, asked)) {
-      return renew(key, state);
+    if (RenewedLeadership.isAskedFor(asked) && isr.isEmpty()) {
+      return withdraw(key, state, asked);
     }
     checkEpochs(key, state, asked);
     if (RenewedLeadership.isAskedFor(asked)) {
@@ -90,10 +90,7 @@ final class IsrAlteration {
           key, state.leader, state.leaderEpoch, isr(state), recovery, state.partitionEpoch);
     }
     if (isOld) {
-      throw new Refusal(
-          Errors.INVALID_UPDATE_VERSION,
-          "%s has partition epoch %d, not %d."
-              .formatted(key, state.partitionEpoch, asked.partitionEpoch()));
+      throw outdated(key, state, asked);
     }
     checkIsr(key, state, isr, recovery);
     checkFloorIsKnown(key);
@@ -109,14 +106,30 @@ final class IsrAlteration {
         key, leaderId, newLeaderEpoch, change.isr(), recovery, state.partitionEpoch + epochs);
   }
 
-  /**
-   * A follower that has lost records says so of the partition as it is now, and is not the last.
-   */
-  private boolean isWithdrawal(
-      PartitionRegistration state, AlterPartitionRequestData.PartitionData asked) {
-    return state.leader != leaderId
-        && asked.partitionEpoch() == state.partitionEpoch
-        && state.isr.length + state.elr.length > 1;
+  /** Any replica may say that it has lost its records, of the partition as it is now. */
+  private AlterPartitionResponseData.PartitionData withdraw(
+      PartitionKey key,
+      PartitionRegistration state,
+      AlterPartitionRequestData.PartitionData asked) {
+    if (asked.partitionEpoch() != state.partitionEpoch) {
+      throw outdated(key, state, asked);
+    }
+    PartitionChange change = draft.change(key);
+    if (!change.withdraw(leaderId)) {
+      throw new Refusal(
+          Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE, "No other replica of %s may lead.".formatted(key));
+    }
+    return outcome(key, state, change);
+  }
+
+  private static Refusal outdated(
+      PartitionKey key,
+      PartitionRegistration state,
+      AlterPartitionRequestData.PartitionData asked) {
+    return new Refusal(
+        Errors.INVALID_UPDATE_VERSION,
+        "%s has partition epoch %d, not %d."
+            .formatted(key, state.partitionEpoch, asked.partitionEpoch()));
   }
 
   /**
@@ -131,6 +144,11 @@ final class IsrAlteration {
     } else {
       change.renewEpoch();
     }
+    return outcome(key, state, change);
+  }
+
+  private static AlterPartitionResponseData.PartitionData outcome(
+      PartitionKey key, PartitionRegistration state, PartitionChange change) {
     int epochs = change.record(key).isPresent() ? 1 : 0;
     return answer(
         key,

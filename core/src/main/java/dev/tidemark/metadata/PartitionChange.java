@@ -136,6 +136,30 @@ final class PartitionChange {
     settle();
   }
 
+  /**
+   * The replica has lost its records. False, and nothing is changed, if no other one could lead in
+   * its place: none is in sync or eligible, or is there where any may lead.
+   */
+  boolean withdraw(int replica) {
+    List<Integer> heirs = new ArrayList<>(isr);
+    heirs.addAll(elr);
+    if (facts.keepsEligible() && facts.allowsUncleanElection()) {
+      replicas.stream().filter(this::isActive).forEach(heirs::add);
+    }
+    heirs.removeAll(List.of(replica));
+    if (heirs.isEmpty()) {
+      return false;
+    }
+    if (leader == replica) {
+      loseLeader();
+    }
+    if (lastKnown.contains(replica)) {
+      lastKnown = List.of(heirs.get(0)); // the last resort must not be the one that has nothing
+    }
+    stopUncleanly(replica);
+    return true;
+  }
+
   /** What the leader proposes; the leader is in it. */
   void setIsr(List<Integer> proposed, LeaderRecoveryState proposedRecovery) {
     replaceIsr(proposed, List.of());

@@ -7,8 +7,8 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 /**
  * A leader asks the controller, in an AlterPartition request, to begin a new leader epoch, because
  * its log was closed meanwhile and may have lost what was not synced. It is told in a tagged field
- * of our own, which Kafka's controllers skip. The same request from another replica takes that one
- * out of the ISR and the ELR.
+ * of our own, which Kafka's controllers skip. With an empty ISR the request comes from any replica
+ * that has lost its records, and takes that one out of the ISR and the ELR.
  */
 public final class RenewedLeadership {
   private static final int TAG = 10_000;

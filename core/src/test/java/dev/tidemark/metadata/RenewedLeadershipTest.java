@@ -3,7 +3,9 @@ package dev.tidemark.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.protocol.RenewedLeadership;
+import org.apache.kafka.common.message.AlterPartitionRequestData;
 import org.apache.kafka.common.message.AlterPartitionResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
 class RenewedLeadershipTest {
@@ -35,5 +37,41 @@ class RenewedLeadershipTest {
     assertThat(cluster.isr("t")).containsExactly(2, 3);
     cluster.beat(1);
     assertThat(cluster.partition("t").leader).isEqualTo(2);
+  }
+
+  private AlterPartitionRequestData.PartitionData withdrawal() {
+    return RenewedLeadership.ask(cluster.proposal("t"));
+  }
+
+  @Test
+  void a_replica_that_has_lost_its_records_is_neither_in_sync_nor_eligible() {
+    cluster.create("t", 1, 2);
+
+    assertThat(cluster.propose(2, "t", withdrawal()).errorCode()).isZero();
+
+    assertThat(cluster.isr("t")).containsExactly(1);
+    assertThat(cluster.partition("t").elr).isEmpty();
+  }
+
+  @Test
+  void a_withdrawal_that_comes_late_harms_no_repaired_replica() {
+    cluster.create("t", 1, 2, 3);
+    var late = withdrawal();
+    cluster.setIsr("t", 1, 3);
+    cluster.setIsr("t", 1, 2, 3);
+
+    assertThat(cluster.propose(2, "t", late).errorCode())
+        .isEqualTo(Errors.INVALID_UPDATE_VERSION.code());
+    assertThat(cluster.isr("t")).containsExactly(1, 2, 3);
+  }
+
+  @Test
+  void the_last_one_that_may_lead_cannot_withdraw() {
+    cluster.create("t", 1, 2);
+    assertThat(cluster.propose(2, "t", withdrawal()).errorCode()).isZero();
+
+    assertThat(cluster.propose(1, "t", withdrawal()).errorCode())
+        .isEqualTo(Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE.code());
+    assertThat(cluster.isr("t")).containsExactly(1);
   }
 }

@@ -54,9 +54,15 @@ public final class DiskFaults {
   private @Nullable String failingPrefix;
   private @Nullable String hangingPrefix;
 
-  /** Whether a change of a file whose path begins so was ever made to fail. */
+  /**
+   * Whether a change of a file whose path begins so was made to fail since the last loss of power.
+   */
   public boolean hasFailedUnder(String prefix) {
     return failedPaths.stream().anyMatch(path -> path.startsWith(prefix));
+  }
+
+  void forgetFailed() {
+    failedPaths.clear();
   }
 
   /** How many changes there were. */

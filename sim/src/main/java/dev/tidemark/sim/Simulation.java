@@ -37,19 +37,11 @@ public final class Simulation {
   private static final long MS_PER_S = 1_000;
   private static final long NS_PER_MS = 1_000_000;
   private static final long COMPARE_MS = 200;
-  private static final Map<String, String> LOOSE =
-      Map.of(
-          "unclean.leader.election.enable",
-          "true",
-          "min.insync.replicas",
-          "1",
-          "flush.messages",
-          String.valueOf(Long.MAX_VALUE));
 
   private final long seed;
   private final Plan plan;
   private final List<PartitionHistory> histories = new ArrayList<>();
-  private final PartitionHistory looseHistory = new PartitionHistory(0);
+
   private final SimulatedCluster cluster;
   private final Violations violations;
   private final ClusterChecks checks;
@@ -117,7 +109,7 @@ public final class Simulation {
     this.checks = new ClusterChecks(violations);
     this.group = new GroupHistory(violations);
     for (int i = 0; i < plan.layout.partitions(); i++) {
-      histories.add(new PartitionHistory(i));
+      histories.add(new PartitionHistory(i, violations::add));
     }
   }
 
@@ -130,10 +122,7 @@ public final class Simulation {
       e.printStackTrace(new PrintWriter(text));
       violations.add("an event failed: " + text);
     }
-    histories.forEach(history -> history.violations().forEach(violations::add));
-    looseHistory
-        .violations()
-        .forEach(one -> violations.add(ClusterChecks.LOOSE_TOPIC + ", " + one));
+
     requireNoGivingUp();
     cluster.failures().forEach(failure -> violations.add("a node failed: " + failure));
     Scheduler scheduler = cluster.scheduler;
@@ -183,9 +172,12 @@ public final class Simulation {
     cluster.startAll();
     create(TOPIC, histories.size(), surroundings.topicConfigs());
     Workload load = new Workload(cluster, TOPIC, histories, group, plan.layout.recordsPerSecond());
-    boolean hasLoose = cluster.randomness(ClusterChecks.LOOSE_TOPIC).chance(PERCENT_LOOSE);
+    SeededRandomness loose = cluster.randomness(ClusterChecks.LOOSE_TOPIC);
+    PartitionHistory looseHistory =
+        new PartitionHistory(0, one -> violations.add(ClusterChecks.LOOSE_TOPIC + ", " + one));
+    boolean hasLoose = loose.chance(surroundings.syncs() ? 2 * PERCENT_LOOSE : PERCENT_LOOSE);
     if (hasLoose) {
-      create(ClusterChecks.LOOSE_TOPIC, 1, LOOSE);
+      create(ClusterChecks.LOOSE_TOPIC, 1, looseConfigs(!surroundings.syncs() || loose.chance(50)));
       load.writeLoosely(ClusterChecks.LOOSE_TOPIC, looseHistory);
     }
     FaultMix faults = runFaults(load);
@@ -199,6 +191,20 @@ public final class Simulation {
     if (hasLoose) {
       end.verify(ClusterChecks.LOOSE_TOPIC, 0, looseHistory);
     }
+  }
+
+  /**
+   * Of a topic that promises less than the faults demand. It never syncs, and where the others do
+   * all machines lose their power at once; with {@code anyLeads} a single fault is enough.
+   */
+  private static Map<String, String> looseConfigs(boolean anyLeads) {
+    return Map.of(
+        "unclean.leader.election.enable",
+        String.valueOf(anyLeads),
+        "min.insync.replicas",
+        anyLeads ? "1" : "2",
+        "flush.messages",
+        String.valueOf(Long.MAX_VALUE));
   }
 
   /** Until the time is over, or an invariant is broken. */

@@ -46,6 +46,7 @@ public final class VirtualDisk {
   public void powerLoss(long seed) {
     processKill();
     powerLosses++;
+    faults.forgetFailed();
     root.losePower(new PowerLoss(seed));
   }
 

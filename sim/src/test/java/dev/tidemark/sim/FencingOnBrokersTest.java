@@ -42,7 +42,7 @@ class FencingOnBrokersTest {
     return stage;
   }
 
-  private static void produce(ReplicaStage stage, int broker, String value) {
+  static void produce(ReplicaStage stage, int broker, String value) {
     var unused =
         stage
             .client()
@@ -132,25 +132,5 @@ class FencingOnBrokersTest {
     stage.cluster.scheduler.runForMs(2_000);
 
     assertThat(((PartitionLeader) stage.replica(1)).followerEndOffset(2)).isEqualTo(1);
-  }
-
-  @Test
-  void aLeaderThatCameBackWithoutItsLogStaysListedThroughARestartOfItsSuccessor()
-      throws IOException {
-    ReplicaStage stage = new ReplicaStage(StagePlan.of(3, 2));
-    produce(stage, 1, "a");
-    stage.kill(List.of(1));
-    stage.remove(1);
-    stage.start(List.of(1));
-    stage.awaitIsr(List.of(1, 2, 3));
-    stage.settle();
-
-    stage.kill(List.of(2));
-    stage.start(List.of(2));
-    stage.cluster.scheduler.runForMs(60_000);
-
-    assertThat(stage.node(2).folder().readAll("tidemark-open-losses"))
-        .asString()
-        .contains(" GONE 1 ");
   }
 }

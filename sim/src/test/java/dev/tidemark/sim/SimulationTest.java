@@ -52,6 +52,9 @@ class SimulationTest {
   @Test
   void aSeedIsOneRunInEveryProcessAndOnEveryJdk() throws Exception {
     long hash = hashOf(SEED);
+    if (OtherProcess.jdks().size() == 1) {
+      System.out.println("no other JDK is installed beside this one: compared on this one only");
+    }
     for (Path jdk : OtherProcess.jdks()) {
       System.out.println("the same seed on " + jdk.getFileName());
       assertThat(OtherProcess.lastLineOf(jdk, SimulationTest.class, String.valueOf(SEED)))

@@ -30,7 +30,9 @@ import org.jspecify.annotations.Nullable;
  * that an event costs a few comparisons for each replica on its node.
  */
 public final class ClusterChecks implements NodeWatch, Committed {
-  /** Any replica may lead this topic, and one is enough: faults go beyond what it promises. */
+  /**
+   * Faults go beyond what this topic promises: it may lose what was committed, but not silently.
+   */
   public static final String LOOSE_TOPIC = "froth";
 
   private static final String METADATA = "__cluster_metadata-0";

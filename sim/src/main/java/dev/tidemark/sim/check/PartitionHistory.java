@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * What clients were told of a partition, and what must hold of it in the end: every record that was
@@ -29,12 +30,19 @@ public final class PartitionHistory {
   private final List<LeaderAnswer> answers = new ArrayList<>();
   private final List<String> violations = new ArrayList<>();
   private final Map<Anomaly, Integer> anomalies = new EnumMap<>(Anomaly.class);
+  private final Consumer<String> listener;
   private long acknowledgedEnd;
   private long deletableBelow;
   private long startOffset;
 
   /** Of a partition of which nobody has been told anything yet. */
   public PartitionHistory(int partition) {
+    this(partition, violation -> {});
+  }
+
+  /** The same; {@code listener} hears of each violation at once. */
+  public PartitionHistory(int partition, Consumer<String> listener) {
+    this.listener = listener;
     this.partition = partition;
   }
 
@@ -115,18 +123,15 @@ public final class PartitionHistory {
 
   /** A client was told what it must not be told. */
   public void violation(String what) {
-    violations.add("partition %d: %s".formatted(partition, what));
+    String line = "partition %d: %s".formatted(partition, what);
+    violations.add(line);
+    listener.accept(line);
   }
 
   private void anomaly(Anomaly kind, String what) {
     if (anomalies.merge(kind, 1, Integer::sum) <= MAX_TOLD) {
       violation(kind.word() + ": " + what);
     }
-  }
-
-  /** What is known by now that must not be. */
-  public List<String> violations() {
-    return violations;
   }
 
   /** How many records the cluster promised to keep. */

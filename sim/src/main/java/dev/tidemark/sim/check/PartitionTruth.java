@@ -30,7 +30,7 @@ final class PartitionTruth {
     return true;
   }
 
-  /** False where any replica may lead: nothing counts as committed for good there. */
+  /** False where faults go beyond the promise: nothing counts as committed for good there. */
   boolean isPromised() {
     return !id.topic().equals(ClusterChecks.LOOSE_TOPIC);
   }

@@ -54,7 +54,7 @@ final class ReplicaTrack {
     if (end < endOffset || endOffset < 0) {
       checks.onShorter(this, nodeId);
     }
-    if (end < endOffset && end > log.logStartOffset()) {
+    if (end < endOffset && (end == 0 || end > log.logStartOffset())) {
       requireListed(checks, nodeId, end);
     }
     endOffset = end;

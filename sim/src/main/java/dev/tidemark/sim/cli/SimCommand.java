@@ -1,5 +1,7 @@
 package dev.tidemark.sim.cli;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.tidemark.sim.Batch;
 import dev.tidemark.sim.Layout;
 import dev.tidemark.sim.Simulation;
@@ -8,7 +10,7 @@ import dev.tidemark.sim.fault.FaultShape;
 import dev.tidemark.sim.load.Workload;
 import java.io.BufferedWriter;
 import java.io.IOException;
-import java.io.PrintStream;
+import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -117,8 +119,6 @@ public final class SimCommand implements Callable<Integer> {
       description = "Writes each event of the run to a file; only with --seed.")
   private @Nullable Path trace;
 
-  private final PrintStream out = System.out;
-
   /** Runs the command and ends the process with its exit code. */
   public static void main(String[] args) {
     java.util.logging.LogManager.getLogManager().reset(); // brokers that are killed all the time
@@ -143,7 +143,7 @@ public final class SimCommand implements Callable<Integer> {
         new Batch(
             one -> file == null ? new Simulation(one, plan, null).run() : traced(one, plan, file));
     chosenSeeds(beganNs).forEach(one -> run(batch, one, plan));
-    out.println(batch.summary((System.nanoTime() - beganNs) / NS_PER_MS));
+    out().println(batch.summary((System.nanoTime() - beganNs) / NS_PER_MS));
     return batch.held() ? HELD : VIOLATION;
   }
 
@@ -190,11 +190,15 @@ public final class SimCommand implements Callable<Integer> {
   }
 
   private CommandLine.ParameterException mistake(String what) {
-    CommandSpec known = spec;
-    if (known == null) {
-      throw new IllegalStateException("not called from a command line");
-    }
-    return new CommandLine.ParameterException(known.commandLine(), what);
+    return new CommandLine.ParameterException(commandLine(), what);
+  }
+
+  private CommandLine commandLine() {
+    return requireNonNull(spec, "not called from a command line").commandLine();
+  }
+
+  private PrintWriter out() {
+    return commandLine().getOut();
   }
 
   private LongStream range(String range) {
@@ -218,19 +222,20 @@ public final class SimCommand implements Callable<Integer> {
     Simulation.Outcome outcome = batch.run(one);
     double tookS = (System.nanoTime() - beganNs) / NS_PER_S;
     boolean held = outcome.violations().isEmpty();
-    out.printf(
-        "seed %d: %s, %.1f virtual s in %.1f s, %,d events, %,d records acknowledged, %,d answers"
-            + " of leaders, %,d commits of a group, %d faults, hash %016x%n",
-        one,
-        held ? "held" : "BROKEN",
-        outcome.virtualMs() / MS_PER_S,
-        tookS,
-        outcome.events(),
-        outcome.acknowledged(),
-        outcome.answers(),
-        outcome.commits(),
-        outcome.story().size(),
-        outcome.hash());
+    out()
+        .printf(
+            "seed %d: %s, %.1f virtual s in %.1f s, %,d events, %,d records acknowledged, %,d answers"
+                + " of leaders, %,d commits of a group, %d faults, hash %016x%n",
+            one,
+            held ? "held" : "BROKEN",
+            outcome.virtualMs() / MS_PER_S,
+            tookS,
+            outcome.events(),
+            outcome.acknowledged(),
+            outcome.answers(),
+            outcome.commits(),
+            outcome.story().size(),
+            outcome.hash());
     if (!held) {
       report(outcome, plan);
     }
@@ -254,19 +259,19 @@ public final class SimCommand implements Callable<Integer> {
   }
 
   private void report(Simulation.Outcome outcome, Simulation.Plan plan) {
-    out.println("  what must not have been:");
-    outcome.violations().forEach(violation -> out.println("    " + violation));
+    out().println("  what must not have been:");
+    outcome.violations().forEach(violation -> out().println("    " + violation));
     if (!outcome.anomalies().isEmpty()) {
-      out.println("  what clients saw, in Jepsen's terms: " + outcome.anomalies());
+      out().println("  what clients saw, in Jepsen's terms: " + outcome.anomalies());
     }
-    out.println("  repeat it with " + command(outcome.seed(), plan));
+    out().println("  repeat it with " + command(outcome.seed(), plan));
     ShrunkRun shrunk =
         ShrunkRun.of(outcome, plan, other -> new Simulation(outcome.seed(), other, null).run());
-    out.println("  the least of it that still breaks: " + command(outcome.seed(), shrunk.plan()));
-    shrunk.outcome().story().forEach(line -> out.println("    " + line));
-    shrunk.outcome().violations().forEach(violation -> out.println("    " + violation));
-    out.println("  its last events:");
-    lastEvents(shrunk).forEach(line -> out.println("    " + line));
+    out().println("  the least of it that still breaks: " + command(outcome.seed(), shrunk.plan()));
+    shrunk.outcome().story().forEach(line -> out().println("    " + line));
+    shrunk.outcome().violations().forEach(violation -> out().println("    " + violation));
+    out().println("  its last events:");
+    lastEvents(shrunk).forEach(line -> out().println("    " + line));
   }
 
   /** The run is repeated for them, as keeping them makes every run slower. */

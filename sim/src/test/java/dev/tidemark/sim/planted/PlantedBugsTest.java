@@ -2,7 +2,10 @@ package dev.tidemark.sim.planted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.sim.cli.SimCommand;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,6 +14,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /**
  * Does the simulator bite? Each build looks for a few planted bugs, the nightly profile for all.
@@ -73,10 +77,44 @@ class PlantedBugsTest {
       bug.compileInto(classes);
       String told = new PlantedClasses(classes).run(SEEDS);
       System.out.println(bug.name() + ": " + told);
-      if (!told.startsWith(PlantedRun.CAUGHT)) {
+      // One that merely throws proves nothing of the checkers.
+      if (!told.startsWith(PlantedRun.CAUGHT) || told.contains("an event failed")) {
         missed.add(bug.name());
       }
     }
     assertThat(missed).isEmpty();
+  }
+
+  @Test
+  void theCommandTellsWhatBrokeAndHowToRepeatIt(@TempDir Path classes) throws Exception {
+    String name = "the high watermark is the leader's log end";
+    all().stream()
+        .filter(bug -> bug.name().equals(name))
+        .findAny()
+        .orElseThrow()
+        .compileInto(classes);
+    Object command =
+        new PlantedClasses(classes)
+            .loadClass(SimCommand.class.getName())
+            .getConstructor()
+            .newInstance();
+    StringWriter told = new StringWriter();
+
+    int code =
+        new CommandLine(command)
+            .setOut(new PrintWriter(told))
+            .execute("--seed", "7", "--faults", "kill:2");
+
+    assertThat(code).isEqualTo(1);
+    assertThat(told.toString())
+        .containsSubsequence(
+            "seed 7: BROKEN",
+            "high-watermark-counts-all at",
+            "repeat it with tidemark sim --seed 7 --seconds 60 --faults kill:2",
+            "still breaks: tidemark sim --seed 7 --seconds 1 ",
+            "its last events:",
+            " arrival",
+            "BROKEN: high-watermark-counts-all",
+            "BROKEN: seeds [7]");
   }
 }

@@ -1,0 +1,60 @@
+package dev.tidemark.sim;
+
+import static dev.tidemark.sim.FencingOnBrokersTest.produce;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.tidemark.env.Directory;
+import dev.tidemark.sim.stage.ReplicaStage;
+import dev.tidemark.sim.stage.StagePlan;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What is left of a replica that was copied anew. How it comes to that stands in the scenarios. */
+class DamageOnBrokersTest {
+  @Test
+  void damagedFilesStayThroughRestarts() throws IOException {
+    ReplicaStage stage = new ReplicaStage(StagePlan.of(3, 2));
+    produce(stage, 1, "a");
+    produce(stage, 1, "b");
+    stage.stop(List.of(3)); // which syncs
+    stage.start(List.of(3));
+    stage.losePower(List.of(3));
+    stage.damage(3);
+    ByteBuffer damaged = stage.logBytes(3);
+
+    for (int run = 0; run < 2; run++) {
+      stage.start(List.of(3));
+      stage.cluster.scheduler.runForMs(90_000);
+      stage.stop(List.of(3));
+    }
+
+    assertThat(stage.logBytes(3)).isEqualTo(stage.logBytes(1));
+    Directory data = stage.node(3).folder();
+    String aside =
+        data.list().stream().filter(name -> name.endsWith("-damaged")).findAny().orElseThrow();
+    assertThat(data.directory(aside).readAll("00000000000000000000.log"))
+        .isEqualTo(damaged.array());
+  }
+
+  @Test
+  void aLeaderThatCameBackWithoutItsLogStaysListedThroughARestartOfItsSuccessor()
+      throws IOException {
+    ReplicaStage stage = new ReplicaStage(StagePlan.of(3, 2));
+    produce(stage, 1, "a");
+    stage.kill(List.of(1));
+    stage.remove(1);
+    stage.start(List.of(1));
+    stage.awaitIsr(List.of(1, 2, 3));
+    stage.settle();
+
+    stage.kill(List.of(2));
+    stage.start(List.of(2));
+    stage.cluster.scheduler.runForMs(60_000);
+
+    assertThat(stage.node(2).folder().readAll("tidemark-open-losses"))
+        .asString()
+        .contains(" GONE 1 ");
+  }
+}
