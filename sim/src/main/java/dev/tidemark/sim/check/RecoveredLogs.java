@@ -30,7 +30,11 @@ final class RecoveredLogs {
 
   /** A log as the process saw it last. */
   private record Before(
-      List<BatchChain.Link> batches, long syncedEndOffset, long safeEndOffset, boolean lostPower) {}
+      List<BatchChain.Link> batches,
+      long startOffset,
+      long syncedEndOffset,
+      long safeEndOffset,
+      boolean lostPower) {}
 
   /** The process of a node ends, also one that had not opened its logs yet. */
   void onEnd(int nodeId, boolean losesPower) {
@@ -38,7 +42,12 @@ final class RecoveredLogs {
       ended.replaceAll(
           (place, before) ->
               place.nodeId == nodeId
-                  ? new Before(before.batches, before.syncedEndOffset, before.safeEndOffset, true)
+                  ? new Before(
+                      before.batches,
+                      before.startOffset,
+                      before.syncedEndOffset,
+                      before.safeEndOffset,
+                      true)
                   : before);
     }
   }
@@ -50,7 +59,12 @@ final class RecoveredLogs {
     if (batches != null) {
       ended.put(
           new Place(node.id(), log.id()),
-          new Before(batches, log.syncedEndOffset(), replica.safeEndOffset(), losesPower));
+          new Before(
+              batches,
+              log.logStartOffset(),
+              log.syncedEndOffset(),
+              replica.safeEndOffset(),
+              losesPower));
     }
   }
 
@@ -111,8 +125,9 @@ final class RecoveredLogs {
     if (before == null || now == null) {
       return;
     }
-    List<BatchChain.Link> had = from(log.logStartOffset(), before.batches);
-    now = from(log.logStartOffset(), now);
+    long start = Math.max(log.logStartOffset(), before.startOffset);
+    List<BatchChain.Link> had = from(start, before.batches);
+    now = from(start, now);
     int count = now.size();
     boolean isPrefix = count <= had.size() && now.equals(had.subList(0, count));
     long end = log.logEndOffset();
