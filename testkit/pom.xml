@@ -218,6 +218,7 @@
             <configuration>
               <excludes>
                 <exclude>**/OtherLibrariesIT.java</exclude>
+                <exclude>**/RebalanceIT.java</exclude>
               </excludes>
               <additionalClasspathElements>
                 <additionalClasspathElement>${project.build.directory}/libraries/kafka-clients-${kafka3.version}.jar</additionalClasspathElement>
@@ -228,7 +229,11 @@
             <id>with-clients-2-and-other-libraries</id>
             <goals><goal>integration-test</goal></goals>
             <configuration>
-              <test>ClientsIT,OtherLibrariesIT</test>
+              <test>ClientsIT,HistoryIT,PartitionFaultsIT,OtherLibrariesIT</test>
+              <reuseForks>true</reuseForks>
+              <systemPropertyVariables>
+                <io.netty.transport.noNative>true</io.netty.transport.noNative>
+              </systemPropertyVariables>
               <additionalClasspathElements>
                 <additionalClasspathElement>${project.build.directory}/libraries/kafka-clients-${kafka2.version}.jar</additionalClasspathElement>
                 <additionalClasspathElement>${project.build.directory}/libraries/netty-common-${netty4.1.version}.jar</additionalClasspathElement>
@@ -241,7 +246,8 @@
             <id>with-clients-4</id>
             <goals><goal>integration-test</goal></goals>
             <configuration>
-              <test>ClientsIT</test>
+              <test>ClientsIT,HistoryIT,PartitionFaultsIT,RebalanceIT</test>
+              <reuseForks>true</reuseForks>
               <additionalClasspathElements>
                 <additionalClasspathElement>${project.build.directory}/libraries/kafka-clients-${kafka.version}.jar</additionalClasspathElement>
               </additionalClasspathElements>

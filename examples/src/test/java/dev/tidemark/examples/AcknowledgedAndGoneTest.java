@@ -3,11 +3,11 @@ package dev.tidemark.examples;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.tidemark.testkit.Bootstrap;
-import dev.tidemark.testkit.LostTail;
+import dev.tidemark.testkit.PartitionState;
 import dev.tidemark.testkit.Tidemark;
 import dev.tidemark.testkit.TidemarkCluster;
+import dev.tidemark.testkit.Write;
 import java.util.List;
-import java.util.TreeMap;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Test;
 
@@ -15,26 +15,16 @@ import org.junit.jupiter.api.Test;
 @Tidemark(brokers = 3, topics = "orders")
 class AcknowledgedAndGoneTest {
   @Test
-  void aLostTailNamesThemByTheirOffsets(TidemarkCluster cluster, @Bootstrap String servers)
-      throws Exception {
-    int leader = cluster.awaitLeader("orders", 0);
-    var acknowledged = new TreeMap<Long, String>();
+  void aHistoryNamesThem(TidemarkCluster cluster, @Bootstrap String servers) throws Exception {
+    var history = cluster.recordHistory();
     try (var producer = Clients.producer(servers, "acks", "1")) {
-      for (String order : List.of("one", "two", "three", "four")) {
-        if (order.equals("three")) {
-          cluster.await(
-              "orders", 0, s -> s.replicas().stream().allMatch(r -> r.highWatermark() == 2));
-          cluster.state("orders", 0).followers().forEach(cluster::hold);
-        }
-        var sent = producer.send(new ProducerRecord<>("orders", order)).get();
-        acknowledged.put(sent.offset(), order);
-      }
+      producer.send(new ProducerRecord<>("orders", "one")).get();
+      cluster.await("orders", 0, PartitionState::isReplicated).followers().forEach(cluster::hold);
+      producer.send(new ProducerRecord<>("orders", "two")).get();
+      producer.send(new ProducerRecord<>("orders", "three")).get();
     }
-    cluster.kill(leader);
-    cluster.awaitLeader("orders", 0);
-    cluster.start(leader);
-    LostTail lost = cluster.awaitLostTail("orders", 0);
-    var gone = acknowledged.subMap(lost.startOffset(), lost.endOffset());
-    assertEquals(List.of("three", "four"), List.copyOf(gone.values()));
+    cluster.kill(cluster.awaitLeader("orders", 0));
+    cluster.heal();
+    assertEquals(List.of("two", "three"), history.gone().stream().map(Write::value).toList());
   }
 }

@@ -2,7 +2,6 @@ package dev.tidemark.examples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.tidemark.testkit.Bootstrap;
 import dev.tidemark.testkit.Tidemark;
 import dev.tidemark.testkit.TidemarkCluster;
 import java.time.Duration;
@@ -15,28 +14,21 @@ import org.junit.jupiter.api.Test;
 @Tidemark(
     brokers = 3,
     topics = "orders",
-    racks = {"a", "b", "c"},
-    settings = {
-      "replica.selector.class=org.apache.kafka.common.replica.RackAwareReplicaSelector",
-      "replica.lag.time.max.ms=1000"
-    })
+    racks = {"r1", "r2", "r3"},
+    settings = "replica.selector.class=org.apache.kafka.common.replica.RackAwareReplicaSelector")
 class FollowerReadTest {
   @Test
-  void aLaggingFollowerShowsThePast(TidemarkCluster cluster, @Bootstrap String servers)
-      throws Exception {
+  void aLaggingFollowerShowsThePast(TidemarkCluster cluster) throws Exception {
     int follower = cluster.state("orders", 0).followers().get(0);
-    String itsRack = List.of("a", "b", "c").get(follower - 1);
-    try (var producer = Clients.producer(servers, "acks", "all");
-        var near = Clients.consumer(servers, "client.rack", itsRack);
-        var far = Clients.consumer(servers)) {
+    try (var producer = Clients.producer(cluster.bootstrapServers(), "acks", "all");
+        var near = Clients.consumer(cluster.bootstrapServers(), "client.rack", "r" + follower)) {
       near.assign(List.of(new TopicPartition("orders", 0)));
-      far.assign(List.of(new TopicPartition("orders", 0)));
       producer.send(new ProducerRecord<>("orders", "old")).get();
       assertEquals(List.of("old"), Clients.read(near, 1));
-
-      cluster.hold(follower);
-      producer.send(new ProducerRecord<>("orders", "new")).get(); // once the ISR is without it
-      assertEquals(List.of("old", "new"), Clients.read(far, 2)); // from the leader
+      cluster.hold(follower, "orders", 0);
+      var sent = producer.send(new ProducerRecord<>("orders", "new"));
+      cluster.step(follower, "orders", 0); // it has the record, and hears of no commit
+      assertEquals(1, sent.get().offset());
       assertEquals(0, near.poll(Duration.ofMillis(500)).count());
       cluster.release(follower);
       assertEquals(List.of("new"), Clients.read(near, 1));

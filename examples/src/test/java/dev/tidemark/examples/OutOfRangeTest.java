@@ -19,8 +19,7 @@ import org.junit.jupiter.api.Test;
 @Tidemark(topics = "orders")
 class OutOfRangeTest {
   @Test
-  void autoOffsetResetDecidesWhetherTheGapIsNoticed(@Bootstrap String servers, Admin admin)
-      throws Exception {
+  void autoOffsetResetDecidesWhoNotices(@Bootstrap String servers, Admin admin) throws Exception {
     var orders = new TopicPartition("orders", 0);
     try (var producer = Clients.producer(servers)) {
       producer.send(new ProducerRecord<>("orders", "old")).get();

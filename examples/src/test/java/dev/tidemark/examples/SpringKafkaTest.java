@@ -3,15 +3,12 @@ package dev.tidemark.examples;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.tidemark.testkit.TidemarkCluster;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
-import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.boot.test.context.TestConfiguration;
 import org.springframework.context.annotation.Bean;
-import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.kafka.core.KafkaTemplate;
 import org.springframework.test.context.DynamicPropertyRegistrar;
 
@@ -19,24 +16,16 @@ import org.springframework.test.context.DynamicPropertyRegistrar;
 @SpringBootTest(properties = "spring.kafka.consumer.auto-offset-reset=earliest")
 class SpringKafkaTest {
   @Autowired KafkaTemplate<String, String> template;
-  @Autowired Application application;
+  @Autowired Shop shop;
 
   @Test
   void aListenerHearsWhatATemplateSends() throws Exception {
     template.send("orders", "hello").get();
-    assertEquals("hello", application.heard.poll(30, TimeUnit.SECONDS));
+    assertEquals("hello", shop.heard.poll(30, TimeUnit.SECONDS));
   }
 
-  /** The application, and the cluster, which lives as long as its context. */
-  @SpringBootApplication
-  static class Application {
-    final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
-
-    @KafkaListener(topics = "orders", groupId = "shop")
-    void onOrder(String order) {
-      heard.add(order);
-    }
-
+  @TestConfiguration
+  static class Kafka {
     @Bean
     TidemarkCluster kafka() {
       return TidemarkCluster.builder().brokers(3).topic("orders", 1).start();

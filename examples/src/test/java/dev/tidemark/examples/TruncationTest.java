@@ -3,6 +3,7 @@ package dev.tidemark.examples;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.tidemark.testkit.Tidemark;
 import dev.tidemark.testkit.TidemarkCluster;
 import java.time.Duration;
 import java.util.List;
@@ -13,23 +14,17 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
 /** Where a topic prefers service to safety, records can vanish that a consumer has read. */
+@Tidemark(brokers = 3, settings = "replica.lag.time.max.ms=1000")
 class TruncationTest {
-  private static final Map<String, String> SERVICE_FIRST =
-      Map.of("min.insync.replicas", "1", "unclean.leader.election.enable", "true");
-
   @Test
-  void aConsumerIsToldThatTheLogNowEndsBeforeItsPosition() {
-    try (var cluster =
-            TidemarkCluster.builder()
-                .brokers(3)
-                .setting("replica.lag.time.max.ms", "1000")
-                .topic("orders", 1, 3, SERVICE_FIRST)
-                .start();
-        var producer = Clients.producer(cluster.bootstrapServers(), "acks", "all");
+  void aConsumerIsToldThatTheLogNowEndsBeforeItsPosition(TidemarkCluster cluster) throws Exception {
+    var serviceFirst = Map.of("min.insync.replicas", "1", "unclean.leader.election.enable", "true");
+    cluster.createTopic("orders", 1, 3, serviceFirst);
+    try (var producer = Clients.producer(cluster.bootstrapServers(), "acks", "1");
         var consumer = Clients.consumer(cluster.bootstrapServers(), "auto.offset.reset", "none")) {
       int leader = cluster.awaitLeader("orders", 0);
       cluster.state("orders", 0).followers().forEach(cluster::hold);
-      var unused = producer.send(new ProducerRecord<>("orders", "seen"));
+      producer.send(new ProducerRecord<>("orders", "seen")).get();
       consumer.assign(List.of(new TopicPartition("orders", 0)));
       consumer.seek(new TopicPartition("orders", 0), 0);
       assertEquals(List.of("seen"), Clients.read(consumer, 1)); // once the leader is alone in sync

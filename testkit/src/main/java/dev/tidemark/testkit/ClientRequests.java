@@ -20,19 +20,32 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class ClientRequests {
-  /** Others name only what has changed, or none. */
   private static final List<String> WITH_PARTITIONS =
-      List.of("PRODUCE", "LIST_OFFSETS", "OFFSET_COMMIT");
+      List.of(
+          "PRODUCE",
+          "FETCH",
+          "LIST_OFFSETS",
+          "OFFSET_COMMIT",
+          "OFFSET_FETCH",
+          "OFFSET_DELETE",
+          "OFFSET_FOR_LEADER_EPOCH",
+          "DELETE_RECORDS",
+          "DESCRIBE_PRODUCERS");
 
   private final TidemarkCluster cluster;
+  private final Disruptions disruptions;
   private final RequestFault.Filter filter;
 
-  ClientRequests(TidemarkCluster cluster, RequestFault.Filter filter) {
+  ClientRequests(TidemarkCluster cluster, Disruptions disruptions, RequestFault.Filter filter) {
     this.cluster = cluster;
+    this.disruptions = disruptions;
     this.filter = filter;
   }
 
-  /** Only those that are about this partition, among others perhaps. */
+  /**
+   * Only those that are about this partition, among others perhaps. An error in a fetch is for this
+   * partition alone; in other requests it is for all that they name.
+   */
   public ClientRequests about(String topic, int partition) {
     if (!WITH_PARTITIONS.contains(filter.api())) {
       throw new IllegalArgumentException(
@@ -41,13 +54,16 @@ public final class ClientRequests {
     }
     PartitionState unused = cluster.state(topic, partition); // refuses one that there is not
     return new ClientRequests(
-        cluster, new RequestFault.Filter(filter.api(), topic, partition, filter.clientId()));
+        cluster,
+        disruptions,
+        new RequestFault.Filter(filter.api(), topic, partition, filter.clientId()));
   }
 
   /** Only those of the client that has this {@code client.id}. */
   public ClientRequests of(String clientId) {
     return new ClientRequests(
         cluster,
+        disruptions,
         new RequestFault.Filter(filter.api(), filter.topic(), filter.partition(), clientId));
   }
 
@@ -57,7 +73,7 @@ public final class ClientRequests {
   }
 
   /**
-   * The next ones are not carried out but answered with an error, for all that they are about.
+   * The next ones are not carried out but answered with an error.
    *
    * @param error its name in Kafka's {@code Errors}, e.g. {@code NOT_ENOUGH_REPLICAS}
    */
@@ -89,7 +105,26 @@ public final class ClientRequests {
     RequestFault fault =
         new RequestFault(
             filter, kind, known, delayMs, new AtomicInteger(count), new AtomicInteger());
-    cluster.begin(fault);
-    return new Fault(cluster, fault);
+    cluster.run(() -> disruptions.begin(fault));
+    return new Fault(
+        describe(fault), fault.times(), () -> cluster.run(() -> disruptions.end(fault)));
+  }
+
+  private static String describe(RequestFault fault) {
+    RequestFault.Filter of = fault.filter();
+    String what =
+        switch (fault.kind()) {
+          case HOLD -> "is answered only later";
+          case REFUSE -> "is refused with " + fault.error();
+          case ANSWER -> "is carried out and answered with " + fault.error();
+          case DROP -> "is carried out and its answer lost";
+          case DELAY -> "is answered " + fault.delayMs() + " ms late";
+        };
+    return "a %s request%s%s %s"
+        .formatted(
+            of.api(),
+            of.topic() == null ? "" : " about " + of.topic() + "-" + of.partition(),
+            of.clientId() == null ? "" : " of " + of.clientId(),
+            what);
   }
 }

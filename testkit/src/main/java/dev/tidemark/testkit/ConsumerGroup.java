@@ -32,7 +32,7 @@ public final class ConsumerGroup {
    * @throws AssertionError when it is not in time; it tells the last state
    */
   public GroupState await(Predicate<GroupState> condition) {
-    return TidemarkCluster.await(this::state, condition, "group " + groupId);
+    return Patience.await(this::state, condition, "group " + groupId);
   }
 
   /**
@@ -58,6 +58,33 @@ public final class ConsumerGroup {
           if (coordinator != null) {
             coordinator.removeMember(groupId, found.memberId());
           }
+        });
+  }
+
+  /**
+   * Makes the group rebalance while all its members stay, as an instance does that comes and goes
+   * at once. Members of the classic protocol hear of it with their next heartbeat and join again.
+   * With {@code group.protocol=consumer} (KIP-848) the group gets a new epoch, and members hear
+   * only of partitions that move, which as a rule none does.
+   *
+   * <p>Waits for the group to be stable before, and not for the rebalance to end.
+   *
+   * @throws IllegalStateException if it has no members
+   */
+  public void rebalance() {
+    if (await(now -> now.members().isEmpty() || now.state().equals("Stable")).members().isEmpty()) {
+      throw new IllegalStateException(
+          "group %s has no members to rebalance; let a consumer subscribe and poll first"
+              .formatted(groupId));
+    }
+    cluster.run(
+        () -> {
+          EngineNode coordinator = view.coordinator(groupId);
+          if (coordinator == null) {
+            throw new IllegalStateException(
+                "group %s has just lost its coordinator; await its state first".formatted(groupId));
+          }
+          coordinator.rebalance(groupId);
         });
   }
 }

@@ -1,7 +1,9 @@
 package dev.tidemark.testkit;
 
 import dev.tidemark.testkit.spi.EngineNode;
+import dev.tidemark.testkit.spi.Interception;
 import dev.tidemark.testkit.spi.LinkState;
+import dev.tidemark.testkit.spi.ReplicationHold;
 import dev.tidemark.testkit.spi.RequestFault;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -9,11 +11,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
-/** What a test has broken or put forward; each node is told, and told again when it starts anew. */
+/**
+ * What a test has broken, put forward or records; each node is told, and told again when it starts
+ * anew.
+ */
 final class Disruptions {
   private final ClusterNodes nodes;
   private final List<RequestFault> faults = new ArrayList<>();
+  private final List<ReplicationHold> holds = new ArrayList<>();
+  private final List<History> histories = new ArrayList<>();
   private final Map<Integer, Map<Integer, LinkState>> links = new TreeMap<>();
   private final Map<Integer, LinkState> clients = new TreeMap<>();
   private final Map<Integer, Long> toldMs = new TreeMap<>();
@@ -29,6 +37,16 @@ final class Disruptions {
     tellFaults();
   }
 
+  void begin(ReplicationHold hold) throws IOException, InterruptedException {
+    holds.add(hold);
+    tellFaults();
+  }
+
+  void begin(History history) throws IOException, InterruptedException {
+    histories.add(history);
+    tellFaults();
+  }
+
   void end(RequestFault fault) throws IOException, InterruptedException {
     fault.left().set(0);
     if (faults.remove(fault)) {
@@ -36,13 +54,35 @@ final class Disruptions {
     }
   }
 
+  void end(ReplicationHold hold) throws IOException, InterruptedException {
+    holds.remove(hold);
+    tellFaults();
+  }
+
+  void end(History history) throws IOException, InterruptedException {
+    histories.remove(history);
+    tellFaults();
+  }
+
+  void endHistories() throws IOException, InterruptedException {
+    histories.clear();
+    tellFaults();
+  }
+
   private void tellFaults() throws IOException, InterruptedException {
     for (Member broker : nodes.brokers()) {
       EngineNode node = broker.awake();
       if (node != null) {
-        node.faults(List.copyOf(faults));
+        node.intercept(interception());
       }
     }
+  }
+
+  private Interception interception() {
+    return new Interception(
+        List.copyOf(faults),
+        List.copyOf(holds),
+        histories.stream().<Consumer<Write>>map(history -> history::add).toList());
   }
 
   /** How well {@code one} and {@code other} hear each other, whoever calls. */
@@ -96,7 +136,7 @@ final class Disruptions {
     if (node == null) {
       return;
     }
-    node.faults(List.copyOf(faults));
+    node.intercept(interception());
     for (Map.Entry<Integer, LinkState> link :
         links.getOrDefault(broker.id(), Map.of()).entrySet()) {
       node.links(Set.of(link.getKey()), link.getValue());
@@ -105,13 +145,14 @@ final class Disruptions {
     tellTime(broker);
   }
 
-  /** Ends all but the time that has passed. */
+  /** Ends all but histories and the time that has passed. */
   void heal() throws IOException, InterruptedException {
     nodes.all().forEach(Member::wake);
     for (RequestFault fault : faults) {
       fault.left().set(0);
     }
     faults.clear();
+    holds.clear();
     tellFaults();
     for (Member node : nodes.all()) {
       EngineNode running = node.node();

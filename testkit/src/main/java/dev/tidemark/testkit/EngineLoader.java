@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.URL;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.CodeSource;
@@ -37,15 +36,10 @@ final class EngineLoader extends ClassLoader {
   /** Null where the testkit is not a file by itself. Open as long as the JVM, as the test's own. */
   private final @Nullable JarFile jar;
 
-  private final StartClasses ofStart;
-
   private EngineLoader(ClassLoader ofTest) throws IOException {
     super("tidemark-engine", ClassLoader.getPlatformClassLoader());
     this.ofTest = ofTest;
     this.jar = ownJar();
-    try (InputStream packed = open(PREFIX + StartClasses.FILE)) {
-      this.ofStart = StartClasses.read(packed);
-    }
   }
 
   private static @Nullable JarFile ownJar() throws IOException {
@@ -75,7 +69,7 @@ final class EngineLoader extends ClassLoader {
     }
     try {
       EngineLoader loader = new EngineLoader(ofTest);
-      loader.ofStart.loadAhead(loader);
+      StartClasses.loadAhead(loader.open(PREFIX + StartClasses.FILE), loader);
       return (Engine)
           loader.loadClass(Engine.IMPLEMENTATION).getDeclaredConstructor().newInstance();
     } catch (IOException | ReflectiveOperationException e) {
@@ -96,10 +90,23 @@ final class EngineLoader extends ClassLoader {
       if (known != null) {
         return known;
       }
-      ByteBuffer code = ofStart.take(name); // before the parent is asked, who has none of these
-      return code == null
-          ? super.loadClass(name, resolve)
-          : defineClass(name, code.array(), code.arrayOffset(), code.remaining());
+      return isOfEngine(name) ? findClass(name) : super.loadClass(name, resolve);
+    }
+  }
+
+  /** Most classes; the parent has none of them, and says so with a costly exception. */
+  private static boolean isOfEngine(String name) {
+    return name.startsWith("org.apache.kafka.")
+        || name.startsWith("io.netty.")
+        || name.startsWith("dev.tidemark.");
+  }
+
+  /** Loads a class whose code is at hand, unless somebody has needed it before. */
+  void offer(String name, byte[] code) {
+    synchronized (getClassLoadingLock(name)) {
+      if (findLoadedClass(name) == null) {
+        Class<?> unused = defineClass(name, code, 0, code.length);
+      }
     }
   }
 

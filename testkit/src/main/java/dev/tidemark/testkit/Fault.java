@@ -1,23 +1,25 @@
 package dev.tidemark.testkit;
 
-import dev.tidemark.testkit.spi.RequestFault;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Something that happens to requests of clients until it is ended. It tells how often it has
- * happened, so that a test can show that what it is about took place.
+ * Something that happens to requests of clients, or to replication, until it is ended. It tells how
+ * often it has happened, so that a test can show that what it is about took place.
  */
 public final class Fault implements AutoCloseable {
-  private final TidemarkCluster cluster;
-  private final RequestFault fault;
+  private final String what;
+  private final AtomicInteger times;
+  private final Runnable end;
 
-  Fault(TidemarkCluster cluster, RequestFault fault) {
-    this.cluster = cluster;
-    this.fault = fault;
+  Fault(String what, AtomicInteger times, Runnable end) {
+    this.what = what;
+    this.times = times;
+    this.end = end;
   }
 
   /** How many requests it has happened to so far. */
   public int times() {
-    return fault.times().get();
+    return times.get();
   }
 
   /**
@@ -27,33 +29,18 @@ public final class Fault implements AutoCloseable {
    */
   public Fault await(int times) {
     int unused =
-        TidemarkCluster.await(
-            this::times, seen -> seen >= times, "how often it happened that " + this);
+        Patience.await(this::times, seen -> seen >= times, "how often it happened that " + this);
     return this;
   }
 
   /** Ends it: requests fare as usual, and answers that were held are sent. */
   @Override
   public void close() {
-    cluster.end(fault);
+    end.run();
   }
 
   @Override
   public String toString() {
-    RequestFault.Filter of = fault.filter();
-    String what =
-        switch (fault.kind()) {
-          case HOLD -> "is answered only later";
-          case REFUSE -> "is refused with " + fault.error();
-          case ANSWER -> "is carried out and answered with " + fault.error();
-          case DROP -> "is carried out and its answer lost";
-          case DELAY -> "is answered " + fault.delayMs() + " ms late";
-        };
-    return "a %s request%s%s %s"
-        .formatted(
-            of.api(),
-            of.topic() == null ? "" : " about " + of.topic() + "-" + of.partition(),
-            of.clientId() == null ? "" : " of " + of.clientId(),
-            what);
+    return what;
   }
 }

@@ -23,8 +23,9 @@ final class InjectedClients implements Store.CloseableResource, AutoCloseable {
 
   private final Deque<Runnable> closes = new ArrayDeque<>();
 
-  static InjectedClients of(Store store) {
-    return store.getOrComputeIfAbsent(InjectedClients.class);
+  /** Those of one test or class; a store also shows what is in the stores around it. */
+  static InjectedClients of(Store store, String owner) {
+    return store.getOrComputeIfAbsent(owner, key -> new InjectedClients(), InjectedClients.class);
   }
 
   /** A client of that interface. */

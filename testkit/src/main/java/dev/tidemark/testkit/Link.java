@@ -4,7 +4,10 @@ import dev.tidemark.testkit.spi.LinkState;
 import java.io.IOException;
 import java.time.Duration;
 
-/** The network between two sides of a cluster. It stays as it is set until {@link #heal}. */
+/**
+ * The network between two sides of a cluster. It stays as it is set until {@link #heal}; each call
+ * replaces the one before.
+ */
 public final class Link {
   /** Sets the state on the nodes that call over the link. */
   @FunctionalInterface
@@ -36,6 +39,19 @@ public final class Link {
   /** All arrives late by this much, each way. */
   public void delay(Duration by) {
     set(new LinkState(false, false, Math.max(0, by.toMillis())));
+  }
+
+  /**
+   * Each connection carries so many bytes a second, each way; a request or answer arrives when its
+   * last byte would.
+   */
+  public void throttle(long bytesPerSecond) {
+    if (bytesPerSecond < 1) {
+      throw new IllegalArgumentException(
+          "%d bytes a second are no rate; give at least 1, or cut() the link"
+              .formatted(bytesPerSecond));
+    }
+    set(new LinkState(false, false, 0, bytesPerSecond));
   }
 
   /** As if nothing had been. */

@@ -57,6 +57,20 @@ public final class PartitionAssert {
         "offset " + offset + " is committed");
   }
 
+  /** The leader's high watermark is this: the offset behind the last committed record. */
+  public PartitionAssert hasHighWatermark(long offset) {
+    return require(
+        state.hasLeader() && state.replica(state.leader()).highWatermark() == offset,
+        "the high watermark is " + offset);
+  }
+
+  /** The log on that broker ends here: the offset behind its last record. */
+  public PartitionAssert hasLogEndOffset(int brokerId, long offset) {
+    return require(
+        state.replica(brokerId).logEndOffset() == offset,
+        "the log of broker %d ends at %d".formatted(brokerId, offset));
+  }
+
   private PartitionAssert require(boolean holds, String what) {
     if (!holds) {
       throw new AssertionError(

@@ -26,6 +26,7 @@ public record PartitionState(
   /** Stands for the leader when there is none. */
   public static final int NOBODY = -1;
 
+  /** Whether a broker serves as its leader. */
   public boolean hasLeader() {
     return leader != NOBODY;
   }
@@ -46,6 +47,20 @@ public record PartitionState(
         && replicas.stream()
             .filter(replica -> replica.brokerId() != leader)
             .allMatch(replica -> replica.logEndOffset() < replica(leader).logEndOffset());
+  }
+
+  /** Whether all replicas have all records, and the leader has not committed the last of them. */
+  public boolean isCopiedButUncommitted() {
+    return hasLeader()
+        && !isCommitted()
+        && replicas.size() == assigned.size()
+        && replicas.stream()
+            .allMatch(replica -> replica.logEndOffset() == replica(leader).logEndOffset());
+  }
+
+  /** Whether the leader has committed all that it has; followers may not know it yet. */
+  public boolean isCommitted() {
+    return hasLeader() && replica(leader).highWatermark() == replica(leader).logEndOffset();
   }
 
   /** Whether all replicas have all records, and know them to be committed. */

@@ -9,8 +9,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Gives the tests of a JUnit 5 class a cluster. Their constructors, methods and lifecycle methods
- * may have these parameters:
+ * Gives the tests of a JUnit 5 class a cluster or, on a method, that test one of its own. Their
+ * constructors, methods and lifecycle methods may have these parameters:
  *
  * <ul>
  *   <li>{@link TidemarkCluster},
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @Documented
 @Inherited
-@Target(ElementType.TYPE)
+@Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(TidemarkExtension.class)
 public @interface Tidemark {
@@ -40,6 +40,9 @@ public @interface Tidemark {
 
   /** The racks of the brokers; see {@link TidemarkClusterBuilder#racks}. */
   String[] racks() default {};
+
+  /** Whether the data are in memory; see {@link TidemarkClusterBuilder#inMemory}. */
+  boolean inMemory() default false;
 
   /** Who has the cluster. */
   Scope scope() default Scope.CLASS;
@@ -61,7 +64,10 @@ public @interface Tidemark {
 
   /** Who has a cluster. */
   enum Scope {
-    /** This class alone: it may break what it likes. */
+    /** Each test has a new one, which constructors and what runs before all cannot ask for. */
+    METHOD,
+
+    /** The class or method that is annotated, alone: it may break what it likes. */
     CLASS,
 
     /**

@@ -16,4 +16,9 @@ public final class TidemarkAssertions {
   public static ClusterAssert assertThat(TidemarkCluster cluster) {
     return new ClusterAssert(cluster);
   }
+
+  /** About what became of the writes of producers. */
+  public static HistoryAssert assertThat(History history) {
+    return new HistoryAssert(history);
+  }
 }

@@ -7,9 +7,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -23,16 +21,9 @@ import java.util.stream.Collectors;
  * }
  * }</pre>
  *
- * <p>Any thread may use it. What waits gives up after {@value #PATIENCE_SECONDS} seconds and says
- * what it saw last.
+ * <p>Any thread may use it. What waits gives up after 30 seconds and says what it saw last.
  */
 public final class TidemarkCluster implements AutoCloseable {
-  /** How long a condition is waited for. */
-  static final int PATIENCE_SECONDS = 30;
-
-  private static final long PATIENCE_NS = PATIENCE_SECONDS * 1_000_000_000L;
-  private static final long PAUSE_NS = 2_000_000;
-
   private final ClusterNodes nodes;
   private final List<NewTopic> topicsOfStart;
   private final ClusterView view;
@@ -74,6 +65,7 @@ public final class TidemarkCluster implements AutoCloseable {
     run(
         () -> {
           disruptions.heal();
+          disruptions.endHistories();
           for (Member started : nodes.startEnded()) {
             disruptions.tellAnew(started);
           }
@@ -84,7 +76,7 @@ public final class TidemarkCluster implements AutoCloseable {
         });
     for (Member broker : nodes.brokers()) {
       Set<String> unused =
-          await(
+          Patience.await(
               () -> call(() -> node(broker.id()).topics()),
               Set::isEmpty,
               "the topics of broker " + broker.id());
@@ -96,16 +88,16 @@ public final class TidemarkCluster implements AutoCloseable {
   void createTopicsOfStart() {
     for (NewTopic topic : topicsOfStart) {
       createTopic(topic.name(), topic.partitions(), topic.replicas(), topic.configs());
+      for (int partition = 0; partition < topic.partitions(); partition++) {
+        PartitionState unused =
+            await(topic.name(), partition, state -> state.replicas().size() == topic.replicas());
+      }
     }
   }
 
   /** Creates a topic; returns when it has leaders and all replicas are in sync. */
   public void createTopic(String name, int partitions, int replicas, Map<String, String> configs) {
-    call(
-        () -> {
-          nodes.any().createTopic(name, partitions, replicas, configs);
-          return true;
-        });
+    run(() -> nodes.any().createTopic(name, partitions, replicas, configs));
     for (int partition = 0; partition < partitions; partition++) {
       PartitionState unused = await(name, partition, PartitionState::isWhole);
     }
@@ -133,7 +125,7 @@ public final class TidemarkCluster implements AutoCloseable {
    * @throws AssertionError when it is not in time; it tells the last state
    */
   public PartitionState await(String topic, int partition, Predicate<PartitionState> condition) {
-    return await(
+    return Patience.await(
             () -> call(() -> view.partition(topic, partition)),
             state -> state.filter(condition).isPresent(),
             topic + "-" + partition)
@@ -155,7 +147,7 @@ public final class TidemarkCluster implements AutoCloseable {
    */
   public LostTail awaitLostTail(String topic, int partition) {
     List<LostTail> found =
-        await(
+        Patience.await(
             () ->
                 lostTails().stream()
                     .filter(LostTail::exact)
@@ -197,20 +189,11 @@ public final class TidemarkCluster implements AutoCloseable {
     return new ConsumerGroup(this, view, groupId);
   }
 
-  static <T> T await(Supplier<T> question, Predicate<T> condition, String what) {
-    long giveUpNs = System.nanoTime() + PATIENCE_NS;
-    while (true) {
-      T seen = question.get();
-      if (condition.test(seen)) {
-        return seen;
-      }
-      if (System.nanoTime() - giveUpNs > 0) {
-        throw new AssertionError(
-            "%s did not come to what was waited for within %d s; at last: %s"
-                .formatted(what, PATIENCE_SECONDS, seen));
-      }
-      LockSupport.parkNanos(PAUSE_NS);
-    }
+  /** From now on records what producers are answered, to ask later what became of their writes. */
+  public History recordHistory() {
+    History history = new History(this, disruptions);
+    run(() -> disruptions.begin(history));
+    return history;
   }
 
   // ---- breaking
@@ -311,7 +294,7 @@ public final class TidemarkCluster implements AutoCloseable {
    */
   public void step(int follower) {
     boolean unused =
-        await(
+        Patience.await(
             () -> call(() -> node(follower).stepReplication()),
             stepped -> stepped,
             "an answer to held broker " + follower);
@@ -342,19 +325,24 @@ public final class TidemarkCluster implements AutoCloseable {
    */
   public ClientRequests requests(String api) {
     String known = call(() -> nodes.any().apiName(api));
-    return new ClientRequests(this, new RequestFault.Filter(known, null, 0, null));
+    return new ClientRequests(this, disruptions, new RequestFault.Filter(known, null, 0, null));
   }
 
   String errorName(String error) {
     return call(() -> nodes.any().errorName(error));
   }
 
-  void begin(RequestFault fault) {
-    run(() -> disruptions.begin(fault));
+  /**
+   * Refuses all that producers of this {@code client.id} send with PRODUCER_FENCED, as if a
+   * successor had taken their place, until the fault is closed.
+   */
+  public Fault fenceProducer(String clientId) {
+    return requests("PRODUCE").of(clientId).refuseNext(Integer.MAX_VALUE, "PRODUCER_FENCED");
   }
 
-  void end(RequestFault fault) {
-    run(() -> disruptions.end(fault));
+  /** Holds high watermarks and changes of ISRs. */
+  public ReplicationHolds replication() {
+    return new ReplicationHolds(this, disruptions);
   }
 
   /** The network between two brokers. */

@@ -20,6 +20,7 @@ public final class TidemarkClusterBuilder {
   private static final int MAX_BROKERS = 9;
   private static final int MAX_REPLICAS = 3;
   private static final int MAX_PORT = 65_535;
+  private static final Path SHARED_MEMORY = Path.of("/dev/shm");
   private static final Set<Integer> VOTERS = Set.of(1, 3, 5);
   private static final List<String> TAKEN_LISTENERS =
       List.of(ClusterNodes.CLIENTS, ClusterNodes.CONTROLLER);
@@ -45,6 +46,7 @@ public final class TidemarkClusterBuilder {
   private int brokers = 1;
   private int voters = 1;
   private int port;
+  private boolean inMemory;
   private @Nullable Path folder;
   private List<String> racks = List.of();
   private List<String> listeners = List.of();
@@ -88,6 +90,18 @@ public final class TidemarkClusterBuilder {
   /** Keeps the data in a folder that is new or empty, and leaves them there at the end. */
   public TidemarkClusterBuilder folder(Path kept) {
     folder = kept;
+    return this;
+  }
+
+  /**
+   * Keeps the data in memory instead of a {@link #folder}: outside the heap, in {@code /dev/shm},
+   * of which a container may have as little as 64 MB. They outlive a restart of a broker and go
+   * with the cluster. Where the system has no such place they are in a temporary folder that is
+   * never synced, as by default.
+   */
+  public TidemarkClusterBuilder inMemory() {
+    inMemory = true;
+    folder = null;
     return this;
   }
 
@@ -157,7 +171,7 @@ public final class TidemarkClusterBuilder {
     try {
       requireFreePorts();
       Path kept = folder;
-      Path root = kept == null ? Files.createTempDirectory("tidemark-test-") : kept;
+      Path root = kept == null ? temporaryFolder() : kept;
       requireUnused(root);
       ClusterNodes nodes =
           new ClusterNodes(engine, root, kept == null, engine.newId(), Map.copyOf(settings));
@@ -169,7 +183,7 @@ public final class TidemarkClusterBuilder {
         }
         cluster.createTopicsOfStart();
         return cluster;
-      } catch (IOException | InterruptedException | RuntimeException e) {
+      } catch (IOException | InterruptedException | RuntimeException | AssertionError e) {
         try {
           cluster.close();
         } catch (RuntimeException alsoFailed) {
@@ -183,6 +197,13 @@ public final class TidemarkClusterBuilder {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted while the cluster started", e);
     }
+  }
+
+  private Path temporaryFolder() throws IOException {
+    String prefix = "tidemark-test-";
+    return inMemory && Files.isWritable(SHARED_MEMORY)
+        ? Files.createTempDirectory(SHARED_MEMORY, prefix)
+        : Files.createTempDirectory(prefix);
   }
 
   private List<NewTopic> topicsOfStart() {

@@ -2,7 +2,6 @@ package dev.tidemark.testkit;
 
 import java.lang.reflect.AnnotatedElement;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -28,7 +27,8 @@ final class TidemarkExtension implements ParameterResolver, BeforeAllCallback, B
 
   /** What is asked for; equal where the words are. */
   private record Wanted(
-      @Nullable Class<?> ofClass,
+      String owner,
+      boolean inMemory,
       int brokers,
       int voters,
       List<String> racks,
@@ -36,7 +36,7 @@ final class TidemarkExtension implements ParameterResolver, BeforeAllCallback, B
       List<String> settings) {}
 
   /** Where a cluster is kept, and under which words. */
-  private record Place(Store store, Wanted wanted, Tidemark.Reset reset) {}
+  private record Place(Store store, Wanted wanted, Tidemark asked) {}
 
   @Override
   public void beforeAll(ExtensionContext context) {
@@ -52,7 +52,7 @@ final class TidemarkExtension implements ParameterResolver, BeforeAllCallback, B
 
   private static void reset(Place place, Tidemark.Reset now) {
     Running running = place.store.get(place.wanted, Running.class);
-    if (place.reset == now && running != null) {
+    if (place.asked.reset() == now && running != null) {
       running.cluster.reset();
     }
   }
@@ -74,41 +74,50 @@ final class TidemarkExtension implements ParameterResolver, BeforeAllCallback, B
     }
     return type == String.class
         ? cluster.bootstrapServers()
-        : InjectedClients.of(context.getStore(CLUSTERS)).open(type, cluster.bootstrapServers());
+        : InjectedClients.of(context.getStore(CLUSTERS), context.getUniqueId())
+            .open(type, cluster.bootstrapServers());
   }
 
   private static TidemarkCluster cluster(ExtensionContext context) {
     Place place = place(context);
+    if (place.asked.scope() == Tidemark.Scope.METHOD && context.getTestMethod().isEmpty()) {
+      throw new IllegalStateException(
+          "with scope METHOD there is no cluster outside a test; ask for it in the test or in @BeforeEach, or take scope CLASS");
+    }
     return place.store.getOrComputeIfAbsent(place.wanted, TidemarkExtension::start, Running.class)
         .cluster;
   }
 
   private static Place place(ExtensionContext context) {
-    ExtensionContext ofClass = context;
-    while (!isAnnotated(ofClass)) {
-      ofClass =
-          ofClass
+    ExtensionContext annotated = context;
+    while (!isAnnotated(annotated)) {
+      annotated =
+          annotated
               .getParent()
               .orElseThrow(() -> new IllegalStateException("the class has no @Tidemark"));
     }
-    Class<?> test = ofClass.getRequiredTestClass();
-    Tidemark asked = test.getAnnotation(Tidemark.class);
-    boolean shared = asked.scope() == Tidemark.Scope.JVM;
+    Tidemark asked = annotated.getElement().orElseThrow().getAnnotation(Tidemark.class);
+    ExtensionContext owner =
+        switch (asked.scope()) {
+          case METHOD -> context;
+          case CLASS -> annotated;
+          case JVM -> context.getRoot();
+        };
     Wanted wanted =
         new Wanted(
-            shared ? null : test,
+            owner.getUniqueId(),
+            asked.inMemory(),
             asked.brokers(),
             asked.voters(),
             List.of(asked.racks()),
             List.of(asked.topics()),
             List.of(asked.settings()));
-    Store store = (shared ? ofClass.getRoot() : ofClass).getStore(CLUSTERS);
-    return new Place(store, wanted, asked.reset());
+    return new Place(owner.getStore(CLUSTERS), wanted, asked);
   }
 
   private static boolean isAnnotated(ExtensionContext context) {
     AnnotatedElement element = context.getElement().orElse(null);
-    return element instanceof Class<?> test && test.isAnnotationPresent(Tidemark.class);
+    return element != null && element.isAnnotationPresent(Tidemark.class);
   }
 
   private static Running start(Wanted wanted) {
@@ -117,6 +126,9 @@ final class TidemarkExtension implements ParameterResolver, BeforeAllCallback, B
             .brokers(wanted.brokers)
             .voters(wanted.voters)
             .racks(wanted.racks.toArray(String[]::new));
+    if (wanted.inMemory) {
+      builder.inMemory();
+    }
     for (String setting : wanted.settings) {
       int equals = setting.indexOf('=');
       if (equals < 1) {

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Test;
 
@@ -50,6 +52,27 @@ class ApplicationTimeIT {
     assertThat(cluster.records("news", 0, 1)).hasSize(1);
     cluster.time().advance(Duration.ofHours(1));
     assertThat(cluster.records("news", 0, 1)).isEmpty();
+  }
+
+  @Test
+  @Tidemark(topics = "orders")
+  void anIdleProducerIsForgottenAfterADay(
+      TidemarkCluster cluster, Admin admin, Producer<String, String> producer) throws Exception {
+    producer.send(new ProducerRecord<>("orders", "its last")).get();
+    cluster.time().advance(Duration.ofHours(23));
+    assertThat(producers(admin)).isEqualTo(1);
+    cluster.time().advance(Duration.ofHours(2));
+    assertThat(producers(admin)).isZero();
+  }
+
+  private static int producers(Admin admin) throws Exception {
+    var orders = new TopicPartition("orders", 0);
+    return admin
+        .describeProducers(List.of(orders))
+        .partitionResult(orders)
+        .get()
+        .activeProducers()
+        .size();
   }
 
   private static KafkaConsumer<String, String> consumer(String servers, String clientId) {

@@ -153,4 +153,22 @@ class BrokenClusterIT {
     cluster.elect(topic, 0, follower);
     assertThat(cluster.await(topic, 0, PartitionState::isWhole)).hasLeader(follower);
   }
+
+  @Test
+  void aThrottledLinkPassesSmallRecordsAndKeepsALargeOneUntilItIsHealed(
+      Producer<String, String> producer) throws Exception {
+    PartitionState state = cluster.state(topic, 0);
+    for (Link link :
+        List.of(
+            cluster.link(state.leader(), state.followers().get(0)),
+            cluster.linkToClients(state.leader()))) {
+      link.throttle(10_000);
+      producer.send(new ProducerRecord<>(topic, "small")).get();
+      var large = producer.send(new ProducerRecord<>(topic, "x".repeat(900_000))); // for 90 s
+      assertThatThrownBy(() -> large.get(300, TimeUnit.MILLISECONDS))
+          .isInstanceOf(java.util.concurrent.TimeoutException.class);
+      link.heal();
+      large.get();
+    }
+  }
 }

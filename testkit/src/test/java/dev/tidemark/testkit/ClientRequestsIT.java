@@ -8,10 +8,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotEnoughReplicasException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -115,5 +117,27 @@ class ClientRequestsIT {
     }
     int leader = cluster.awaitLeader(topic, 0);
     assertThat(cluster.traffic()).contains(new ApiTraffic(leader, "PRODUCE", "counted", 2, 2));
+  }
+
+  @Test
+  void aFencedProducerWritesNothingWhileOthersGoOn(Producer<String, String> successor)
+      throws Exception {
+    try (Fault fence = cluster.fenceProducer("zombie");
+        var zombie = Clients.producer(cluster, Map.of("client.id", "zombie"))) {
+      for (int i = 0; i < 2; i++) {
+        assertThatThrownBy(() -> zombie.send(new ProducerRecord<>(topic, "late")).get())
+            .hasRootCauseInstanceOf(ProducerFencedException.class);
+      }
+      assertThat(successor.send(new ProducerRecord<>(topic, "new")).get().offset()).isZero();
+      assertThat(fence.times()).isPositive();
+    }
+  }
+
+  @Test
+  void aQuestionForProducersIsToldByItsPartition(Admin admin) throws Exception {
+    try (Fault lost = cluster.requests("DESCRIBE_PRODUCERS").about(topic, 0).dropNextAnswers(1)) {
+      admin.describeProducers(List.of(new TopicPartition(topic, 0))).all().get();
+      assertThat(lost.times()).isEqualTo(1);
+    }
   }
 }

@@ -2,17 +2,10 @@ package dev.tidemark.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.lang.management.BufferPoolMXBean;
-import java.lang.management.ManagementFactory;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -33,20 +26,21 @@ class FootprintIT {
     for (int i = 0; i < WARM_UP; i++) {
       cycle(folder.resolve("warm-up-" + i));
     }
-    Set<String> threads = threads();
-    long files = openFiles();
-    long metaspace = metaspace();
-    long heap = heap();
-    long buffers = directBuffers();
+    Footprint before = Footprint.now();
     for (int i = 0; i < CYCLES; i++) {
       cycle(folder.resolve("cycle-" + i));
     }
-    assertThat(threads()).isEqualTo(threads);
-    assertThat(openFiles()).as("open files and sockets").isLessThan(files + CYCLES / 5);
+    Footprint after = Footprint.now();
+    assertThat(after.threads()).hasSameElementsAs(before.threads());
+    assertThat(after.openFiles())
+        .as("open files and sockets")
+        .isLessThan(before.openFiles() + CYCLES / 5);
     // The JVM keeps there what it learns of methods, too; a loader with its classes is 30 MB.
-    assertThat(metaspace() - metaspace).as("bytes of metaspace").isLessThan(10 * MB);
-    assertThat(heap() - heap).as("bytes of heap").isLessThan(5 * MB);
-    assertThat(directBuffers() - buffers).as("bytes of direct buffers").isLessThan(10 * MB);
+    assertThat(after.metaspace() - before.metaspace()).as("bytes of metaspace").isLessThan(10 * MB);
+    assertThat(after.heap() - before.heap()).as("bytes of heap").isLessThan(5 * MB);
+    assertThat(after.directBuffers() - before.directBuffers())
+        .as("bytes of direct buffers")
+        .isLessThan(10 * MB);
   }
 
   /** One is closed in order and keeps its folder, the other ends at once. */
@@ -72,42 +66,9 @@ class FootprintIT {
   void aBrokerTakesLittleHeapAndTheJarLittleRoom() throws Exception {
     try (TidemarkCluster cluster = TidemarkCluster.builder().topic("t", 1).start()) {
       write(cluster);
-      assertThat(heap()).as("bytes of heap").isLessThan(60 * MB);
+      assertThat(Footprint.now().heap()).as("bytes of heap").isLessThan(60 * MB);
     }
     URI jar = TidemarkCluster.class.getProtectionDomain().getCodeSource().getLocation().toURI();
     assertThat(Files.size(Path.of(jar))).as("bytes of the jar").isLessThan(45 * MB);
-  }
-
-  /** Their names without numbers; the JVM's own come and go with its compiler. */
-  private static Set<String> threads() {
-    return Thread.getAllStackTraces().keySet().stream()
-        .map(thread -> thread.getName().replaceAll("\\d+", "N"))
-        .collect(Collectors.toCollection(TreeSet::new));
-  }
-
-  private static long openFiles() throws IOException {
-    try (Stream<Path> all = Files.list(Path.of("/proc/self/fd"))) {
-      return all.count();
-    }
-  }
-
-  private static long metaspace() {
-    return ManagementFactory.getMemoryPoolMXBeans().stream()
-        .filter(pool -> pool.getName().equals("Metaspace"))
-        .mapToLong(pool -> pool.getUsage().getUsed())
-        .sum();
-  }
-
-  private static long heap() {
-    ManagementFactory.getMemoryMXBean().gc();
-    return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
-  }
-
-  /** Where brokers have what they receive. */
-  private static long directBuffers() {
-    return ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
-        .filter(pool -> pool.getName().equals("direct"))
-        .mapToLong(BufferPoolMXBean::getMemoryUsed)
-        .sum();
   }
 }

@@ -60,7 +60,7 @@ class HeldPartitionIT {
         .hasMessageContaining("PRODUCE");
     assertThatThrownBy(() -> cluster.requests("PRODUCE").refuseNext(1, "NO_LEADER"))
         .hasMessageContaining("'NO_LEADER' is no error of Kafka's protocol");
-    assertThatThrownBy(() -> cluster.requests("FETCH").about("orders", 0))
+    assertThatThrownBy(() -> cluster.requests("HEARTBEAT").about("orders", 0))
         .hasMessageContaining("cannot be told by partition");
     assertThatThrownBy(() -> cluster.link(1, 4)).hasMessageContaining("there is no broker 4");
     assertThatThrownBy(() -> cluster.group("readers").expire("me"))

@@ -1,30 +1,29 @@
 package dev.tidemark.testkit;
 
-import java.util.Locale;
+import java.io.IOException;
 
-/** Measures how long clusters take to start and stop; docs/testing.md tells how it is run. */
+/**
+ * Measures for bench/testkit.sh. It prints a line for each cluster: the milliseconds from before
+ * the builder until a write with acks=all is acknowledged, and those of the close.
+ */
 final class StartTimes {
-  private static final int RUNS = 20;
-  private static final double NS_PER_MS = 1e6;
+  private static final long NS_PER_MS = 1_000_000;
 
   private StartTimes() {}
 
-  /** The argument is the number of brokers. */
-  public static void main(String[] args) {
+  /** The arguments are the number of brokers and that of clusters. */
+  public static void main(String[] args) throws IOException {
     int brokers = Integer.parseInt(args[0]);
-    for (int run = 1; run <= RUNS; run++) {
+    for (int left = Integer.parseInt(args[1]); left > 0; left--) {
       long beganNs = System.nanoTime();
-      TidemarkCluster cluster = TidemarkCluster.builder().brokers(brokers).start();
-      long startedNs = System.nanoTime();
-      cluster.close();
+      long readyNs;
+      try (TidemarkCluster cluster =
+          TidemarkCluster.builder().brokers(brokers).topic("orders", 1).start()) {
+        BareWrite.acknowledged(cluster, "orders");
+        readyNs = System.nanoTime();
+      }
       long closedNs = System.nanoTime();
-      System.out.printf(
-          Locale.ROOT,
-          "%2d: %d brokers started in %.0f ms, closed in %.0f ms%n",
-          run,
-          brokers,
-          (startedNs - beganNs) / NS_PER_MS,
-          (closedNs - startedNs) / NS_PER_MS);
+      System.out.println((readyNs - beganNs) / NS_PER_MS + " " + (closedNs - readyNs) / NS_PER_MS);
     }
   }
 }

@@ -1,6 +1,7 @@
 package dev.tidemark.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,11 +10,14 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
 @Tidemark(brokers = 3, topics = "orders", settings = "num.partitions=4")
 class TidemarkExtensionIT {
   private static final long PATIENCE_NS = 20_000_000_000L;
+  private static final List<Consumer<String, String>> EARLIER = new ArrayList<>();
 
   private final TidemarkCluster ofClass;
 
@@ -47,5 +51,17 @@ class TidemarkExtensionIT {
       throws Exception {
     producer.send(new ProducerRecord<>("made-by-the-first-record", 3, null, "hello")).get();
     assertThat(cluster.awaitLeader("made-by-the-first-record", 3)).isBetween(1, 3);
+  }
+
+  /** The class has a client, too, which lives longer. */
+  @BeforeAll
+  static void aClassAsksForAClient(Admin admin) throws Exception {
+    assertThat(admin.listTopics().names().get()).contains("orders");
+  }
+
+  @RepeatedTest(2)
+  void theClientsOfATestAreClosedWithIt(Consumer<String, String> consumer) {
+    EARLIER.forEach(one -> assertThatThrownBy(one::assignment).hasMessageContaining("closed"));
+    EARLIER.add(consumer);
   }
 }

@@ -26,10 +26,7 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.AbstractResponse;
-import org.apache.kafka.common.requests.ResponseHeader;
 import org.jspecify.annotations.Nullable;
 
 /** Asks a cluster as clients do. Kafka's own client would take longer to begin than to ask. */
@@ -120,8 +117,7 @@ final class ClusterCalls {
     OutboundFrame frame = RequestEncoder.encode(api, version, CORRELATION_ID, CLIENT_ID, request);
     ByteBuffer answer =
         LoneCall.send(HOST, port, ((OutboundFrame.Bytes) frame.parts().get(0)).buffer());
-    ResponseHeader unused = ResponseHeader.parse(answer, api.responseHeaderVersion(version));
-    return AbstractResponse.parseResponse(api, new ByteBufferAccessor(answer), version).data();
+    return Frames.response(api, version, answer);
   }
 
   List<LostTail> lostTails() throws IOException {

@@ -37,15 +37,15 @@ public final class EmbeddedEngine implements Engine {
             voters.isEmpty() ? FormatOptions.Voters.DEFAULT : FormatOptions.Voters.LISTED,
             voters);
     NodeSurroundings around =
-        new NodeSurroundings(controllerPorts(settings), disk(Path.of(settings.get("log.dirs"))));
+        new NodeSurroundings(
+            Integer.parseInt(settings.getOrDefault("node.id", "0")),
+            controllerPorts(settings),
+            disk(Path.of(settings.get("log.dirs"))));
     Thread caller = Thread.currentThread();
     ClassLoader before = caller.getContextClassLoader();
     caller.setContextClassLoader(EmbeddedEngine.class.getClassLoader());
     try {
-      return new EmbeddedNode(
-          BrokerProcess.start(settings, format, around),
-          around,
-          Integer.parseInt(settings.getOrDefault("node.id", "0")));
+      return new EmbeddedNode(BrokerProcess.start(settings, format, around), around);
     } finally {
       caller.setContextClassLoader(before);
     }

@@ -11,9 +11,9 @@ import dev.tidemark.testkit.GroupState;
 import dev.tidemark.testkit.LostTail;
 import dev.tidemark.testkit.StoredRecord;
 import dev.tidemark.testkit.spi.EngineNode;
+import dev.tidemark.testkit.spi.Interception;
 import dev.tidemark.testkit.spi.KnownPartition;
 import dev.tidemark.testkit.spi.LinkState;
-import dev.tidemark.testkit.spi.RequestFault;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
@@ -34,13 +34,11 @@ final class EmbeddedNode implements EngineNode {
 
   private final BrokerProcess process;
   private final NodeSurroundings around;
-  private final int id;
   private volatile @Nullable Freeze freeze;
 
-  EmbeddedNode(BrokerProcess process, NodeSurroundings around, int id) {
+  EmbeddedNode(BrokerProcess process, NodeSurroundings around) {
     this.process = process;
     this.around = around;
-    this.id = id;
   }
 
   @Override
@@ -129,13 +127,13 @@ final class EmbeddedNode implements EngineNode {
   }
 
   /** False without a replica here. */
-  private boolean onPartition(String topic, int partition, Predicate<HeldPartitions.Key> action)
+  private boolean onPartition(String topic, int partition, Predicate<PartitionId> action)
       throws IOException, InterruptedException {
     return process.ask(
         insight -> {
           PartitionReplica replica = insight.replica(topic, partition);
           return replica != null
-              && action.test(new HeldPartitions.Key(replica.log().id().topicId(), partition));
+              && action.test(new PartitionId(replica.log().id().topicId(), partition));
         });
   }
 
@@ -157,18 +155,13 @@ final class EmbeddedNode implements EngineNode {
   }
 
   @Override
-  public void faults(List<RequestFault> all) throws IOException, InterruptedException {
+  public void intercept(Interception all) throws IOException, InterruptedException {
     boolean unused =
         process.ask(
             insight -> {
-              around
-                  .served()
-                  .faults(
-                      all,
-                      topicId -> {
-                        TopicImage topic = insight.applied().topics().getTopic(topicId);
-                        return topic == null ? null : topic.name();
-                      });
+              TopicNames names = TopicNames.knownTo(insight);
+              around.dataLinks().news().set(all.holds(), names);
+              around.served().intercept(all, names);
               return true;
             });
   }
@@ -282,7 +275,7 @@ final class EmbeddedNode implements EngineNode {
 
   @Override
   public List<ApiTraffic> traffic() throws IOException, InterruptedException {
-    return process.ask(insight -> around.served().traffic(id));
+    return process.ask(insight -> around.served().traffic());
   }
 
   @Override
@@ -330,6 +323,11 @@ final class EmbeddedNode implements EngineNode {
   @Override
   public void removeMember(String groupId, String memberId) throws IOException {
     new GroupCalls(calls()).remove(groupId, memberId);
+  }
+
+  @Override
+  public void rebalance(String groupId) throws IOException {
+    new GroupCalls(calls()).rebalance(groupId);
   }
 
   @Override

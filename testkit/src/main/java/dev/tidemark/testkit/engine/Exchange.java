@@ -10,11 +10,14 @@ import dev.tidemark.testkit.spi.RequestFault.Kind;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.function.Function;
-import org.apache.kafka.common.Uuid;
+import java.util.Set;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -24,13 +27,20 @@ final class Exchange {
   private static final int VERSION_AT = 2;
   private static final int ID_AT = 4;
   private static final int CLIENT_AT = 8;
+  private static final Set<Errors> OF_FETCH_SESSIONS =
+      Set.of(
+          Errors.FETCH_SESSION_ID_NOT_FOUND,
+          Errors.INVALID_FETCH_SESSION_EPOCH,
+          Errors.FETCH_SESSION_TOPIC_ID_ERROR);
 
+  private final ServedRequests served;
   private final ApiKeys api;
   private final short version;
   private final int id;
   private final String clientId;
   private @Nullable ReceivedRequest request;
-  private @Nullable NamedPartitions partitions;
+  private NamedPartitions partitions = NamedPartitions.NONE;
+  private @Nullable SentRecords sent;
   private @Nullable RequestFault fault;
   private @Nullable RequestFault heldBy;
   private @Nullable OutboundFrame error;
@@ -38,7 +48,8 @@ final class Exchange {
   private boolean waits;
   private boolean due;
 
-  private Exchange(ApiKeys api, short version, int id, String clientId) {
+  private Exchange(ServedRequests served, ApiKeys api, short version, int id, String clientId) {
+    this.served = served;
     this.api = api;
     this.version = version;
     this.id = id;
@@ -46,18 +57,19 @@ final class Exchange {
   }
 
   /** Reads only the header; a frame that has none is left to the node. */
-  static Exchange begin(InboundFrame frame) {
+  static Exchange begin(InboundFrame frame, ServedRequests served) {
     ByteBuffer bytes = frame.buffer();
     int at = bytes.position();
     boolean hasHeader =
         bytes.remaining() >= CLIENT_AT + Short.BYTES && ApiKeys.hasId(bytes.getShort(at));
     if (!hasHeader) {
-      return new Exchange(ApiKeys.API_VERSIONS, (short) 0, 0, "");
+      return new Exchange(served, ApiKeys.API_VERSIONS, (short) 0, 0, "");
     }
     int length = Math.max(0, bytes.getShort(at + CLIENT_AT));
     byte[] name = new byte[Math.min(length, bytes.remaining() - CLIENT_AT - Short.BYTES)];
     bytes.duplicate().position(at + CLIENT_AT + Short.BYTES).get(name);
     return new Exchange(
+        served,
         ApiKeys.forId(bytes.getShort(at)),
         bytes.getShort(at + VERSION_AT),
         bytes.getInt(at + ID_AT),
@@ -83,23 +95,54 @@ final class Exchange {
 
   // ---- the request
 
-  /** Finds the fault that is for this request, while its bytes are there. */
-  void meet(
-      List<RequestFault> faults, Function<Uuid, @Nullable String> topicNames, InboundFrame frame) {
-    if (faults.stream().noneMatch(one -> one.filter().api().equals(api.name()))) {
-      return;
+  /**
+   * Takes from the request what may be needed later, while its bytes are there. Each fetch is read,
+   * since later ones build on it.
+   *
+   * @param fetched what the last fetch on the connection was about
+   * @return the same after this request
+   */
+  NamedPartitions read(InboundFrame frame, NamedPartitions fetched) {
+    boolean isRecorded = api == ApiKeys.PRODUCE && served.recordsWrites();
+    if (api != ApiKeys.FETCH
+        && !isRecorded
+        && served.faults().stream().noneMatch(one -> one.filter().api().equals(api.name()))) {
+      return fetched;
     }
-    ReceivedRequest received = ReceivedRequest.parse(frame.buffer().duplicate());
+    ReceivedRequest received;
+    try {
+      received = ReceivedRequest.parse(frame.buffer().duplicate());
+    } catch (KafkaException e) {
+      return fetched; // the node finds the same, and says so
+    }
     request = received;
-    if (!hasAnswer()) {
+    if (received.body().data() instanceof FetchRequestData fetch) {
+      partitions = fetched.followedBy(fetch);
+      return partitions;
+    }
+    partitions = NamedPartitions.of(received.body().data());
+    if (isRecorded) {
+      sent = new SentRecords((ProduceRequest) received.body(), clientId, served.topicNames());
+    }
+    return fetched;
+  }
+
+  /** Null unless it is a produce that is recorded. */
+  @Nullable SentRecords sent() {
+    return sent;
+  }
+
+  /** Finds the fault that is for this request. */
+  void meet() {
+    ReceivedRequest received = request;
+    if (received == null || !hasAnswer()) {
       return;
     }
-    partitions = NamedPartitions.of(received.body(), topicNames);
-    for (RequestFault one : faults) {
+    for (RequestFault one : served.faults()) {
       if (fault == null && one.kind() != Kind.HOLD && concerns(one) && one.take()) {
         fault = one;
         if (!one.error().isEmpty()) {
-          error = error(received, Errors.valueOf(one.error()));
+          error = error(received, Errors.valueOf(one.error()), one.filter());
         }
       }
     }
@@ -113,12 +156,36 @@ final class Exchange {
     return filter.api().equals(api.name())
         && (filter.clientId() == null || filter.clientId().equals(clientId))
         && (filter.topic() == null
-            || (partitions != null && partitions.have(filter.topic(), filter.partition())));
+            || partitions.have(filter.topic(), filter.partition(), served.topicNames()));
   }
 
-  private OutboundFrame error(ReceivedRequest received, Errors what) {
-    AbstractResponse response = received.body().getErrorResponse(0, what.exception());
-    return ResponseEncoder.encode(api, version, id, response.data());
+  private OutboundFrame error(ReceivedRequest received, Errors what, RequestFault.Filter filter) {
+    ApiMessage response =
+        api == ApiKeys.FETCH && !OF_FETCH_SESSIONS.contains(what)
+            ? fetchError(what, filter)
+            : received.body().getErrorResponse(0, what.exception()).data();
+    return ResponseEncoder.encode(api, version, id, response);
+  }
+
+  /**
+   * A consumer acts only on errors of partitions. The answer names no session, so it begins a new
+   * one.
+   */
+  private FetchResponseData fetchError(Errors what, RequestFault.Filter filter) {
+    FetchResponseData response = new FetchResponseData();
+    for (NamedPartitions.Named one : partitions.all()) {
+      boolean fails =
+          filter.topic() == null || one.is(filter.topic(), filter.partition(), served.topicNames());
+      var data = FetchResponse.partitionResponse(one.partition(), fails ? what : Errors.NONE);
+      response
+          .responses()
+          .add(
+              new FetchResponseData.FetchableTopicResponse()
+                  .setTopic(one.topic())
+                  .setTopicId(one.topicId())
+                  .setPartitions(List.of(data)));
+    }
+    return response;
   }
 
   /** False of a produce with acks=0, as far as that was looked at. */

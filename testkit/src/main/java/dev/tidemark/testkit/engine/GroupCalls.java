@@ -11,6 +11,8 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -20,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 /** Asks one broker about groups, be their members of the old or the new protocol (KIP-848). */
 final class GroupCalls {
   private static final int LEAVES = -1;
+
+  /** Of the member that comes and goes; the default of consumers, so brokers take it. */
+  private static final int SESSION_MS = 45_000;
 
   private final ClusterCalls calls;
 
@@ -33,11 +38,15 @@ final class GroupCalls {
     if (newer.errorCode() == Errors.NONE.code()) {
       return state(newer);
     }
+    var group = classic(groupId);
+    return group.errorCode() == Errors.NONE.code() ? state(group) : null;
+  }
+
+  private DescribeGroupsResponseData.DescribedGroup classic(String groupId) throws IOException {
     var request = new DescribeGroupsRequestData().setGroups(List.of(groupId));
     var response =
         (DescribeGroupsResponseData) calls.ask(ApiKeys.DESCRIBE_GROUPS, (short) 5, request);
-    var group = response.groups().get(0);
-    return group.errorCode() == Errors.NONE.code() ? state(group) : null;
+    return response.groups().get(0);
   }
 
   private ConsumerGroupDescribeResponseData.DescribedGroup newer(String groupId)
@@ -86,6 +95,49 @@ final class GroupCalls {
         : ConsumerProtocol.deserializeAssignment(ByteBuffer.wrap(assignment)).partitions().stream()
             .map(Object::toString)
             .toList();
+  }
+
+  /** A member comes and goes before it is given anything. */
+  void rebalance(String groupId) throws IOException {
+    boolean isNewer = newer(groupId).errorCode() == Errors.NONE.code();
+    remove(groupId, isNewer ? joinNewer(groupId) : joinClassic(groupId));
+  }
+
+  private String joinNewer(String groupId) throws IOException {
+    var request =
+        new ConsumerGroupHeartbeatRequestData()
+            .setGroupId(groupId)
+            .setRebalanceTimeoutMs(SESSION_MS)
+            .setSubscribedTopicNames(List.of())
+            .setTopicPartitions(List.of());
+    var response =
+        (ConsumerGroupHeartbeatResponseData)
+            calls.ask(ApiKeys.CONSUMER_GROUP_HEARTBEAT, (short) 0, request);
+    ClusterCalls.require(
+        "group " + groupId + " cannot be rebalanced",
+        response.errorCode(),
+        response.errorMessage());
+    return response.memberId();
+  }
+
+  /** Only the first half of a join, which gives an id and waits for nobody (KIP-394). */
+  private String joinClassic(String groupId) throws IOException {
+    var group = classic(groupId);
+    var request =
+        new JoinGroupRequestData()
+            .setGroupId(groupId)
+            .setSessionTimeoutMs(SESSION_MS)
+            .setRebalanceTimeoutMs(SESSION_MS)
+            .setProtocolType(group.protocolType());
+    request
+        .protocols()
+        .add(new JoinGroupRequestData.JoinGroupRequestProtocol().setName(group.protocolData()));
+    var response = (JoinGroupResponseData) calls.ask(ApiKeys.JOIN_GROUP, (short) 9, request);
+    if (response.errorCode() != Errors.MEMBER_ID_REQUIRED.code()) {
+      ClusterCalls.require(
+          "group " + groupId + " cannot be rebalanced", response.errorCode(), null);
+    }
+    return response.memberId();
   }
 
   /** Has a member leave. */

@@ -5,23 +5,18 @@ import dev.tidemark.env.OutboundFrame;
 import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.protocol.FetchedPartitionData;
 import dev.tidemark.protocol.ReceivedRequest;
-import dev.tidemark.protocol.RequestEncoder;
-import dev.tidemark.protocol.ResponseEncoder;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.FetchResponse;
-import org.apache.kafka.common.requests.ResponseHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,13 +28,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class HeldPartitions {
   /** How long fetches wait at a leader while a partition is held: its release waits for one. */
-  private static final int MAX_WAIT_MS = 20;
+  static final int MAX_WAIT_MS = 20;
 
   private static final int LENGTH_BYTES = 4;
 
-  private final Map<Key, Held> held = new LinkedHashMap<>();
-
-  record Key(Uuid topicId, int partition) {}
+  private final Map<PartitionId, Held> held = new LinkedHashMap<>();
 
   /** What is kept of one. */
   private static final class Held {
@@ -54,11 +47,11 @@ final class HeldPartitions {
     }
   }
 
-  void hold(Key key) {
+  void hold(PartitionId key) {
     held.computeIfAbsent(key, one -> new Held()).released = false;
   }
 
-  void release(Key key) {
+  void release(PartitionId key) {
     Held one = held.get(key);
     if (one != null) {
       one.released = true;
@@ -71,7 +64,7 @@ final class HeldPartitions {
   }
 
   /** Lets the next batch through; false when the partition is not held. */
-  boolean step(Key key) {
+  boolean step(PartitionId key) {
     Held one = held.get(key);
     if (one == null || one.released) {
       return false;
@@ -113,14 +106,13 @@ final class HeldPartitions {
               topic ->
                   topic
                       .partitions()
-                      .forEach(one -> onTold(new Key(topic.topicId(), one.partition()))));
+                      .forEach(one -> onTold(new PartitionId(topic.topicId(), one.partition()))));
       fetch.setMaxWaitMs(Math.min(MAX_WAIT_MS, fetch.maxWaitMs()));
-      return RequestEncoder.encode(
-          ApiKeys.FETCH, version, fetchId, request.header().clientId(), fetch);
+      return Frames.of(request);
     }
 
     /** The follower tells where it is, so the leader answers anew. */
-    private void onTold(Key key) {
+    private void onTold(PartitionId key) {
       Held one = held.get(key);
       if (one != null) {
         one.forget();
@@ -134,21 +126,19 @@ final class HeldPartitions {
       if (held.isEmpty() || bytes.getInt(bytes.position()) != fetchId) {
         return frame;
       }
-      ResponseHeader unused =
-          ResponseHeader.parse(bytes, ApiKeys.FETCH.responseHeaderVersion(version));
-      FetchResponseData answer = FetchResponse.parse(new ByteBufferAccessor(bytes), version).data();
+      var answer = (FetchResponseData) Frames.response(ApiKeys.FETCH, version, bytes);
       keep(answer);
       putBack(answer);
-      ByteBuffer changed = flat(ResponseEncoder.encode(ApiKeys.FETCH, version, fetchId, answer));
+      InboundFrame changed = Frames.arrived(ApiKeys.FETCH, version, fetchId, answer);
       frame.release();
-      return new HeapFrame(changed);
+      return changed;
     }
 
     private void keep(FetchResponseData answer) {
       for (FetchableTopicResponse topic : answer.responses()) {
         List<PartitionData> others = new ArrayList<>();
         for (PartitionData data : topic.partitions()) {
-          Held one = held.get(new Key(topic.topicId(), data.partitionIndex()));
+          Held one = held.get(new PartitionId(topic.topicId(), data.partitionIndex()));
           if (one == null) {
             others.add(data);
           } else if (one.kept == null || FetchResponse.recordsSize(data) > 0) {
@@ -181,7 +171,7 @@ final class HeldPartitions {
     }
   }
 
-  private static void add(FetchResponseData answer, Key key, PartitionData data) {
+  private static void add(FetchResponseData answer, PartitionId key, PartitionData data) {
     answer
         .responses()
         .add(
@@ -207,20 +197,5 @@ final class HeldPartitions {
       data.setRecords(MemoryRecords.readableRecords(records.slice(records.position(), bytes)));
     }
     return data;
-  }
-
-  /** The bytes behind the length. */
-  private static ByteBuffer flat(OutboundFrame frame) {
-    ByteBuffer bytes = ByteBuffer.allocate(frame.length());
-    for (OutboundFrame.Part part : frame.parts()) {
-      bytes.put(((OutboundFrame.Bytes) part).buffer().duplicate());
-    }
-    return bytes.flip().position(LENGTH_BYTES).slice();
-  }
-
-  /** A frame in memory that nobody waits for. */
-  private record HeapFrame(ByteBuffer buffer) implements InboundFrame {
-    @Override
-    public void release() {}
   }
 }

@@ -1,26 +1,44 @@
 package dev.tidemark.testkit.engine;
 
+import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
+import dev.tidemark.testkit.spi.LinkState;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import org.jspecify.annotations.Nullable;
 
 /** One direction of a connection: what comes passes at once, late, or when it is open again. */
 final class Lane {
-  private final Timers timers;
+  private static final long NS_PER_MS = 1_000_000;
+  private static final long NS_PER_SECOND = 1_000_000_000;
+
+  private final Shard shard;
   private final Queue<Waiting> waiting = new ArrayDeque<>();
+  private LinkState state = LinkState.SOUND;
   private boolean closed;
-  private long delayMs;
+  private Timers.@Nullable Timer next;
+
+  /** When all that has come so far has been sent, at the rate of a throttle. */
+  private long freeNs;
 
   /** Something on its way, to be passed on or dropped. */
-  private record Waiting(Runnable pass, Runnable drop) {}
+  private record Waiting(long dueNs, Runnable pass, Runnable drop) {}
 
-  Lane(Timers timers) {
-    this.timers = timers;
+  Lane(Shard shard) {
+    this.shard = shard;
+    this.freeNs = shard.clock().monotonicNs();
   }
 
-  void set(boolean nothingPasses, long lateByMs) {
-    closed = nothingPasses;
-    delayMs = lateByMs;
+  /** A change lets all pass that waits, unless the link is cut or {@code held}. */
+  void set(LinkState newState, boolean held) {
+    boolean closes = newState.cut() || held;
+    if (closes == closed && newState.equals(state)) {
+      return;
+    }
+    state = newState;
+    closed = closes;
+    freeNs = shard.clock().monotonicNs();
+    cancelTimer();
     while (!closed && !waiting.isEmpty()) {
       waiting.remove().pass.run();
     }
@@ -35,26 +53,36 @@ final class Lane {
     return first != null;
   }
 
-  void pass(Runnable pass, Runnable drop) {
-    if (!closed && delayMs == 0 && waiting.isEmpty()) {
-      pass.run();
-      return;
-    }
-    waiting.add(new Waiting(pass, drop));
-    if (!closed) {
-      timers.schedule(delayMs, this::passNext);
+  void pass(int bytes, Runnable pass, Runnable drop) {
+    freeNs =
+        Math.max(freeNs, shard.clock().monotonicNs())
+            + bytes * NS_PER_SECOND / state.bytesPerSecond();
+    waiting.add(new Waiting(freeNs + state.delayMs() * NS_PER_MS, pass, drop));
+    passDue();
+  }
+
+  private void passDue() {
+    while (!closed && !waiting.isEmpty()) {
+      cancelTimer();
+      long leftNs = waiting.element().dueNs - shard.clock().monotonicNs();
+      if (leftNs > 0) {
+        next = shard.timers().schedule(leftNs / NS_PER_MS + 1, this::passDue);
+        return;
+      }
+      waiting.remove().pass.run();
     }
   }
 
-  /** Each timer stands for one that waits, whichever: their order is kept. */
-  private void passNext() {
-    if (!closed && !waiting.isEmpty()) {
-      waiting.remove().pass.run();
+  private void cancelTimer() {
+    if (next != null) {
+      next.cancel();
+      next = null;
     }
   }
 
   /** The connection has ended, and with it what was on its way. */
   void drop() {
+    cancelTimer();
     waiting.forEach(one -> one.drop.run());
     waiting.clear();
   }

@@ -1,52 +1,104 @@
 package dev.tidemark.testkit.engine;
 
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
-import java.util.function.Function;
-import org.apache.kafka.common.TopicPartition;
+import java.util.function.ToIntFunction;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DescribeProducersRequestData;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.requests.AbstractRequest;
-import org.jspecify.annotations.Nullable;
+import org.apache.kafka.common.protocol.ApiMessage;
 
-/** The partitions that a request is about; newer versions of some name topics by their ids. */
-record NamedPartitions(Set<TopicPartition> all) {
-  static NamedPartitions of(AbstractRequest request, Function<Uuid, @Nullable String> names) {
-    Set<TopicPartition> all = new LinkedHashSet<>();
-    if (request.data() instanceof ProduceRequestData produce) {
-      produce
-          .topicData()
-          .forEach(
-              topic -> {
-                String name = name(topic.name(), topic.topicId(), names);
-                topic
-                    .partitionData()
-                    .forEach(one -> all.add(new TopicPartition(name, one.index())));
-              });
-    } else if (request.data() instanceof ListOffsetsRequestData offsets) {
-      for (var topic : offsets.topics()) {
-        topic
-            .partitions()
-            .forEach(one -> all.add(new TopicPartition(topic.name(), one.partitionIndex())));
-      }
-    } else if (request.data() instanceof OffsetCommitRequestData commit) {
-      for (var topic : commit.topics()) {
-        String name = name(topic.name(), topic.topicId(), names);
-        topic.partitions().forEach(one -> all.add(new TopicPartition(name, one.partitionIndex())));
+/** The partitions that a request is about. */
+final class NamedPartitions {
+  /** Of a request that was not looked at. */
+  static final NamedPartitions NONE = new NamedPartitions();
+
+  private final Set<Named> all = new LinkedHashSet<>();
+
+  /** As a request names it: the topic by its name or, in newer versions, by its id. */
+  record Named(String topic, Uuid topicId, int partition) {
+    boolean is(String wanted, int wantedPartition, TopicNames names) {
+      return partition == wantedPartition && names.of(topic, topicId).equals(wanted);
+    }
+  }
+
+  private NamedPartitions() {}
+
+  /** Of any request but a fetch; ClientRequests lists the same APIs. */
+  static NamedPartitions of(ApiMessage request) {
+    NamedPartitions named = new NamedPartitions();
+    if (request instanceof ProduceRequestData data) {
+      data.topicData()
+          .forEach(t -> named.add(t.name(), t.topicId(), t.partitionData(), p -> p.index()));
+    } else if (request instanceof ListOffsetsRequestData data) {
+      data.topics().forEach(t -> named.add(t.name(), t.partitions(), p -> p.partitionIndex()));
+    } else if (request instanceof OffsetCommitRequestData data) {
+      data.topics()
+          .forEach(t -> named.add(t.name(), t.topicId(), t.partitions(), p -> p.partitionIndex()));
+    } else if (request instanceof OffsetFetchRequestData data) {
+      named.addAll(data);
+    } else if (request instanceof OffsetDeleteRequestData data) {
+      data.topics().forEach(t -> named.add(t.name(), t.partitions(), p -> p.partitionIndex()));
+    } else if (request instanceof OffsetForLeaderEpochRequestData data) {
+      data.topics().forEach(t -> named.add(t.topic(), t.partitions(), p -> p.partition()));
+    } else if (request instanceof DeleteRecordsRequestData data) {
+      data.topics().forEach(t -> named.add(t.name(), t.partitions(), p -> p.partitionIndex()));
+    } else if (request instanceof DescribeProducersRequestData data) {
+      data.topics().forEach(t -> named.add(t.name(), t.partitionIndexes(), p -> p));
+    }
+    return named;
+  }
+
+  /** Of the fetch that follows this one: within a session it names only what changed (KIP-227). */
+  NamedPartitions followedBy(FetchRequestData fetch) {
+    NamedPartitions next = new NamedPartitions();
+    if (fetch.sessionEpoch() > 0) {
+      next.all.addAll(all);
+    }
+    for (var topic : fetch.forgottenTopicsData()) {
+      topic
+          .partitions()
+          .forEach(one -> next.all.remove(new Named(topic.topic(), topic.topicId(), one)));
+    }
+    fetch
+        .topics()
+        .forEach(t -> next.add(t.topic(), t.topicId(), t.partitions(), p -> p.partition()));
+    return next;
+  }
+
+  /** Who asks for all offsets of a group names none. */
+  private void addAll(OffsetFetchRequestData request) {
+    if (request.topics() != null) {
+      request.topics().forEach(t -> add(t.name(), t.partitionIndexes(), p -> p));
+    }
+    for (var group : request.groups()) {
+      if (group.topics() != null) {
+        group.topics().forEach(t -> add(t.name(), t.topicId(), t.partitionIndexes(), p -> p));
       }
     }
-    return new NamedPartitions(all);
   }
 
-  private static String name(
-      @Nullable String told, Uuid id, Function<Uuid, @Nullable String> names) {
-    String known = told == null || told.isEmpty() ? names.apply(id) : told;
-    return known == null ? "" : known;
+  private <P> void add(String topic, List<P> partitions, ToIntFunction<P> index) {
+    add(topic, Uuid.ZERO_UUID, partitions, index);
   }
 
-  boolean have(String topic, int partition) {
-    return all.contains(new TopicPartition(topic, partition));
+  private <P> void add(String topic, Uuid topicId, List<P> partitions, ToIntFunction<P> index) {
+    partitions.forEach(one -> all.add(new Named(topic, topicId, index.applyAsInt(one))));
+  }
+
+  List<Named> all() {
+    return List.copyOf(all);
+  }
+
+  boolean have(String topic, int partition, TopicNames names) {
+    return all.stream().anyMatch(one -> one.is(topic, partition, names));
   }
 }

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What stands between a node and its network, its clock and its disks while a test has it. */
 final class NodeSurroundings implements Embedding {
+  private final int nodeId;
   private final Set<Integer> controllerPorts;
   private final UnsyncedDisk disk;
   private final List<Shard> shards = new ArrayList<>();
@@ -25,7 +26,8 @@ final class NodeSurroundings implements Embedding {
   private @Nullable MovableTime time;
   private @Nullable MovableTime replicaTime;
 
-  NodeSurroundings(Set<Integer> controllerPorts, UnsyncedDisk disk) {
+  NodeSurroundings(int nodeId, Set<Integer> controllerPorts, UnsyncedDisk disk) {
+    this.nodeId = nodeId;
     this.disk = disk;
     this.controllerPorts = controllerPorts;
   }
@@ -50,7 +52,7 @@ final class NodeSurroundings implements Embedding {
   public Shard dataShard(Shard shard) {
     shards.add(shard);
     dataLinks = new OutgoingLinks(shard, controllerPorts);
-    served = new ServedRequests(shard);
+    served = new ServedRequests(nodeId, shard);
     MovableTime applications = new MovableTime(shard);
     MovableTime replicas = new MovableTime(shard);
     time = applications;

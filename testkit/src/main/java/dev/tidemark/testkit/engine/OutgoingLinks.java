@@ -21,6 +21,7 @@ final class OutgoingLinks {
   private final Shard shard;
   private final Set<Integer> controllerPorts;
   private final HeldPartitions partitions = new HeldPartitions();
+  private final WithheldNews news = new WithheldNews();
   private final Set<Link> links = new LinkedHashSet<>();
   private final Map<Integer, LinkState> states = new HashMap<>();
   private boolean holdsLeaders;
@@ -36,6 +37,10 @@ final class OutgoingLinks {
 
   HeldPartitions partitions() {
     return partitions;
+  }
+
+  WithheldNews news() {
+    return news;
   }
 
   /** Calls others with {@code dialer}. */
@@ -139,9 +144,10 @@ final class OutgoingLinks {
   /** A connection to another node. */
   private final class Link extends PassedConnection {
     private final int port;
-    private final Lane there = new Lane(shard.timers());
-    private final Lane back = new Lane(shard.timers());
+    private final Lane there = new Lane(shard);
+    private final Lane back = new Lane(shard);
     private final HeldPartitions.Session session = partitions.newSession();
+    private final WithheldNews.Session withheld = news.newSession();
 
     Link(int port, Connection connection) {
       super(connection);
@@ -155,19 +161,22 @@ final class OutgoingLinks {
         return;
       }
       boolean held = holdsLeaders && !controllerPorts.contains(port);
-      there.set(state.cut(), state.delayMs());
-      back.set(state.cut() || held, state.delayMs());
+      there.set(state, false);
+      back.set(state, held);
     }
 
     @Override
     public void send(OutboundFrame frame) {
-      OutboundFrame sent = session.onRequest(frame);
-      there.pass(() -> connection.send(sent), sent::release);
+      OutboundFrame sent = withheld.onRequest(session.onRequest(frame));
+      there.pass(sent.length(), () -> connection.send(sent), sent::release);
     }
 
     @Override
     public void onFrame(Connection from, InboundFrame frame) {
-      back.pass(() -> deliver(session.onAnswer(frame)), frame::release);
+      back.pass(
+          frame.buffer().remaining(),
+          () -> deliver(session.onAnswer(withheld.onAnswer(frame))),
+          frame::release);
     }
 
     @Override

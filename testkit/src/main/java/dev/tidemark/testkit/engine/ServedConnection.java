@@ -22,6 +22,7 @@ final class ServedConnection extends PassedConnection {
   private final Lane there;
   private final Lane back;
   private final Queue<Exchange> exchanges = new ArrayDeque<>();
+  private NamedPartitions fetched = NamedPartitions.NONE;
   private boolean isKnown;
   private boolean isClient;
   private boolean ending;
@@ -29,8 +30,8 @@ final class ServedConnection extends PassedConnection {
   ServedConnection(Connection connection, ServedRequests served) {
     super(connection);
     this.served = served;
-    this.there = new Lane(served.shard().timers());
-    this.back = new Lane(served.shard().timers());
+    this.there = new Lane(served.shard());
+    this.back = new Lane(served.shard());
   }
 
   /** Takes over how well clients are heard. */
@@ -41,8 +42,8 @@ final class ServedConnection extends PassedConnection {
         close();
         return;
       }
-      there.set(state.cut(), state.delayMs());
-      back.set(state.cut(), state.delayMs());
+      there.set(state, false);
+      back.set(state, false);
     }
   }
 
@@ -50,7 +51,7 @@ final class ServedConnection extends PassedConnection {
 
   @Override
   public void onFrame(Connection from, InboundFrame frame) {
-    Exchange exchange = Exchange.begin(frame);
+    Exchange exchange = Exchange.begin(frame, served);
     if (!isKnown) { // it says who it is
       isKnown = true;
       isClient =
@@ -61,14 +62,15 @@ final class ServedConnection extends PassedConnection {
     if (isClient && served.clientLinks().refuses()) {
       frame.release();
     } else {
-      there.pass(() -> serve(exchange, frame), frame::release);
+      there.pass(frame.buffer().remaining(), () -> serve(exchange, frame), frame::release);
     }
   }
 
   private void serve(Exchange exchange, InboundFrame frame) {
     served.countRequest(exchange.api(), exchange.clientId());
     if (isClient) {
-      exchange.meet(served.faults(), served.topicNames(), frame);
+      fetched = exchange.read(frame, fetched);
+      exchange.meet();
     }
     if (exchange.hasAnswer()) {
       exchanges.add(exchange);
@@ -96,7 +98,7 @@ final class ServedConnection extends PassedConnection {
         exchanges.remove(exchange); // answers have an order, so this one gets none: acks=0
       }
     }
-    back.pass(() -> connection.send(frame), frame::release);
+    back.pass(frame.length(), () -> connection.send(frame), frame::release);
   }
 
   /** Sends what may leave now, from the oldest answer on. */
@@ -120,9 +122,17 @@ final class ServedConnection extends PassedConnection {
         return;
       }
       served.countAnswer(oldest.api(), oldest.clientId());
-      back.pass(() -> connection.send(frame), frame::release);
+      back.pass(frame.length(), () -> leave(oldest), frame::release);
     }
     endIfDone();
+  }
+
+  private void leave(Exchange exchange) {
+    SentRecords sent = exchange.sent();
+    if (sent != null) {
+      served.record(sent, exchange.frame());
+    }
+    connection.send(exchange.frame());
   }
 
   @Override
@@ -134,7 +144,7 @@ final class ServedConnection extends PassedConnection {
 
   private void endIfDone() {
     if (ending && exchanges.isEmpty()) {
-      back.pass(connection::closeAfterSending, () -> {});
+      back.pass(0, connection::closeAfterSending, () -> {});
     }
   }
 

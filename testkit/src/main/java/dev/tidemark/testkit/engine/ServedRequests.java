@@ -1,8 +1,11 @@
 package dev.tidemark.testkit.engine;
 
 import dev.tidemark.env.Connection;
+import dev.tidemark.env.OutboundFrame;
 import dev.tidemark.env.Shard;
 import dev.tidemark.testkit.ApiTraffic;
+import dev.tidemark.testkit.Write;
+import dev.tidemark.testkit.spi.Interception;
 import dev.tidemark.testkit.spi.LinkState;
 import dev.tidemark.testkit.spi.RequestFault;
 import java.util.LinkedHashMap;
@@ -10,25 +13,24 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
-import org.apache.kafka.common.Uuid;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The requests that others send to this node: it counts them, and faults change what becomes of
  * those of clients. Used on the data shard.
  */
 final class ServedRequests {
+  private final int brokerId;
   private final Shard shard;
   private final Set<ServedConnection> connections = new LinkedHashSet<>();
   private final Map<Asker, long[]> counts = new LinkedHashMap<>();
-  private List<RequestFault> faults = List.of();
-  private Function<Uuid, @Nullable String> topicNames = id -> null;
+  private Interception interception = Interception.NONE;
+  private TopicNames topicNames = TopicNames.NONE;
   private LinkState clients = LinkState.SOUND;
 
   private record Asker(String api, String clientId) {}
 
-  ServedRequests(Shard shard) {
+  ServedRequests(int brokerId, Shard shard) {
+    this.brokerId = brokerId;
     this.shard = shard;
   }
 
@@ -51,18 +53,28 @@ final class ServedRequests {
   }
 
   /** Sets all that happens from now on; {@code names} tells a topic's name by its id. */
-  void faults(List<RequestFault> all, Function<Uuid, @Nullable String> names) {
-    faults = all;
+  void intercept(Interception all, TopicNames names) {
+    interception = all;
     topicNames = names;
     List.copyOf(connections).forEach(ServedConnection::answer);
   }
 
   List<RequestFault> faults() {
-    return faults;
+    return interception.faults();
   }
 
-  Function<Uuid, @Nullable String> topicNames() {
+  TopicNames topicNames() {
     return topicNames;
+  }
+
+  boolean recordsWrites() {
+    return !interception.histories().isEmpty();
+  }
+
+  /** The answer to these records leaves. */
+  void record(SentRecords sent, OutboundFrame answer) {
+    List<Write> writes = sent.answered(brokerId, answer);
+    interception.histories().forEach(writes::forEach);
   }
 
   void clientLinks(LinkState state) {
@@ -86,7 +98,7 @@ final class ServedRequests {
     return counts.computeIfAbsent(new Asker(api, clientId), one -> new long[2]);
   }
 
-  List<ApiTraffic> traffic(int brokerId) {
+  List<ApiTraffic> traffic() {
     return counts.entrySet().stream()
         .map(
             one ->

@@ -44,7 +44,7 @@ final class StoredRecords {
     return found;
   }
 
-  private static void add(List<StoredRecord> found, MemoryRecords records, long from) {
+  static void add(List<StoredRecord> found, MemoryRecords records, long from) {
     for (RecordBatch batch : records.batches()) {
       if (batch.isControlBatch()) {
         continue;

@@ -57,7 +57,7 @@ public interface EngineNode {
   void clientLinks(LinkState state) throws IOException, InterruptedException;
 
   /** All that happens to requests from now on; what none holds any more is answered. */
-  void faults(List<RequestFault> all) throws IOException, InterruptedException;
+  void intercept(Interception all) throws IOException, InterruptedException;
 
   /** Puts the clock of applications forward, and does what has fallen due. */
   void advanceTime(long ms) throws IOException, InterruptedException;
@@ -110,6 +110,9 @@ public interface EngineNode {
 
   /** Has a member leave a group that this node coordinates. */
   void removeMember(String groupId, String memberId) throws IOException;
+
+  /** Has a group that this node coordinates assign its partitions anew. */
+  void rebalance(String groupId) throws IOException;
 
   /** Makes the first of these replicas the preferred leader. */
   void reorderReplicas(String topic, int partition, List<Integer> replicas) throws IOException;

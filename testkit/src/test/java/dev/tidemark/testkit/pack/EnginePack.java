@@ -1,7 +1,7 @@
 package dev.tidemark.testkit.pack;
 
+import dev.tidemark.testkit.BareWrite;
 import dev.tidemark.testkit.TidemarkCluster;
-import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +16,6 @@ import java.util.stream.Stream;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.tree.ClassNode;
-import org.objectweb.asm.tree.MethodNode;
 
 /**
  * Prepares the engine's classes for a quick first start; a step of the build. Its JVM logs which
@@ -34,14 +33,18 @@ final class EnginePack {
     LogManager.getLogManager().reset(); // a build need not hear of the clusters
     Path classes = Path.of(args[0]);
     Path engine = classes.resolve(ENGINE);
-    for (Path root : List.of(engine, classes.resolve("dev/tidemark/testkit/engine"))) {
+    for (Path root : List.of(engine, classes.resolve("dev/tidemark/testkit"))) {
       for (Path file : classFiles(root)) {
-        simplify(file);
+        simplify(file, root.equals(engine));
       }
     }
     Files.deleteIfExists(engine.resolve(FILE)); // of the last build, which had other classes
-    TidemarkCluster.builder().brokers(3).topic("orders", 1).start().close();
-    TidemarkCluster.builder().topic("orders", 1).start().close();
+    for (int brokers : List.of(1, 3)) { // one broker is not to wait for what only several need
+      try (TidemarkCluster cluster =
+          TidemarkCluster.builder().brokers(brokers).topic("orders", 1).start()) {
+        BareWrite.acknowledged(cluster, "orders");
+      }
+    }
     writeStart(engine, Path.of(args[1]));
   }
 
@@ -51,12 +54,12 @@ final class EnginePack {
     }
   }
 
-  private static void simplify(Path file) throws IOException {
+  private static void simplify(Path file, boolean isHidden) throws IOException {
     ClassNode node = new ClassNode();
     new ClassReader(Files.readAllBytes(file)).accept(node, 0);
     List<ClassNode> added = PlainCalls.in(node);
-    for (MethodNode method : node.methods) {
-      method.localVariables = null; // for debuggers only
+    if (isHidden) { // only debuggers and editors want the names of variables
+      node.methods.forEach(method -> method.localVariables = null);
     }
     write(file, node);
     for (ClassNode one : added) {
@@ -85,17 +88,13 @@ final class EnginePack {
         }
       }
     }
-    ByteArrayOutputStream all = new ByteArrayOutputStream();
-    DataOutputStream out = new DataOutputStream(all);
-    for (Map.Entry<String, byte[]> one : loaded.entrySet()) {
-      out.writeUTF(one.getKey());
-      out.writeInt(one.getValue().length);
-      out.write(one.getValue());
-    }
-    try (DataOutputStream file =
-        new DataOutputStream(Files.newOutputStream(engine.resolve(FILE)))) {
-      file.writeInt(all.size());
-      all.writeTo(file);
+    try (var out = new DataOutputStream(Files.newOutputStream(engine.resolve(FILE)))) {
+      out.writeInt(loaded.size());
+      for (Map.Entry<String, byte[]> one : loaded.entrySet()) {
+        out.writeUTF(one.getKey());
+        out.writeInt(one.getValue().length);
+        out.write(one.getValue());
+      }
     }
   }
 }

@@ -1,0 +1,127 @@
+package dev.tidemark.testkit;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What brokers have answered producers, record by record, from {@link
+ * TidemarkCluster#recordHistory} until it is closed or the cluster is reset. The application under
+ * test need not help. A request that got no answer, as with {@code acks=0}, is not in it. Any
+ * thread may use it, also after it is closed.
+ */
+public final class History implements AutoCloseable {
+  private static final int MAX_WRITES = 1_000_000;
+
+  private final TidemarkCluster cluster;
+  private final Disruptions disruptions;
+  private final List<Write> writes = new ArrayList<>();
+  private boolean hasOverflowed;
+
+  private record Partition(String topic, int index) {}
+
+  private record Content(@Nullable String key, @Nullable String value) {}
+
+  History(TidemarkCluster cluster, Disruptions disruptions) {
+    this.cluster = cluster;
+    this.disruptions = disruptions;
+  }
+
+  synchronized void add(Write write) {
+    hasOverflowed = writes.size() == MAX_WRITES;
+    if (!hasOverflowed) {
+      writes.add(write);
+    }
+  }
+
+  /**
+   * All of them in the order of their answers; a record that was tried again is there once for each
+   * answer.
+   *
+   * @throws IllegalStateException if there were more than a million
+   */
+  public synchronized List<Write> writes() {
+    if (hasOverflowed) {
+      throw new IllegalStateException(
+          "a history keeps %d writes, and there were more; record a shorter part of the test"
+              .formatted(MAX_WRITES));
+    }
+    return List.copyOf(writes);
+  }
+
+  /** Those that were acknowledged. */
+  public List<Write> acknowledged() {
+    return writes().stream().filter(Write::isAcknowledged).toList();
+  }
+
+  /**
+   * Those that were acknowledged and cannot be read at their offsets, whether an election,
+   * retention or compaction took them. Waits until their partitions have leaders that have
+   * committed what they hold.
+   */
+  public List<Write> gone() {
+    List<Write> gone = new ArrayList<>();
+    byPartition()
+        .forEach(
+            (partition, told) -> {
+              Map<Long, Content> found = readable(partition);
+              told.stream()
+                  .filter(write -> !content(write).equals(found.get(write.offset())))
+                  .forEach(gone::add);
+            });
+    return List.copyOf(gone);
+  }
+
+  /**
+   * Those that were acknowledged and whose key and value can also be read at an offset of their
+   * partition that no acknowledgement here names. Waits as {@link #gone} does.
+   */
+  public List<Write> repeated() {
+    List<Write> repeated = new ArrayList<>();
+    byPartition()
+        .forEach(
+            (partition, told) -> {
+              Map<Long, Content> found = readable(partition);
+              told.forEach(write -> found.remove(write.offset(), content(write)));
+              Set<Content> others = new HashSet<>(found.values());
+              told.stream().filter(write -> others.contains(content(write))).forEach(repeated::add);
+            });
+    return List.copyOf(repeated);
+  }
+
+  private Map<Partition, List<Write>> byPartition() {
+    return acknowledged().stream()
+        .collect(
+            Collectors.groupingBy(
+                write -> new Partition(write.topic(), write.partition()),
+                LinkedHashMap::new,
+                Collectors.toList()));
+  }
+
+  /** A new leader has records that it does not yet know to be committed; they are not gone. */
+  private Map<Long, Content> readable(Partition partition) {
+    PartitionState state =
+        cluster.await(partition.topic, partition.index, PartitionState::isCommitted);
+    Map<Long, Content> found = new HashMap<>();
+    for (StoredRecord record : cluster.records(partition.topic, partition.index, state.leader())) {
+      found.put(record.offset(), new Content(record.key(), record.value()));
+    }
+    return found;
+  }
+
+  private static Content content(Write write) {
+    return new Content(write.key(), write.value());
+  }
+
+  /** Records no further requests. */
+  @Override
+  public void close() {
+    cluster.run(() -> disruptions.end(this));
+  }
+}

@@ -1,0 +1,64 @@
+package dev.tidemark.testkit.engine;
+
+import dev.tidemark.env.InboundFrame;
+import dev.tidemark.env.OutboundFrame;
+import dev.tidemark.protocol.ReceivedRequest;
+import dev.tidemark.protocol.RequestEncoder;
+import dev.tidemark.protocol.ResponseEncoder;
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.requests.ResponseHeader;
+
+/** Turns frames into messages and back, for those that are looked at or changed on their way. */
+final class Frames {
+  private static final int LENGTH_BYTES = 4;
+
+  private Frames() {}
+
+  /** A copy of the bytes behind the length; not for a frame with parts of files. */
+  static ByteBuffer body(OutboundFrame frame) {
+    ByteBuffer bytes = ByteBuffer.allocate(frame.length());
+    for (OutboundFrame.Part part : frame.parts()) {
+      bytes.put(((OutboundFrame.Bytes) part).buffer().duplicate());
+    }
+    return bytes.flip().position(LENGTH_BYTES).slice();
+  }
+
+  /** Whether a request is of that API. */
+  static boolean asks(OutboundFrame request, ApiKeys api) {
+    ByteBuffer bytes = ((OutboundFrame.Bytes) request.parts().get(0)).buffer();
+    return bytes.getShort(bytes.position() + LENGTH_BYTES) == api.id;
+  }
+
+  /** A request that was read and changed, to be sent. */
+  static OutboundFrame of(ReceivedRequest request) {
+    var header = request.header();
+    return RequestEncoder.encode(
+        header.apiKey(),
+        header.apiVersion(),
+        header.correlationId(),
+        header.clientId(),
+        request.body().data());
+  }
+
+  /** An answer as if it had just arrived. */
+  static InboundFrame arrived(ApiKeys api, short version, int correlationId, ApiMessage answer) {
+    return new HeapFrame(body(ResponseEncoder.encode(api, version, correlationId, answer)));
+  }
+
+  /** Reads an answer that begins with its header. */
+  static ApiMessage response(ApiKeys api, short version, ByteBuffer bytes) {
+    ResponseHeader unused = ResponseHeader.parse(bytes, api.responseHeaderVersion(version));
+    ApiMessage message = api.messageType.newResponse();
+    message.read(new ByteBufferAccessor(bytes), version);
+    return message;
+  }
+
+  /** A frame in memory that nobody waits for. */
+  private record HeapFrame(ByteBuffer buffer) implements InboundFrame {
+    @Override
+    public void release() {}
+  }
+}

@@ -1,0 +1,80 @@
+package dev.tidemark.testkit.engine;
+
+import dev.tidemark.env.OutboundFrame;
+import dev.tidemark.testkit.StoredRecord;
+import dev.tidemark.testkit.Write;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.ProduceRequest;
+
+/** The records of a produce request, kept until its answer tells what became of them. */
+final class SentRecords {
+  private final String clientId;
+  private final short acks;
+  private final short version;
+  private final TopicNames names;
+  private final Map<TopicPartition, List<StoredRecord>> records = new HashMap<>();
+
+  /** Copies them, for the request's bytes are given back. */
+  SentRecords(ProduceRequest request, String clientId, TopicNames names) {
+    this.clientId = clientId;
+    this.acks = request.acks();
+    this.version = request.version();
+    this.names = names;
+    for (var topic : request.data().topicData()) {
+      String name = names.of(topic.name(), topic.topicId());
+      for (var partition : topic.partitionData()) {
+        if (partition.records() instanceof MemoryRecords sent) {
+          records.put(new TopicPartition(name, partition.index()), read(sent));
+        }
+      }
+    }
+  }
+
+  private static List<StoredRecord> read(MemoryRecords sent) {
+    List<StoredRecord> found = new ArrayList<>();
+    try {
+      StoredRecords.add(found, sent, 0);
+      return found;
+    } catch (KafkaException e) {
+      return List.of(); // these are no records, which the broker tells the client
+    }
+  }
+
+  /** Each of them with what this answer says of it. */
+  List<Write> answered(int brokerId, OutboundFrame answer) {
+    var response =
+        (ProduceResponseData) Frames.response(ApiKeys.PRODUCE, version, Frames.body(answer));
+    List<Write> writes = new ArrayList<>();
+    for (var topic : response.responses()) {
+      String name = names.of(topic.name(), topic.topicId());
+      for (var partition : topic.partitionResponses()) {
+        Errors error = Errors.forCode(partition.errorCode());
+        long offset = partition.baseOffset();
+        for (StoredRecord one :
+            records.getOrDefault(new TopicPartition(name, partition.index()), List.of())) {
+          writes.add(
+              new Write(
+                  clientId,
+                  brokerId,
+                  acks,
+                  name,
+                  partition.index(),
+                  error == Errors.NONE ? offset++ : -1,
+                  error.name(),
+                  one.key(),
+                  one.value()));
+        }
+      }
+    }
+    return writes;
+  }
+}

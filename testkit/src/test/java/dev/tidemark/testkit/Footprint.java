@@ -1,0 +1,77 @@
+package dev.tidemark.testkit;
+
+import java.io.IOException;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** What this JVM holds at one moment, after a garbage collection; memory in bytes. */
+record Footprint(
+    long heap, long metaspace, long directBuffers, long openFiles, List<String> threads) {
+  private static final int WARM_UP = 10;
+  private static final int CYCLES = 50;
+
+  static Footprint now() throws IOException {
+    return new Footprint(
+        heapNow(), metaspaceNow(), directBuffersNow(), openFilesNow(), threadsNow());
+  }
+
+  /**
+   * For bench/testkit.sh: prints it with one broker, then before and after 50 clusters of three.
+   */
+  public static void main(String[] args) throws IOException {
+    try (TidemarkCluster cluster = TidemarkCluster.builder().topic("t", 1).start()) {
+      BareWrite.acknowledged(cluster, "t");
+      now().print();
+    }
+    for (int cycles : List.of(WARM_UP, CYCLES)) {
+      for (int i = 0; i < cycles; i++) {
+        try (TidemarkCluster cluster = TidemarkCluster.builder().brokers(3).topic("t", 1).start()) {
+          BareWrite.acknowledged(cluster, "t");
+        }
+      }
+      now().print();
+    }
+  }
+
+  private void print() {
+    System.out.println(heap + " " + metaspace + " " + openFiles + " " + threads.size());
+  }
+
+  /** Their names without numbers. */
+  private static List<String> threadsNow() {
+    return Thread.getAllStackTraces().keySet().stream()
+        .map(thread -> thread.getName().replaceAll("\\d+", "N"))
+        .sorted()
+        .toList();
+  }
+
+  private static long openFilesNow() throws IOException {
+    try (Stream<Path> all = Files.list(Path.of("/proc/self/fd"))) {
+      return all.count();
+    }
+  }
+
+  private static long metaspaceNow() {
+    return ManagementFactory.getMemoryPoolMXBeans().stream()
+        .filter(pool -> pool.getName().equals("Metaspace"))
+        .mapToLong(pool -> pool.getUsage().getUsed())
+        .sum();
+  }
+
+  private static long heapNow() {
+    ManagementFactory.getMemoryMXBean().gc();
+    return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+  }
+
+  /** Where brokers have what they receive. */
+  private static long directBuffersNow() {
+    return ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+        .filter(pool -> pool.getName().equals("direct"))
+        .mapToLong(BufferPoolMXBean::getMemoryUsed)
+        .sum();
+  }
+}
