@@ -133,6 +133,8 @@ final class ClusterNodes {
     Map<String, String> all = new LinkedHashMap<>();
     all.put("offsets.topic.num.partitions", "5");
     all.put("group.initial.rebalance.delay.ms", "0");
+    // A follower may hear of a new partition before its leader does, and would then wait a second.
+    all.put("replica.fetch.backoff.ms", "10");
     all.putAll(settings);
     all.putAll(more);
     all.put("log.dirs", folder(id).toString());

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
@@ -49,5 +50,12 @@ class OwnClusterIT {
     assertThat(cluster.records("orders", 0, 1)).hasSize(1);
     cluster.close();
     assertThat(folder).doesNotExist();
+  }
+
+  @Test
+  void aFollowerThatAskedTooEarlyIsSetToAskAgainSoon(Admin admin) throws Exception {
+    var broker = new ConfigResource(ConfigResource.Type.BROKER, "1");
+    var config = admin.describeConfigs(List.of(broker)).all().get().values().iterator().next();
+    assertThat(config.get("replica.fetch.backoff.ms").value()).isEqualTo("10");
   }
 }

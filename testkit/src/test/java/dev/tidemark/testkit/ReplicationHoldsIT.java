@@ -33,7 +33,9 @@ class ReplicationHoldsIT {
       }
       producer.send(new ProducerRecord<>("other", "goes on")).get();
       waiting = producer.send(new ProducerRecord<>("orders", "waits"));
-      held.await(2 * 4); // each follower has tried to tell of each record
+      cluster.await(
+          "orders", 0, now -> now.replicas().stream().allMatch(one -> one.logEndOffset() == 5));
+      assertThat(held.times()).isPositive();
       assertThat(cluster.state("orders", 0)).hasHighWatermark(1).hasLogEndOffset(2, 5);
       assertThat(waiting).isNotDone();
     }

@@ -4,11 +4,13 @@ import dev.tidemark.testkit.BareWrite;
 import dev.tidemark.testkit.TidemarkCluster;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.logging.LogManager;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -38,6 +40,7 @@ final class EnginePack {
         simplify(file, root.equals(engine));
       }
     }
+    gatherSchemas(engine);
     Files.deleteIfExists(engine.resolve(FILE)); // of the last build, which had other classes
     for (int brokers : List.of(1, 3)) { // one broker is not to wait for what only several need
       try (TidemarkCluster cluster =
@@ -55,8 +58,7 @@ final class EnginePack {
   }
 
   private static void simplify(Path file, boolean isHidden) throws IOException {
-    ClassNode node = new ClassNode();
-    new ClassReader(Files.readAllBytes(file)).accept(node, 0);
+    ClassNode node = read(file);
     List<ClassNode> added = PlainCalls.in(node);
     if (isHidden) { // only debuggers and editors want the names of variables
       node.methods.forEach(method -> method.localVariables = null);
@@ -65,6 +67,25 @@ final class EnginePack {
     for (ClassNode one : added) {
       String name = one.name.substring(one.name.lastIndexOf('/') + 1);
       write(file.resolveSibling(name + ".class"), one);
+    }
+  }
+
+  private static void gatherSchemas(Path engine) throws IOException {
+    Function<String, Path> file = name -> engine.resolve(name + ".class");
+    ClassNode table = read(file.apply(MessageSchemas.TABLE));
+    for (ClassNode added : MessageSchemas.gather(table, file.andThen(EnginePack::read))) {
+      write(file.apply(added.name), added);
+    }
+    write(file.apply(table.name), table);
+  }
+
+  private static ClassNode read(Path file) {
+    try {
+      ClassNode node = new ClassNode();
+      new ClassReader(Files.readAllBytes(file)).accept(node, 0);
+      return node;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
