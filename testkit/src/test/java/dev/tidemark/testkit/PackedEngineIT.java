@@ -17,6 +17,9 @@ class PackedEngineIT {
     for (Object api : table.getEnumConstants()) {
       for (String kind : List.of("Request", "Response")) {
         Object told = table.getMethod(kind.toLowerCase(Locale.ROOT) + "Schemas").invoke(api);
+        if (((Object[]) told).length == 0) {
+          continue; // an API that Kafka has retired
+        }
         Object own =
             table.getMethod("new" + kind).invoke(api).getClass().getField("SCHEMAS").get(null);
         assertThat(told).isNotSameAs(own);
