@@ -1,14 +1,16 @@
 package dev.tidemark.testkit.pack;
 
+import dev.tidemark.testkit.BareWrite;
 import dev.tidemark.testkit.TidemarkCluster;
-import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.logging.LogManager;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,7 +18,6 @@ import java.util.stream.Stream;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.tree.ClassNode;
-import org.objectweb.asm.tree.MethodNode;
 
 /**
  * Prepares the engine's classes for a quick first start; a step of the build. Its JVM logs which
@@ -34,14 +35,19 @@ final class EnginePack {
     LogManager.getLogManager().reset(); // a build need not hear of the clusters
     Path classes = Path.of(args[0]);
     Path engine = classes.resolve(ENGINE);
-    for (Path root : List.of(engine, classes.resolve("dev/tidemark/testkit/engine"))) {
+    for (Path root : List.of(engine, classes.resolve("dev/tidemark/testkit"))) {
       for (Path file : classFiles(root)) {
-        simplify(file);
+        simplify(file, root.equals(engine));
       }
     }
+    gatherSchemas(engine);
     Files.deleteIfExists(engine.resolve(FILE)); // of the last build, which had other classes
-    TidemarkCluster.builder().brokers(3).topic("orders", 1).start().close();
-    TidemarkCluster.builder().topic("orders", 1).start().close();
+    for (int brokers : List.of(1, 3)) { // one broker is not to wait for what only several need
+      try (TidemarkCluster cluster =
+          TidemarkCluster.builder().brokers(brokers).topic("orders", 1).start()) {
+        BareWrite.acknowledged(cluster, "orders");
+      }
+    }
     writeStart(engine, Path.of(args[1]));
   }
 
@@ -51,17 +57,35 @@ final class EnginePack {
     }
   }
 
-  private static void simplify(Path file) throws IOException {
-    ClassNode node = new ClassNode();
-    new ClassReader(Files.readAllBytes(file)).accept(node, 0);
+  private static void simplify(Path file, boolean isHidden) throws IOException {
+    ClassNode node = read(file);
     List<ClassNode> added = PlainCalls.in(node);
-    for (MethodNode method : node.methods) {
-      method.localVariables = null; // for debuggers only
+    if (isHidden) { // only debuggers and editors want the names of variables
+      node.methods.forEach(method -> method.localVariables = null);
     }
     write(file, node);
     for (ClassNode one : added) {
       String name = one.name.substring(one.name.lastIndexOf('/') + 1);
       write(file.resolveSibling(name + ".class"), one);
+    }
+  }
+
+  private static void gatherSchemas(Path engine) throws IOException {
+    Function<String, Path> file = name -> engine.resolve(name + ".class");
+    ClassNode table = read(file.apply(MessageSchemas.TABLE));
+    for (ClassNode added : MessageSchemas.gather(table, file.andThen(EnginePack::read))) {
+      write(file.apply(added.name), added);
+    }
+    write(file.apply(table.name), table);
+  }
+
+  private static ClassNode read(Path file) {
+    try {
+      ClassNode node = new ClassNode();
+      new ClassReader(Files.readAllBytes(file)).accept(node, 0);
+      return node;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
@@ -85,17 +109,13 @@ final class EnginePack {
         }
       }
     }
-    ByteArrayOutputStream all = new ByteArrayOutputStream();
-    DataOutputStream out = new DataOutputStream(all);
-    for (Map.Entry<String, byte[]> one : loaded.entrySet()) {
-      out.writeUTF(one.getKey());
-      out.writeInt(one.getValue().length);
-      out.write(one.getValue());
-    }
-    try (DataOutputStream file =
-        new DataOutputStream(Files.newOutputStream(engine.resolve(FILE)))) {
-      file.writeInt(all.size());
-      all.writeTo(file);
+    try (var out = new DataOutputStream(Files.newOutputStream(engine.resolve(FILE)))) {
+      out.writeInt(loaded.size());
+      for (Map.Entry<String, byte[]> one : loaded.entrySet()) {
+        out.writeUTF(one.getKey());
+        out.writeInt(one.getValue().length);
+        out.write(one.getValue());
+      }
     }
   }
 }
