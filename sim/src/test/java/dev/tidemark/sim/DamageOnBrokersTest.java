@@ -34,8 +34,8 @@ class DamageOnBrokersTest {
     Directory data = stage.node(3).folder();
     String aside =
         data.list().stream().filter(name -> name.endsWith("-damaged")).findAny().orElseThrow();
-    assertThat(data.directory(aside).readAll("00000000000000000000.log"))
-        .isEqualTo(damaged.array());
+    assertThat(ByteBuffer.wrap(data.directory(aside).readAll("00000000000000000000.log")))
+        .isEqualTo(damaged);
   }
 
   @Test

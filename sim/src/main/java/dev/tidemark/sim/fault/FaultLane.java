@@ -65,6 +65,9 @@ final class FaultLane {
   }
 
   void begin() {
+    if (kinds.contains(FaultKind.LATE_FRAMES)) {
+      links.recordFirstFetches();
+    }
     if (kinds.contains(FaultKind.REPEATED_REQUESTS)) {
       metadata.recordRequests();
     }

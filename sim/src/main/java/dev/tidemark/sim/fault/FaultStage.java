@@ -1,5 +1,6 @@
 package dev.tidemark.sim.fault;
 
+import dev.tidemark.protocol.ReceivedRequest;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.sim.Scheduler;
 import dev.tidemark.sim.SeededRandomness;
@@ -41,6 +42,13 @@ final class FaultStage {
     } else {
       after(LOOK_MS, "look", () -> when(condition, limitMs - LOOK_MS, then));
     }
+  }
+
+  /** A request of earlier reaches a node; nobody waits for its answer. */
+  void sendAgain(ReceivedRequest old, ClusterNode to, int port) {
+    var unused =
+        cluster.send(
+            to.id(), port, old.header().apiKey(), old.header().apiVersion(), old.body().data());
   }
 
   /** The node that leads a partition; null if none does. */

@@ -1,19 +1,25 @@
 package dev.tidemark.sim.fault;
 
 import dev.tidemark.sim.ClusterNode;
+import dev.tidemark.sim.SentFrame;
 import dev.tidemark.sim.VirtualNetwork;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Cuts and slows links, and breaks connections; {@code over} is called when all is whole again. */
 final class LinkFaults {
   private static final int MAX_SLOW_MS = 1_000;
   private static final int MAX_LATE_MS = 5_000;
   private static final int MAX_SENDING_MS = 300;
+  private static final int PERCENT_OLD_FETCHES = 10;
+  private static final int MAX_OLD_FETCHES = 20;
 
   private final FaultStage stage;
   private final VirtualNetwork network;
   private final Runnable over;
+  private final List<SentFrame> firstFetches = new ArrayList<>();
 
   LinkFaults(FaultStage stage, Runnable over) {
     this.stage = stage;
@@ -84,6 +90,37 @@ final class LinkFaults {
     over.run();
   }
 
+  /**
+   * In some runs late frames are also fetches that began a session long ago, in any run of a node.
+   */
+  void recordFirstFetches() {
+    if (stage.cluster.randomness("old fetches").chance(PERCENT_OLD_FETCHES)) {
+      network.tap(
+          frame -> {
+            if (frame.asks(ApiKeys.FETCH)
+                && frame.listenerName().equals("PLAINTEXT")
+                && frame.request().body().data() instanceof FetchRequestData fetch
+                && fetch.replicaState().replicaId() >= 0
+                && fetch.sessionEpoch() == 0) {
+              firstFetches.add(frame);
+            }
+          });
+    }
+  }
+
+  private void repeatFirstFetches(ClusterNode from, ClusterNode to, int withinMs) {
+    List<SentFrame> sent =
+        firstFetches.stream()
+            .filter(one -> one.from().equals(from.host()) && one.to().equals(to.host()))
+            .toList();
+    for (SentFrame frame : sent.subList(Math.max(0, sent.size() - MAX_OLD_FETCHES), sent.size())) {
+      stage.after(
+          stage.randomness.nextInt(withinMs),
+          "old fetch",
+          () -> stage.sendAgain(frame.request(), to, ClusterNode.PORT));
+    }
+  }
+
   /** Who dialed gives the old connections up, and what they carry still comes, later. */
   void late(ClusterNode one, ClusterNode other) {
     int lateMs = 1 + stage.randomness.nextInt(MAX_LATE_MS);
@@ -92,6 +129,8 @@ final class LinkFaults {
         stage.randomness.nextInt(MAX_SENDING_MS),
         "old connections end",
         () -> network.resetDialedBetween(one.host(), other.host()));
+    repeatFirstFetches(one, other, lateMs);
+    repeatFirstFetches(other, one, lateMs);
     stage.after(lateMs, "late frames have come", over);
   }
 

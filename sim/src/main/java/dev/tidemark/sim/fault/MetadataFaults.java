@@ -134,19 +134,9 @@ final class MetadataFaults {
                     : kept.get(stage.randomness.nextInt(kept.size()));
             stage.cluster.all().stream()
                 .filter(ClusterNode::isVoter)
-                .forEach(node -> send(old, node));
+                .forEach(node -> stage.sendAgain(old, node, ClusterNode.CONTROLLER_PORT));
           }
         });
-  }
-
-  private void send(ReceivedRequest old, ClusterNode node) {
-    var unused =
-        stage.cluster.send(
-            node.id(),
-            ClusterNode.CONTROLLER_PORT,
-            old.header().apiKey(),
-            old.header().apiVersion(),
-            old.body().data());
   }
 
   private <T> T recentOf(List<T> all) {
