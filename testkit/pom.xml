@@ -166,18 +166,18 @@
         </executions>
       </plugin>
       <!--
-        The API is compared with that of the last release, and before the first one with nothing. A break that is
-        wanted is excluded here by name, and told in CHANGELOG.md.
+        The API is compared with the classes in src/test/api/promised.jar; CONTRIBUTING.md says how that is renewed.
       -->
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
         <executions>
           <execution>
-            <id>api-of-the-last-release</id>
+            <id>promised-api</id>
             <phase>verify</phase>
             <goals><goal>cmp</goal></goals>
             <configuration>
+              <oldVersion><file><path>${project.basedir}/src/test/api/promised.jar</path></file></oldVersion>
               <skipHtmlReport>true</skipHtmlReport>
               <parameter>
                 <includes>
@@ -187,7 +187,6 @@
                 <accessModifier>protected</accessModifier>
                 <onlyModified>true</onlyModified>
                 <ignoreMissingClasses>true</ignoreMissingClasses>
-                <ignoreMissingOldVersion>true</ignoreMissingOldVersion>
                 <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
                 <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
               </parameter>
@@ -261,4 +260,25 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!--
+      No class of ours runs on an older JDK, and its compiler only advises to remove them. So the build of
+      whoever depends on the testkit stops at a name that says what to do.
+    -->
+    <profile>
+      <id>jdk-too-old</id>
+      <activation>
+        <jdk>(,17)</jdk>
+        <property><name>!tidemark.toolchain</name></property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.tidemark</groupId>
+          <artifactId>testkit-needs-jdk-17-or-newer-set-JAVA_HOME</artifactId>
+          <version>17</version>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

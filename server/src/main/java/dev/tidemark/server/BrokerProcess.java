@@ -186,7 +186,7 @@ public final class BrokerProcess {
         new Broker(
             settings,
             embedding.dataShard(data),
-            control,
+            embedding.controlShard(control),
             folders,
             this::onDiskFailure,
             embedding.bootId(),

@@ -32,6 +32,11 @@ public interface Embedding {
     return shard;
   }
 
+  /** The same for its control shard. */
+  default Shard controlShard(Shard shard) {
+    return shard;
+  }
+
   /** Stands between a shard and what calls other nodes for it. */
   default Dialer calls(Shard from, Dialer dialer) {
     return dialer;

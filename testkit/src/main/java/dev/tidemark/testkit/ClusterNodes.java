@@ -27,6 +27,10 @@ import org.jspecify.annotations.Nullable;
 final class ClusterNodes {
   private static final int FIRST_CONTROLLER = 101;
   private static final int GIVE_UP_SECONDS = 60;
+
+  /** Far less than any time-out between nodes, so that those who can answer do so in time. */
+  private static final long CONTROL_STEP_MS = 10;
+
   static final String CONTROLLER = "CONTROLLER";
   static final String CLIENTS = "PLAINTEXT";
 
@@ -221,6 +225,24 @@ final class ClusterNodes {
     List<Member> all = new ArrayList<>(brokers.values());
     all.addAll(controllers);
     return all;
+  }
+
+  /** Lets time pass between all nodes, step by step and as fast as those that are awake follow. */
+  void advanceControlPlane(long ms) throws IOException, InterruptedException {
+    for (long leftMs = ms; leftMs > 0; leftMs -= CONTROL_STEP_MS) {
+      for (Member member : all()) { // brokers first: a lease ends before its session does
+        EngineNode node = member.node();
+        if (node != null) {
+          node.moveControlClock(Math.min(leftMs, CONTROL_STEP_MS));
+        }
+      }
+      for (Member member : all()) {
+        EngineNode node = member.awake();
+        if (node != null) {
+          node.catchUpWithControlClock();
+        }
+      }
+    }
   }
 
   /** Ends a broker, and what it had not synced is gone. */

@@ -4,10 +4,12 @@ import java.time.Duration;
 
 /**
  * The time that applications live by: sessions of consumer groups, the age of records, how long
- * producers are remembered. Heartbeats of brokers and their leases go by the real clock all the
- * same, and so do the clients of the test; the lag of replicas moves only by itself.
+ * producers are remembered. The control plane and the lag of replicas move only by their own
+ * methods, and the clients of the test always go by the real clock.
  */
 public final class ClusterTime {
+  private static final Duration MAX_CONTROL = Duration.ofMinutes(10);
+
   private final TidemarkCluster cluster;
 
   ClusterTime(TidemarkCluster cluster) {
@@ -29,6 +31,22 @@ public final class ClusterTime {
    */
   public void advanceReplicaLag(Duration by) {
     cluster.advanceReplicaLag(forward(by));
+  }
+
+  /**
+   * Lets time pass quickly between brokers and controllers, up to ten minutes. Brokers that can
+   * send their heartbeats do; one that is frozen or cut off loses its lease and is fenced after
+   * {@code broker.session.timeout.ms} (9 s). Requests that wait at a broker run out by this time
+   * too.
+   */
+  public void advanceControlPlane(Duration by) {
+    if (by.compareTo(MAX_CONTROL) > 0) {
+      throw new IllegalArgumentException(
+          "the control plane lives through each heartbeat, so "
+              + by
+              + " is too long; advance it by a little more than broker.session.timeout.ms");
+    }
+    cluster.advanceControlPlane(forward(by));
   }
 
   private static long forward(Duration by) {

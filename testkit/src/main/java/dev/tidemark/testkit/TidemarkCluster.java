@@ -409,6 +409,10 @@ public final class TidemarkCluster implements AutoCloseable {
     run(() -> disruptions.advance(ms));
   }
 
+  void advanceControlPlane(long ms) {
+    run(() -> nodes.advanceControlPlane(ms));
+  }
+
   void advanceReplicaLag(long ms) {
     run(
         () -> {

@@ -188,6 +188,24 @@ final class EmbeddedNode implements EngineNode {
             });
   }
 
+  @Override
+  public void moveControlClock(long ms) {
+    for (MovableTime time : around.ownTimes()) {
+      time.moveClock(ms);
+      time.shard().execute(time::catchUp);
+    }
+  }
+
+  @Override
+  public void catchUpWithControlClock() throws IOException, InterruptedException {
+    for (Shard shard : around.shards()) {
+      // A timer runs in the next turn of the event loop, which looks at its sockets first.
+      CountDownLatch done = new CountDownLatch(1);
+      shard.execute(() -> shard.timers().schedule(0, done::countDown));
+      await(done);
+    }
+  }
+
   private void onData(Runnable action) throws IOException, InterruptedException {
     on(around.dataLinks().shard(), action);
   }
@@ -202,6 +220,10 @@ final class EmbeddedNode implements EngineNode {
             done.countDown();
           }
         });
+    await(done);
+  }
+
+  private static void await(CountDownLatch done) throws IOException, InterruptedException {
     if (!done.await(TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
       throw new IOException("the broker has not answered for " + TIMEOUT_MS + " ms");
     }

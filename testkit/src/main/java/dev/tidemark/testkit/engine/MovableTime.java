@@ -37,7 +37,7 @@ final class MovableTime implements Clock, Timers {
 
   @Override
   public Timer schedule(long delayMs, Runnable work) {
-    Task task = new Task(monotonicMs() + delayMs, work);
+    Task task = new Task(monotonicMs() + Math.min(delayMs, Long.MAX_VALUE / 2), work);
     tasks.add(task);
     task.await(delayMs);
     return task;
@@ -45,7 +45,21 @@ final class MovableTime implements Clock, Timers {
 
   /** What falls due runs as events of their own, in the order of their times. */
   void advance(long ms) {
+    moveClock(ms);
+    catchUp();
+  }
+
+  /** From any thread; timers follow with {@link #catchUp}. */
+  void moveClock(long ms) {
     aheadMs.addAndGet(ms);
+  }
+
+  Shard shard() {
+    return shard;
+  }
+
+  /** Timers go by the clock as it is now. */
+  void catchUp() {
     long nowMs = monotonicMs();
     List<Task> all = new ArrayList<>(tasks);
     all.sort(Comparator.comparingLong(task -> task.dueMs)); // stable

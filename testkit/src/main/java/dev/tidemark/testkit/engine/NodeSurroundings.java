@@ -20,6 +20,7 @@ final class NodeSurroundings implements Embedding {
   private final Set<Integer> controllerPorts;
   private final UnsyncedDisk disk;
   private final List<Shard> shards = new ArrayList<>();
+  private final List<MovableTime> ownTimes = new ArrayList<>();
   private @Nullable OutgoingLinks dataLinks;
   private @Nullable OutgoingLinks controlLinks;
   private @Nullable ServedRequests served;
@@ -57,7 +58,24 @@ final class NodeSurroundings implements Embedding {
     MovableTime replicas = new MovableTime(shard);
     time = applications;
     replicaTime = replicas;
-    return new PassedShard(shard, applications, replicas);
+    return new PassedShard(shard, ownTime(shard), applications, replicas);
+  }
+
+  @Override
+  public Shard controlShard(Shard shard) {
+    MovableTime own = ownTime(shard);
+    return new PassedShard(shard, own, own, own);
+  }
+
+  private MovableTime ownTime(Shard shard) {
+    MovableTime own = new MovableTime(shard);
+    ownTimes.add(own);
+    return own;
+  }
+
+  /** What heartbeats, leases, sessions and elections go by, on each shard. */
+  List<MovableTime> ownTimes() {
+    return List.copyOf(ownTimes);
   }
 
   @Override

@@ -7,15 +7,17 @@ import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
 
 /**
- * A shard that passes all on to another one, but for the time that applications live by and that by
- * which replicas lag.
+ * A shard that passes all on to another one, but for its own time, the time that applications live
+ * by, and that by which replicas lag.
  */
-class PassedShard implements Shard {
+final class PassedShard implements Shard {
   private final Shard shard;
+  private final MovableTime own;
   private final MovableTime time;
   private final Clock replicaClock;
 
-  PassedShard(Shard shard, MovableTime time, Clock replicaClock) {
+  PassedShard(Shard shard, MovableTime own, MovableTime time, Clock replicaClock) {
+    this.own = own;
     this.shard = shard;
     this.time = time;
     this.replicaClock = replicaClock;
@@ -38,12 +40,12 @@ class PassedShard implements Shard {
 
   @Override
   public Clock clock() {
-    return shard.clock();
+    return own;
   }
 
   @Override
   public Timers timers() {
-    return shard.timers();
+    return own;
   }
 
   @Override
@@ -63,21 +65,6 @@ class PassedShard implements Shard {
 
   @Override
   public Shard inApplicationTime() {
-    return new PassedShard(shard, time, replicaClock) {
-      @Override
-      public Clock clock() {
-        return time;
-      }
-
-      @Override
-      public Timers timers() {
-        return time;
-      }
-
-      @Override
-      public Shard inApplicationTime() {
-        return this;
-      }
-    };
+    return new PassedShard(shard, time, time, replicaClock);
   }
 }

@@ -65,6 +65,12 @@ public interface EngineNode {
   /** Puts the clock forward by which replicas lag, and looks at who is in sync. */
   void advanceReplicaLag(long ms) throws IOException, InterruptedException;
 
+  /** Puts the clock of heartbeats, leases and elections forward, also that of a frozen node. */
+  void moveControlClock(long ms);
+
+  /** Returns when what is due by that clock is done, and what had come over sockets was read. */
+  void catchUpWithControlClock() throws IOException, InterruptedException;
+
   /** The API's name as Kafka writes it; refuses one that there is not. */
   String apiName(String name);
 
