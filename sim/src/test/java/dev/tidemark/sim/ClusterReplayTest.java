@@ -46,8 +46,9 @@ class ClusterReplayTest {
     SimNode machine = new SimNode("writer-" + leader, cluster.network, seed, 0, 0);
     SimulatedProducer producer =
         new SimulatedProducer(machine, cluster.network, cluster.node(leader).host(), TOPIC);
+    // A follower that asks before its leader knows of the partition pauses for a second.
+    cluster.await("an acknowledgement", () -> !producer.offsets().isEmpty());
     cluster.scheduler.runForMs(WRITING_MS);
-    assertThat(producer.offsets()).isNotEmpty();
     machine.kill();
   }
 
