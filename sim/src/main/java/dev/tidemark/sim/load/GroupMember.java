@@ -274,6 +274,9 @@ public final class GroupMember {
       boolean done =
           answer instanceof OffsetCommitResponseData told
               && told.topics().get(0).partitions().get(0).errorCode() == Errors.NONE.code();
+      if (answer == null) {
+        history.gaveUp(partition, offset);
+      }
       if (!done) {
         later(this::commit);
         return;

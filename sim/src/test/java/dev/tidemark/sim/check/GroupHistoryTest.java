@@ -36,4 +36,14 @@ class GroupHistoryTest {
     history.read("m1", 0, 8, 9);
     assertThat(violations.all()).singleElement().asString().contains("nothing-skipped");
   }
+
+  @Test
+  void onlyACommitThatWasGivenUpMayTakeEffectAfterLaterOnes() {
+    history.gaveUp(0, 23);
+    history.committed("m1", 0, 41, history.known(0));
+    history.told("watch", 0, 23, history.known(0));
+    assertThat(violations.all()).isEmpty();
+    history.told("watch", 0, 22, history.known(0));
+    assertThat(violations.all()).hasSize(1);
+  }
 }
