@@ -60,14 +60,17 @@ final class ProduceAnswer {
    * of a topic that syncs before it acknowledges.
    */
   void appended(
-      PartitionLeader partition, long endOffsetExclusive, PartitionProduceResponse answer) {
+      PartitionLeader partition,
+      long endOffsetExclusive,
+      PartitionProduceResponse answer,
+      Runnable ifUnacknowledged) {
     long reached = acks == ACKS_ALL ? partition.committedEndOffset() : partition.heldEndOffset();
     if (acks == ACKS_NONE || reached >= endOffsetExclusive) {
       return;
     }
     waitingPartitions++;
     answer.setErrorCode(Errors.REQUEST_TIMED_OUT.code()); // unless acknowledged before
-    WaitingAcknowledgement waiting = error -> acknowledged(answer, error);
+    WaitingAcknowledgement waiting = error -> acknowledged(answer, error, ifUnacknowledged);
     if (acks == ACKS_ALL) {
       partition.whenCommitted(endOffsetExclusive, waiting);
     } else {
@@ -75,10 +78,11 @@ final class ProduceAnswer {
     }
   }
 
-  private void acknowledged(PartitionProduceResponse answer, Errors error) {
+  private void acknowledged(PartitionProduceResponse answer, Errors error, Runnable ifNot) {
     answer.setErrorCode(error.code());
     if (error != Errors.NONE) {
       answer.setBaseOffset(-1);
+      ifNot.run();
     }
     waitingPartitions--;
     if (allAppended && waitingPartitions == 0) {

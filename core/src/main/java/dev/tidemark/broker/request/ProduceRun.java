@@ -264,7 +264,11 @@ final class ProduceRun {
         .setLogStartOffset(result.logStartOffset());
     refusedSequences.appended(topicKey, response.index(), records, recordsAt);
     partition.produced(true);
-    answer.appended(partition, result.lastOffset() + 1, response);
+    answer.appended(
+        partition,
+        result.lastOffset() + 1,
+        response,
+        refusedSequences.ifUnacknowledged(topicKey, response.index(), records, recordsAt));
   }
 
   private void onRefused(

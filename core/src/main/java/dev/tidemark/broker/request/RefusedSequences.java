@@ -37,7 +37,23 @@ final class RefusedSequences {
     if (!isOfProducer(records, at) || (topic instanceof String name && !Topic.isValid(name))) {
       return; // what can be no topic is not kept: its name may be long
     }
-    lowest.merge(key(topic, partition), header.baseSequence(), Math::min);
+    remember(key(topic, partition), header.baseSequence());
+  }
+
+  /**
+   * What to run if a batch that was appended is not acknowledged after all. A producer's first one
+   * counts as refused then: it may be cut off, and the log forgets the producer with it.
+   */
+  Runnable ifUnacknowledged(Object topic, int partition, @Nullable ByteBuffer records, int at) {
+    if (!isOfProducer(records, at) || header.baseSequence() != 0) {
+      return () -> {};
+    }
+    Key key = key(topic, partition);
+    return () -> remember(key, 0);
+  }
+
+  private void remember(Key key, int sequence) {
+    lowest.merge(key, sequence, Math::min);
     if (lowest.size() > CAPACITY) {
       lowest.remove(lowest.keySet().iterator().next());
     }
