@@ -11,14 +11,11 @@ import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.QuorumInfo;
-import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.junit.jupiter.api.Test;
 
 /** {@code tidemark dev} starts a small cluster in one process. */
 class DevClusterIT {
-  private static final ConfigResource TOPIC = new ConfigResource(ConfigResource.Type.TOPIC, "t");
 
   private final Installation installation = Installation.get();
 
@@ -26,17 +23,10 @@ class DevClusterIT {
       throws Exception {
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
       assertThat(admin.describeCluster().nodes().get()).hasSize(replicas);
-      admin.createTopics(List.of(new NewTopic("t", -1, (short) -1))).all().get();
-      TopicDescription topic = admin.describeTopics(List.of("t")).allTopicNames().get().get("t");
-      assertThat(topic.partitions().get(0).replicas()).hasSize(replicas);
-      assertThat(
-              admin
-                  .describeConfigs(List.of(TOPIC))
-                  .all()
-                  .get()
-                  .get(TOPIC)
-                  .get(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG)
-                  .value())
+      // By the controller's own answer: a broker that is asked next may not know the topic yet.
+      var created = admin.createTopics(List.of(new NewTopic("t", -1, (short) -1)));
+      assertThat(created.replicationFactor("t").get()).isEqualTo(replicas);
+      assertThat(created.config("t").get().get(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG).value())
           .isEqualTo(minimum);
     }
   }
