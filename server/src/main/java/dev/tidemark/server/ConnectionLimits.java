@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * shard only.
  */
 final class ConnectionLimits implements ConnectionBounds {
+  private final int descriptors = FileDescriptors.connections(Integer.MAX_VALUE);
   private int max;
   private int maxPerIp;
   private final Map<InetAddress, Integer> overrides;
@@ -42,11 +43,18 @@ final class ConnectionLimits implements ConnectionBounds {
     return all;
   }
 
-  /** Counts a connection in; the limit that it passes, as key=value, or null. */
-  @Nullable String add(InetAddress ip) {
+  /**
+   * Counts a connection in, and returns the limit that it exceeds as key=value, or null.
+   *
+   * @param exempt only the file descriptor limit applies in place of max.connections
+   */
+  @Nullable String add(InetAddress ip, boolean exempt) {
     all++;
     int ofIp = perIp.merge(ip, 1, Integer::sum);
-    if (all > max) {
+    if (all > descriptors) {
+      return "the limit of " + descriptors + " connections that follows from ulimit -n";
+    }
+    if (all > max && !exempt) {
       return "max.connections=" + max;
     }
     Integer override = overrides.get(ip);

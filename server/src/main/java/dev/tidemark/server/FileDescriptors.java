@@ -37,10 +37,18 @@ final class FileDescriptors {
     return room;
   }
 
-  /** Of a limit a quarter is kept for files, at least 512 of them, at most half. */
   static int connections(int asked, int limit) {
-    int kept = Math.min(limit / 2, Math.max(limit / 4, KEPT_FOR_FILES));
-    return Math.min(asked, limit - kept);
+    return Math.min(asked, limit - kept(limit));
+  }
+
+  /** How many connections from other nodes a listener takes beside those of clients. */
+  static int nodeConnections() {
+    return kept(limit().orElse(Integer.MAX_VALUE)) / 8;
+  }
+
+  /** Clients leave a quarter of the limit free: at least 512 descriptors, at most half. */
+  private static int kept(int limit) {
+    return Math.min(limit / 2, Math.max(limit / 4, KEPT_FOR_FILES));
   }
 
   private static OptionalInt limit() {

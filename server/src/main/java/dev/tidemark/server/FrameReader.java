@@ -32,9 +32,9 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
   private static final int SIZE_PREFIX_BYTES = 4;
 
   private final Sink sink;
-  private final FrameMemory memory;
   private final ByteBuf scratch;
-  private final int maxFrameBytes;
+  private FrameMemory memory;
+  private int maxFrameBytes;
 
   private @Nullable ByteBuf frame;
   private int frameBytes;
@@ -74,6 +74,12 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
 
     /** The peer announced a frame of a size that is not allowed; nothing more can be read. */
     void onBadSize(int bytes);
+  }
+
+  /** Replaces the limits; only before the first {@link #onRead}. */
+  void limitBy(FrameMemory memory, int maxFrameBytes) {
+    this.memory = memory;
+    this.maxFrameBytes = maxFrameBytes;
   }
 
   /** The size of the frame that waits for memory. */

@@ -17,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.message.BrokerRegistrationRequestData.Listener;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,12 +43,14 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
 
   private final SocketChannel channel;
   private final ConnectionOwner owner;
-  private final ShardNetwork network;
+
   private final String id;
   private final InetSocketAddress remote;
   private final FrameReader reader;
   private @Nullable Listener listener;
 
+  private ShardNetwork network;
+  private boolean classified;
   private int pauses;
   private boolean inBurst;
   private boolean needsFlush;
@@ -336,8 +339,14 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
+    ByteBuf bytes = (ByteBuf) message;
+    if (!classified) {
+      classified = true;
+      network = owner.classify(this, bytes);
+      reader.limitBy(network.memory(), network.settings().maxRequestBytes());
+    }
     inBurst = true;
-    reader.onRead((ByteBuf) message);
+    reader.onRead(bytes);
   }
 
   @Override
@@ -361,7 +370,8 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
   }
 
   private void becomeHolder() {
-    if (!isHolder && !closing) {
+    // The request timeout bounds a slow response. Cutting it earlier would only fetch it again.
+    if (!isHolder && !closing && !owner.isOutbound()) {
       isHolder = true;
       network.memory().held().add(this);
     }
@@ -376,10 +386,13 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public void onBadSize(int bytes) {
+    String why =
+        owner.isOutbound()
+            ? "it announced a response of %d bytes, allowed are 0 to %d (-XX:MaxDirectMemorySize). Is the peer a node of this cluster?"
+            : "it announced a request of %d bytes, allowed are 0 to %d (socket.request.max.bytes, capped by direct memory). Is the peer a Kafka client?";
     closeFor(
         ClientMistakes.Kind.REQUEST_SIZE,
-        "it announced a request of %d bytes, allowed are 0 to %d (socket.request.max.bytes). Is the peer a Kafka client?"
-            .formatted(bytes, network.settings().maxRequestBytes()));
+        why.formatted(bytes, network.settings().maxRequestBytes()));
   }
 
   @Override
@@ -498,7 +511,10 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
       return; // the rest of what we ended ourselves
     }
     if (cause instanceof OutOfMemoryError) {
-      LOG.error("Closing connection {}: no memory for its request: {}", id, cause.getMessage());
+      LOG.error(
+          "Closing connection {}: no memory for its frame: {}. Raise -XX:MaxDirectMemorySize in TIDEMARK_HEAP_OPTS.",
+          id,
+          cause.getMessage());
     } else if (cause instanceof IOException) {
       LOG.debug("Closing connection {}: {}", id, cause.getMessage());
     } else {

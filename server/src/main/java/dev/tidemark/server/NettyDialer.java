@@ -8,16 +8,15 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.socket.SocketChannel;
-import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Iterator;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +30,7 @@ public final class NettyDialer implements Dialer {
 
   private final ShardNetwork network;
   private final Set<NettyConnection> connections = new LinkedHashSet<>();
+  private final Map<String, InetAddress> lastConnected = new HashMap<>();
   private long connectionCounter;
   private boolean closed;
 
@@ -53,23 +53,45 @@ public final class NettyDialer implements Dialer {
               if (addresses == null) {
                 attempt.onUnreachable(String.valueOf(failure));
               } else {
-                new Call(addresses, port, timeoutMs, attempt).tryNext();
+                connect(host, addresses, port, timeoutMs, attempt);
               }
             });
   }
 
-  /** One attempt, at each address of the host in turn until one takes it. */
+  /** Connects to a host that is resolved, beginning with the address that worked last. */
+  void connect(
+      String host, List<InetAddress> addresses, int port, long timeoutMs, Attempt attempt) {
+    ArrayDeque<InetAddress> ordered = new ArrayDeque<>(addresses);
+    InetAddress preferred = lastConnected.get(host);
+    if (preferred != null && ordered.remove(preferred)) {
+      ordered.addFirst(preferred);
+    }
+    new Call(host, ordered, port, nowMs() + timeoutMs, attempt).tryNext();
+  }
+
+  private long nowMs() {
+    return network.shard().clock().monotonicMs();
+  }
+
+  /** One attempt, at each address of the host in turn. The addresses share the timeout. */
   private final class Call {
-    private final Iterator<InetAddress> addresses;
+    private final String host;
+    private final ArrayDeque<InetAddress> addresses;
     private final int port;
-    private final long timeoutMs;
+    private final long deadlineMs;
     private final Attempt attempt;
     private @Nullable String unreachable;
 
-    Call(List<InetAddress> addresses, int port, long timeoutMs, Attempt attempt) {
-      this.addresses = addresses.iterator();
+    Call(
+        String host,
+        ArrayDeque<InetAddress> addresses,
+        int port,
+        long deadlineMs,
+        Attempt attempt) {
+      this.host = host;
+      this.addresses = addresses;
       this.port = port;
-      this.timeoutMs = timeoutMs;
+      this.deadlineMs = deadlineMs;
       this.attempt = attempt;
     }
 
@@ -80,6 +102,8 @@ public final class NettyDialer implements Dialer {
         return;
       }
       NettyShard shard = network.shard();
+      long startMs = nowMs();
+      long timeoutMs = Math.max(1, (deadlineMs - startMs) / addresses.size());
       new Bootstrap()
           .group(shard.loop())
           .disableResolver() // the address is resolved; it would start a thread at the shard's end
@@ -95,27 +119,22 @@ public final class NettyDialer implements Dialer {
                   channel.pipeline().addLast(new Calling(channel, Call.this));
                 }
               })
-          .connect(new InetSocketAddress(addresses.next(), port))
+          .connect(new InetSocketAddress(addresses.remove(), port))
           .addListener(
               result -> {
                 Throwable cause = result.cause();
                 if (cause != null) {
-                  failed(cause);
+                  failed(cause, nowMs() - startMs);
                 }
               });
     }
 
     /** A host that says so itself is told from one that is not reached. */
-    private void failed(Throwable cause) {
-      String message = String.valueOf(cause.getMessage());
-      boolean refused =
-          cause instanceof ConnectException
-              && !(cause instanceof ConnectTimeoutException)
-              && message.toLowerCase(Locale.ROOT).contains("refused");
-      if (refused) {
+    private void failed(Throwable cause, long elapsedMs) {
+      if (network.shard().io().isRefusal(cause, elapsedMs)) {
         refused();
       } else {
-        unreachable = message;
+        unreachable = String.valueOf(cause.getMessage());
         goOn();
       }
     }
@@ -125,7 +144,7 @@ public final class NettyDialer implements Dialer {
     }
 
     private void goOn() {
-      if (addresses.hasNext()) {
+      if (!addresses.isEmpty()) {
         tryNext();
       } else if (unreachable != null) {
         attempt.onUnreachable(unreachable);
@@ -135,6 +154,7 @@ public final class NettyDialer implements Dialer {
     }
 
     Connection.Listener connected(NettyConnection connection) {
+      lastConnected.put(host, connection.remoteAddress());
       return attempt.onConnected(connection);
     }
   }
@@ -184,6 +204,11 @@ public final class NettyDialer implements Dialer {
     @Override
     public String name() {
       return NAME;
+    }
+
+    @Override
+    public boolean isOutbound() {
+      return true;
     }
 
     @Override

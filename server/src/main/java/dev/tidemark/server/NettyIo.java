@@ -1,5 +1,6 @@
 package dev.tidemark.server;
 
+import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
@@ -10,6 +11,8 @@ import io.netty.channel.socket.ServerSocketChannel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.channel.unix.Errors;
+import java.net.ConnectException;
 import java.util.Locale;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +58,9 @@ public enum NettyIo {
   /** The system property that forces one: {@code epoll} or {@code nio}. */
   public static final String PROPERTY = "tidemark.transport";
 
+  /** The initial retransmission timeout of TCP (RFC 6298). */
+  private static final long MIN_KERNEL_CONNECT_TIMEOUT_MS = 1_000;
+
   private static final Logger LOG = LoggerFactory.getLogger(NettyIo.class);
 
   abstract IoHandlerFactory handlers();
@@ -62,6 +68,19 @@ public enum NettyIo {
   abstract ServerSocketChannel newServerChannel();
 
   abstract SocketChannel newChannel();
+
+  /** Whether a connect failed with ECONNREFUSED, in any language of the system's messages. */
+  boolean isRefusal(Throwable failure, long elapsedMs) {
+    if (!(failure instanceof ConnectException) || failure instanceof ConnectTimeoutException) {
+      return false;
+    }
+    String message = String.valueOf(failure.getMessage());
+    return switch (this) {
+      case EPOLL -> message.contains("error(" + Errors.ERROR_ECONNREFUSED_NEGATIVE + ")");
+      // The JDK hides the error number and throws the same exception for ETIMEDOUT.
+      case NIO -> elapsedMs < MIN_KERNEL_CONNECT_TIMEOUT_MS || message.contains("refused");
+    };
+  }
 
   /**
    * The one that {@code tidemark.transport} names, else epoll where it works, else NIO.

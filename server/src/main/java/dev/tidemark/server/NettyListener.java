@@ -1,9 +1,9 @@
 package dev.tidemark.server;
 
-import dev.tidemark.broker.ClientMistakes;
 import dev.tidemark.broker.metrics.MetricVisitor;
 import dev.tidemark.env.Connection;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -15,14 +15,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A listening socket whose connections all live on one shard. */
 public final class NettyListener {
-  private static final Logger LOG = LoggerFactory.getLogger(NettyListener.class);
 
   private final ShardNetwork network;
+  private final ConnectionAdmission admission;
   private final String name;
   private final Connection.Acceptor onAccept;
   private final ConnectionOwner owner = new Accepted();
@@ -38,7 +36,12 @@ public final class NettyListener {
    * @param onAccept gives who hears of a new connection; called on the shard
    */
   public NettyListener(ShardNetwork network, String name, Connection.Acceptor onAccept) {
-    this.network = network;
+    this(new ConnectionAdmission(network, null, false), name, onAccept);
+  }
+
+  NettyListener(ConnectionAdmission admission, String name, Connection.Acceptor onAccept) {
+    this.admission = admission;
+    this.network = admission.clients();
     this.name = name;
     this.onAccept = onAccept;
   }
@@ -146,22 +149,23 @@ public final class NettyListener {
     @Override
     public Connection.@Nullable Listener accepted(NettyConnection connection) {
       connections.add(connection);
-      String passed = network.connections().add(connection.remoteAddress());
-      if (passed == null) {
-        return onAccept.onConnected(connection);
-      }
-      if (network.mistakes().mayTell(ClientMistakes.Kind.CONNECTION_REFUSED)) {
-        LOG.warn("Refused connection {}: {} is reached.", connection.id(), passed);
-      }
-      connection.close();
-      return null;
+      return admission.onAccepted(connection) ? onAccept.onConnected(connection) : null;
+    }
+
+    @Override
+    public boolean isOutbound() {
+      return false;
+    }
+
+    @Override
+    public ShardNetwork classify(NettyConnection connection, ByteBuf firstBytes) {
+      return admission.onFirstRead(connection, firstBytes);
     }
 
     @Override
     public void closed(NettyConnection connection) {
-      if (connections.remove(connection)) {
-        network.connections().remove(connection.remoteAddress());
-      }
+      connections.remove(connection);
+      admission.release(connection);
     }
   }
 }

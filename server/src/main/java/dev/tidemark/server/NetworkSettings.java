@@ -48,17 +48,47 @@ public record NetworkSettings(
 
   /** What server.properties says. */
   static NetworkSettings of(BrokerSettings settings) {
-    long queued = settings.queuedMaxRequestBytes();
+    DirectMemory memory = DirectMemory.ofProcess();
     return new NetworkSettings(
         settings.socketSendBufferBytes(),
         settings.socketReceiveBufferBytes(),
         settings.socketListenBacklogSize(),
-        settings.socketRequestMaxBytes(),
-        queued > 0 ? queued : DEFAULT_MAX_QUEUED_BYTES,
+        memory.largestRequestBytes(settings),
+        memory.requestBytes(settings),
         settings.connectionsMaxIdleMs(),
         FileDescriptors.connections(settings.maxConnections()),
         settings.maxConnectionsPerIp(),
         addresses(settings.maxConnectionsPerIpOverrides()));
+  }
+
+  /** For connections from other nodes: no limit is lower than its default. */
+  NetworkSettings forNodeRequests() {
+    return betweenNodes(
+        Math.max(maxRequestBytes, defaults().maxRequestBytes),
+        DirectMemory.ofProcess().nodeRequestBytes());
+  }
+
+  /**
+   * For connections to other nodes. A Fetch response holds at least one batch, whatever size the
+   * request asked for, so only memory limits it.
+   */
+  NetworkSettings forResponses() {
+    DirectMemory memory = DirectMemory.ofProcess();
+    return betweenNodes(
+        (int) Math.min(Integer.MAX_VALUE, memory.maxBytes()), memory.responseBytes());
+  }
+
+  private NetworkSettings betweenNodes(int maxFrameBytes, long memoryBytes) {
+    return new NetworkSettings(
+        sendBufferBytes,
+        receiveBufferBytes,
+        backlog,
+        maxFrameBytes,
+        memoryBytes,
+        maxIdleMs > 0 ? Math.max(maxIdleMs, defaults().maxIdleMs) : maxIdleMs,
+        FileDescriptors.nodeConnections(),
+        Integer.MAX_VALUE,
+        Map.of());
   }
 
   private static Map<InetAddress, Integer> addresses(Map<String, Integer> byHost) {

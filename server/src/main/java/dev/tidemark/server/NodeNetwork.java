@@ -43,6 +43,7 @@ final class NodeNetwork {
     this.data = data;
     this.control = control;
     this.clients = new ShardNetwork(data, NetworkSettings.of(settings));
+    DirectMemory.ofProcess().warnings(settings).forEach(LOG::warn);
   }
 
   ConnectionBounds bounds() {
@@ -59,13 +60,13 @@ final class NodeNetwork {
 
   /** Its memory is apart from that for clients, who may wait for what it brings. */
   private Dialer dialer(NettyShard shard) {
-    NettyDialer dialer = new NettyDialer(network(shard));
+    NettyDialer dialer = new NettyDialer(network(shard, clients.settings().forResponses()));
     dialers.add(dialer);
     return embedding.calls(shard, dialer);
   }
 
-  private ShardNetwork network(NettyShard shard) {
-    ShardNetwork network = new ShardNetwork(shard, NetworkSettings.of(settings));
+  private ShardNetwork network(NettyShard shard, NetworkSettings limits) {
+    ShardNetwork network = new ShardNetwork(shard, limits);
     others.add(network);
     return network;
   }
@@ -74,24 +75,39 @@ final class NodeNetwork {
   void bind(Broker broker) throws IOException, InterruptedException {
     Connection.Acceptor acceptor = embedding.accepts(data, broker.acceptor());
     for (ListenerAddress address : settings.listeners()) {
-      bind(address, clients, acceptor, listeners, addresses);
+      bind(address, brokerAdmission(address), acceptor, listeners, addresses);
     }
     List<ListenerAddress> controllers = settings.allListeners().controllers();
-    ShardNetwork network = controllers.isEmpty() ? clients : network(control);
+    ShardNetwork network = controllers.isEmpty() ? clients : network(control, clients.settings());
     for (ListenerAddress address : controllers) {
-      bind(address, network, broker.controllerAcceptor(), controllerListeners, controllerAddresses);
+      ShardNetwork nodes = network(control, clients.settings().forNodeRequests());
+      bind(
+          address,
+          new ConnectionAdmission(network, nodes, false),
+          broker.controllerAcceptor(),
+          controllerListeners,
+          controllerAddresses);
     }
     broker.whenControllerServes(() -> controllerListeners.forEach(NettyListener::accept));
   }
 
+  private ConnectionAdmission brokerAdmission(ListenerAddress address) {
+    boolean interBroker = address.name().equals(settings.cluster().interBrokerListener());
+    if (!interBroker || settings.cluster().isAlone()) {
+      return new ConnectionAdmission(clients, null, false);
+    }
+    ShardNetwork nodes = network(data, clients.settings().forNodeRequests());
+    return new ConnectionAdmission(clients, nodes, settings.listeners().size() > 1);
+  }
+
   private static void bind(
       ListenerAddress address,
-      ShardNetwork network,
+      ConnectionAdmission admission,
       Connection.Acceptor acceptor,
       List<NettyListener> to,
       List<InetSocketAddress> bound)
       throws IOException, InterruptedException {
-    NettyListener listener = new NettyListener(network, address.name(), acceptor);
+    NettyListener listener = new NettyListener(admission, address.name(), acceptor);
     to.add(listener);
     bound.add(listener.bind(bindAddress(address)));
   }

@@ -23,7 +23,7 @@ public final class ShardNetwork {
         shard,
         settings,
         new FrameMemory(settings.maxQueuedBytes(), shard, shard.frames()),
-        new UnsentAnswers(UnsentAnswers.DEFAULT_MAX_BYTES));
+        new UnsentAnswers(DirectMemory.ofProcess().unsentBytes()));
   }
 
   ShardNetwork(

@@ -10,7 +10,7 @@ import java.util.Map;
  * on the shard only.
  */
 final class UnsentAnswers {
-  /** A third of what the shipped sizes leave for direct memory beside the frames of requests. */
+  /** The limit where direct memory is plentiful. */
   static final long DEFAULT_MAX_BYTES = 48L << 20;
 
   private final long maxBytes;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** Ports of this machine that nobody uses. */
-final class FreePorts {
+public final class FreePorts {
   private FreePorts() {}
 
   private static final int ATTEMPTS = 100;
@@ -33,7 +33,7 @@ final class FreePorts {
     }
   }
 
-  static List<Integer> take(int count) throws IOException {
+  public static List<Integer> take(int count) throws IOException {
     List<ServerSocket> sockets = new ArrayList<>();
     try {
       for (int i = 0; i < count; i++) {

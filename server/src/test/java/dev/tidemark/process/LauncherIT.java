@@ -12,6 +12,8 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The script {@code bin/tidemark} in a checkout and a release whose JDK and Maven are stand-ins.
@@ -115,8 +117,50 @@ class LauncherIT {
     assertThat(withAnOldOne.out()).contains(onPath.toString());
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "0::/, memory.max, max, 512, 512",
+    "0::/, memory.max, 268435456, 84, 42",
+    "0::/, memory.max, 536870912, 256, 128",
+    "0::/pod/container, pod/memory.max, 1073741824, 512, 256",
+    "0::/, memory.max, 34359738368, 4096, 4096",
+    "4:memory:/container, memory/memory.limit_in_bytes, 8589934592, 2048, 2048",
+    "4:memory:/, memory/memory.limit_in_bytes, 9223372036854771712, 512, 512"
+  })
+  void heapAndDirectMemoryFollowTheMemoryLimit(
+      String cgroup, String file, String limit, int heapMib, int directMib) throws Exception {
+    Files.writeString(
+        Files.createDirectories(work.resolve("proc/self")).resolve("cgroup"), cgroup + "\n");
+    Files.writeString(work.resolve("proc/meminfo"), "MemTotal:  67108864 kB\n");
+    Path limitFile = work.resolve("sys/fs/cgroup").resolve(file);
+    Files.createDirectories(limitFile.getParent());
+    Files.writeString(limitFile, limit + "\n");
+    executable(jdk.resolve("bin/java"), "echo \"LANGUAGE=$LANGUAGE $*\"");
+
+    Ran ran =
+        run(
+            Map.of(
+                "JAVA_HOME",
+                jdk.toString(),
+                "TIDEMARK_ARCHIVE",
+                "off",
+                "TIDEMARK_SYSTEM_ROOT",
+                work.toString(),
+                "LANGUAGE",
+                "de"),
+            "server");
+
+    assertThat(ran.requireSuccess().out())
+        .contains("-Xmx%dm -XX:MaxDirectMemorySize=%dm".formatted(heapMib, directMib))
+        .startsWith("LANGUAGE=C ");
+  }
+
   private Ran run(Map<String, String> environment) throws Exception {
-    ProcessBuilder builder = new ProcessBuilder(home.resolve("bin/tidemark").toString(), "topic");
+    return run(environment, "topic");
+  }
+
+  private Ran run(Map<String, String> environment, String command) throws Exception {
+    ProcessBuilder builder = new ProcessBuilder(home.resolve("bin/tidemark").toString(), command);
     builder.environment().clear();
     builder.environment().put("PATH", tools.toString());
     builder.environment().put("HOME", work.toString());

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -17,7 +16,6 @@ import org.apache.kafka.common.Uuid;
 
 /** Nodes that are brokers and voters, each in a process of its own. */
 public final class NodeCluster implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
 
   private final List<NodeUnderTest> nodes;
   private final NodeNetwork network;
@@ -163,20 +161,11 @@ public final class NodeCluster implements AutoCloseable {
 
   /** Waits until that holds. */
   void await(String what, Callable<Boolean> condition) throws Exception {
-    long giveUpNs = System.nanoTime() + PATIENCE.toNanos();
-    Throwable last = null;
-    while (System.nanoTime() < giveUpNs) {
-      try {
-        if (condition.call()) {
-          return;
-        }
-        Thread.sleep(100); // other processes change it, and tell nobody
-      } catch (ExecutionException e) {
-        last = e.getCause();
-      }
+    try {
+      Await.until(what, condition);
+    } catch (AssertionError e) {
+      throw new AssertionError(e.getMessage() + logs(), e);
     }
-    throw new AssertionError(
-        "no %s within %s, last error %s; %s".formatted(what, PATIENCE, last, logs()));
   }
 
   /** What the nodes have printed. */

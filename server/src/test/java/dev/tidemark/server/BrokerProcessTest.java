@@ -50,7 +50,7 @@ class BrokerProcessTest {
     }
   }
 
-  private static void assertServed(Socket socket) throws IOException {
+  static void assertServed(Socket socket) throws IOException {
     ByteBuffer request =
         RequestUtils.serialize(
             new RequestHeaderData()

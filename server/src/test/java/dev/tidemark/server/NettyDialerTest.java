@@ -6,13 +6,17 @@ import dev.tidemark.env.Connection;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.InboundFrame;
 import dev.tidemark.env.OutboundFrame;
+import dev.tidemark.process.Await;
+import java.io.DataOutputStream;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -21,6 +25,21 @@ import org.junit.jupiter.api.Test;
 
 /** Calls to other nodes. Every test runs on each transport that works here. */
 class NettyDialerTest {
+  @Test
+  void aRefusalIsRecognizedInAnyLanguage() {
+    assertThat(NettyIo.choose()).isEqualTo(NettyIo.EPOLL); // loads the error numbers
+    assertThat(
+            NettyIo.EPOLL.isRefusal(
+                new ConnectException("finishConnect(..) failed with error(-111): abgelehnt"), 1))
+        .isTrue();
+    assertThat(
+            NettyIo.EPOLL.isRefusal(
+                new ConnectException("finishConnect(..) failed with error(-110): abgelaufen"), 1))
+        .isFalse();
+    assertThat(NettyIo.NIO.isRefusal(new ConnectException("abgelehnt"), 1)).isTrue();
+    assertThat(NettyIo.NIO.isRefusal(new ConnectException("abgelaufen"), 3_000)).isFalse();
+  }
+
   @Nested
   class OnEpoll extends Cases {
     OnEpoll() {
@@ -120,6 +139,73 @@ class NettyDialerTest {
       shard().execute(connection::close);
       assertThat(next()).isEqualTo("closed");
       assertThat(events).isEmpty();
+    }
+
+    @Test
+    void aSlowResponseIsNotCutOffWhileAnotherWaitsForMemory() throws Exception {
+      int bytes = 2 << 20;
+      own =
+          new ShardNetwork(
+              shard(), new NetworkSettings(-1, -1, 50, bytes, bytes, -1, 10, 10, Map.of()));
+      dialer = new NettyDialer(own);
+      try (ServerSocket leader = new ServerSocket(0, 2, InetAddress.getLoopbackAddress())) {
+        dial(HOST, leader.getLocalPort());
+        dial(HOST, leader.getLocalPort());
+        try (Socket slow = leader.accept();
+            Socket waiting = leader.accept()) {
+          assertThat(List.of(next(), next())).containsOnly("connected");
+          new DataOutputStream(slow.getOutputStream()).writeInt(bytes);
+          Await.until("the first response", () -> onShard(own.memory()::usedBytes) == bytes);
+          new DataOutputStream(waiting.getOutputStream()).writeInt(bytes);
+          shard()
+              .execute(
+                  () ->
+                      shard()
+                          .timers()
+                          .schedule(3 * HeldFrames.LOOK_EVERY_MS, () -> heard.add("still open")));
+          assertThat(next()).isEqualTo("still open");
+
+          for (Socket socket : List.of(slow, waiting)) {
+            socket.getOutputStream().write(new byte[bytes]);
+            assertThat(next()).isEqualTo("frame of " + bytes);
+          }
+        }
+      }
+    }
+
+    @Test
+    void aSilentAddressGetsAShareOfTheTimeoutAndIsNotTriedFirstAgain() throws Exception {
+      listen(NetworkSettings.defaults(), new Echo());
+      own = new ShardNetwork(shard(), NetworkSettings.defaults());
+      dialer = new NettyDialer(own);
+      InetAddress silent = InetAddress.getByAddress(new byte[] {127, 0, 0, 2});
+      List<InetAddress> addresses = List.of(silent, InetAddress.getLoopbackAddress());
+      // Linux drops SYNs once the backlog plus one connections wait to be accepted.
+      try (ServerSocket full = new ServerSocket(port(), 1, silent);
+          Socket first = new Socket();
+          Socket second = new Socket()) {
+        first.connect(full.getLocalSocketAddress());
+        second.connect(full.getLocalSocketAddress());
+        shard()
+            .execute(
+                () -> {
+                  shard()
+                      .timers()
+                      .schedule(
+                          2_000,
+                          () -> {
+                            if (connection == null) {
+                              heard.add("the request timed out");
+                            }
+                          });
+                  dialer.connect("host", addresses, port(), 2_000, new Caller());
+                });
+        assertThat(next()).isEqualTo("connected");
+        assertThat(connection.remoteAddress()).isNotEqualTo(silent);
+
+        shard().execute(() -> dialer.connect("host", addresses, port(), 600_000, new Caller()));
+        assertThat(next()).isEqualTo("connected");
+      }
     }
 
     @Test

@@ -42,7 +42,7 @@ class NetworkSettingsTest {
   void memoryForRequestsIsBoundedAlsoWhereNoBoundIsAsked() {
     NetworkSettings settings =
         NetworkSettings.of(BrokerSettings.parse(Map.of("queued.max.request.bytes", "-1")));
-    assertThat(settings.maxQueuedBytes()).isEqualTo(NetworkSettings.DEFAULT_MAX_QUEUED_BYTES);
+    assertThat(settings.maxQueuedBytes()).isBetween(1L, NetworkSettings.DEFAULT_MAX_QUEUED_BYTES);
   }
 
   @Test
@@ -52,5 +52,34 @@ class NetworkSettingsTest {
     assertThatThrownBy(() -> NetworkSettings.of(settings))
         .hasMessageContaining("max.connections.per.ip.overrides")
         .hasMessageContaining("no.such.host.invalid");
+  }
+
+  @Test
+  void aRequestSizeBeyondDirectMemoryIsReportedWithTheSizeThatServesIt() {
+    BrokerSettings settings = BrokerSettings.parse(Map.of("socket.request.max.bytes", "524288000"));
+    DirectMemory small = new DirectMemory(256 << 20);
+
+    assertThat(small.largestRequestBytes(settings)).isEqualTo(192 << 20);
+    assertThat(small.warnings(settings))
+        .singleElement()
+        .asString()
+        .contains(
+            "socket.request.max.bytes=524288000",
+            "-XX:MaxDirectMemorySize=667m",
+            "TIDEMARK_HEAP_OPTS");
+    assertThat(new DirectMemory(667 << 20).warnings(settings)).isEmpty();
+  }
+
+  @Test
+  void defaultsShrinkWithDirectMemoryAndOnlyExplicitValuesAreReported() {
+    DirectMemory small = new DirectMemory(64 << 20);
+    BrokerSettings defaults = BrokerSettings.parse(Map.of());
+
+    assertThat(small.requestBytes(defaults)).isEqualTo(16 << 20);
+    assertThat(small.warnings(defaults)).isEmpty();
+    assertThat(small.warnings(BrokerSettings.parse(Map.of("queued.max.request.bytes", "99999999"))))
+        .singleElement()
+        .asString()
+        .contains("queued.max.request.bytes=99999999");
   }
 }

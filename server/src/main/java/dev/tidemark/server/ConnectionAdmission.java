@@ -1,0 +1,120 @@
+package dev.tidemark.server;
+
+import dev.tidemark.broker.ClientMistakes;
+import dev.tidemark.env.Connection;
+import dev.tidemark.env.Timers;
+import io.netty.buffer.ByteBuf;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides which connections a listener keeps and whose limits they count against. Used on the shard
+ * only.
+ *
+ * <p>A connection counts as a client's until its first request shows that it is from another node.
+ * Where nodes are expected, a connection above the limits for clients therefore gets a short time
+ * to send that request.
+ */
+final class ConnectionAdmission {
+  private static final Logger LOG = LoggerFactory.getLogger(ConnectionAdmission.class);
+  private static final long FIRST_REQUEST_TIMEOUT_MS = 1_000;
+
+  private final ShardNetwork clients;
+  private final @Nullable ShardNetwork nodes;
+  private final boolean exempt;
+  private final Map<Connection, ConnectionLimits> admitted = new HashMap<>();
+  private final Map<Connection, Pending> pending = new LinkedHashMap<>(); // oldest first
+
+  private record Pending(String exceededLimit, Timers.Timer timeout) {}
+
+  /**
+   * @param nodes for connections from other nodes; null if none use this listener
+   * @param exempt whether max.connections does not apply to this listener (KIP-402)
+   */
+  ConnectionAdmission(ShardNetwork clients, @Nullable ShardNetwork nodes, boolean exempt) {
+    this.clients = clients;
+    this.nodes = nodes;
+    this.exempt = exempt;
+  }
+
+  ShardNetwork clients() {
+    return clients;
+  }
+
+  /** Returns false after closing a connection that is rejected. */
+  boolean onAccepted(Connection connection) {
+    String exceeded = admit(connection, clients.connections());
+    if (exceeded == null) {
+      return true;
+    }
+    if (nodes == null) {
+      reject(connection, exceeded);
+      return false;
+    }
+    int maxPending = nodes.settings().maxConnections() / 2;
+    if (pending.size() > maxPending) {
+      rejectIfPending(pending.keySet().iterator().next());
+    }
+    Timers.Timer timeout =
+        clients
+            .shard()
+            .timers()
+            .schedule(FIRST_REQUEST_TIMEOUT_MS, () -> rejectIfPending(connection));
+    pending.put(connection, new Pending(exceeded, timeout));
+    return true;
+  }
+
+  /** Returns the network that the connection belongs to, and closes it if that has no room. */
+  ShardNetwork onFirstRead(Connection connection, ByteBuf bytes) {
+    if (nodes != null
+        && nodes.connections().all() < nodes.settings().maxConnections()
+        && NodeClientIds.isFromNode(bytes)) {
+      release(connection);
+      admit(connection, nodes.connections());
+      return nodes;
+    }
+    rejectIfPending(connection);
+    return clients;
+  }
+
+  /** Frees the place that a connection holds, if any. */
+  void release(Connection connection) {
+    ConnectionLimits limits = admitted.remove(connection);
+    if (limits != null) {
+      limits.remove(connection.remoteAddress());
+    }
+    Pending waiting = pending.remove(connection);
+    if (waiting != null) {
+      waiting.timeout().cancel();
+    }
+  }
+
+  /** Returns the limit that keeps the connection out, or null. */
+  private @Nullable String admit(Connection connection, ConnectionLimits limits) {
+    admitted.put(connection, limits);
+    String exceeded = limits.add(connection.remoteAddress(), exempt);
+    if (exceeded != null) {
+      release(connection);
+    }
+    return exceeded;
+  }
+
+  private void rejectIfPending(Connection connection) {
+    Pending waiting = pending.get(connection);
+    if (waiting != null) {
+      release(connection);
+      reject(connection, waiting.exceededLimit());
+    }
+  }
+
+  private void reject(Connection connection, String limit) {
+    if (clients.mistakes().mayTell(ClientMistakes.Kind.CONNECTION_REFUSED)) {
+      LOG.warn("Refused connection {}: {} is reached.", connection.id(), limit);
+    }
+    connection.close();
+  }
+}

@@ -1,0 +1,82 @@
+package dev.tidemark.server;
+
+import dev.tidemark.broker.BrokerSettings;
+import dev.tidemark.broker.settings.HonouredSettings;
+import io.netty.util.internal.PlatformDependent;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Divides the JVM's direct memory, which holds all network frames. Each share admits one frame that
+ * is larger than the share, so the largest request is limited as well.
+ *
+ * @param maxBytes the value of {@code -XX:MaxDirectMemorySize}
+ */
+record DirectMemory(long maxBytes) {
+  private static final String QUEUED_KEY = HonouredSettings.QUEUED_MAX_REQUEST_BYTES.name();
+
+  static DirectMemory ofProcess() {
+    return new DirectMemory(PlatformDependent.maxDirectMemory());
+  }
+
+  /** The share of clients' requests. */
+  long requestBytes(BrokerSettings settings) {
+    long configured = settings.queuedMaxRequestBytes();
+    boolean explicit = settings.texts().containsKey(QUEUED_KEY);
+    return explicit && configured > 0
+        ? Math.min(configured, maxBytes / 2)
+        : Math.min(NetworkSettings.DEFAULT_MAX_QUEUED_BYTES, maxBytes / 4);
+  }
+
+  /** The share of other nodes' requests, which carry no records. */
+  long nodeRequestBytes() {
+    return maxBytes / 16;
+  }
+
+  /** The share of the responses that this node receives. */
+  long responseBytes() {
+    return maxBytes / 4;
+  }
+
+  /** The share of responses that peers have not read yet. */
+  long unsentBytes() {
+    return Math.min(UnsentAnswers.DEFAULT_MAX_BYTES, maxBytes / 8);
+  }
+
+  /** The largest request of a client. A follower needs room for a Fetch response as large. */
+  int largestRequestBytes(BrokerSettings settings) {
+    long fits = maxBytes / 4 * 3 / largeFrames(settings);
+    return (int) Math.min(settings.socketRequestMaxBytes(), fits);
+  }
+
+  private static int largeFrames(BrokerSettings settings) {
+    return settings.cluster().isAlone() ? 1 : 2;
+  }
+
+  /** One line for each configured value that this memory cannot serve. */
+  List<String> warnings(BrokerSettings settings) {
+    List<String> warnings = new ArrayList<>();
+    String key = HonouredSettings.SOCKET_REQUEST_MAX_BYTES.name();
+    long configured = settings.socketRequestMaxBytes();
+    int largest = largestRequestBytes(settings);
+    if (largest < configured
+        && (settings.texts().containsKey(key) || largest < settings.messageMaxBytes())) {
+      warnings.add(warning(key, configured, largest, configured * largeFrames(settings) * 4 / 3));
+    }
+    long queued = settings.queuedMaxRequestBytes();
+    if (requestBytes(settings) < queued && settings.texts().containsKey(QUEUED_KEY)) {
+      warnings.add(
+          warning(
+              QUEUED_KEY,
+              queued,
+              requestBytes(settings),
+              2 * Math.min(queued, Long.MAX_VALUE / 2)));
+    }
+    return warnings;
+  }
+
+  private String warning(String key, long configured, long effective, long neededBytes) {
+    return "%s=%d cannot be served with %d MiB of direct memory; the limit is %d. Set -XX:MaxDirectMemorySize=%dm or more in TIDEMARK_HEAP_OPTS."
+        .formatted(key, configured, maxBytes >> 20, effective, (neededBytes >> 20) + 1);
+  }
+}

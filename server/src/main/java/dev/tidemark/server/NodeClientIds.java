@@ -1,0 +1,34 @@
+package dev.tidemark.server;
+
+import io.netty.buffer.ByteBuf;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
+
+/**
+ * Recognizes another node of the cluster by the client id in its first request, so that limits for
+ * clients spare it even on a listener that both use. This is no authentication: connections that
+ * claim such an id have bounds of their own.
+ */
+final class NodeClientIds {
+  /** After the frame size, API key, API version and correlation id. */
+  private static final int LENGTH_POSITION = 12;
+
+  private static final int ID_POSITION = LENGTH_POSITION + Short.BYTES;
+  private static final Pattern NODE =
+      Pattern.compile("raft-\\d+|broker-\\d+-(fetcher|heartbeats|requests|forwarding)");
+
+  private NodeClientIds() {}
+
+  /** Inspects a connection's first read. Nodes send a request header in one write. */
+  static boolean isFromNode(ByteBuf firstBytes) {
+    if (firstBytes.readableBytes() < ID_POSITION) {
+      return false;
+    }
+    int start = firstBytes.readerIndex();
+    int length = firstBytes.getShort(start + LENGTH_POSITION);
+    return length > 0
+        && length <= firstBytes.readableBytes() - ID_POSITION
+        && NODE.matcher(firstBytes.toString(start + ID_POSITION, length, StandardCharsets.US_ASCII))
+            .matches();
+  }
+}
