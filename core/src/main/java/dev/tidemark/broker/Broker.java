@@ -340,6 +340,7 @@ public final class Broker {
     LeaderLease held = LeaderLease.notNeeded(data.clock());
     if (joined != null) {
       joined.life().offlineFolders(hosted::offlineFolderIds);
+      hosted.roles().deferFor(joined.handovers());
       held = joined.lease();
     }
     ServingLease lease = new ServingLease(held, settings.nodeId(), data.clock(), data.timers());

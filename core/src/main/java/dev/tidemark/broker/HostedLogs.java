@@ -91,8 +91,7 @@ final class HostedLogs implements MetadataListener {
       FolderCheckpoint checkpoint = folder.checkpoint();
       replicaContexts.put(
           folder,
-          replication.context(
-              repaired.work(), (log, endOffset) -> checkpoint.lower(log.id(), endOffset)));
+          replication.context(repaired.work(), new ReplicaCheckpoints(checkpoint, partitions)));
     }
   }
 

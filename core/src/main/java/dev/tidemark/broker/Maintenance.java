@@ -2,6 +2,7 @@ package dev.tidemark.broker;
 
 import dev.tidemark.broker.replication.Replication;
 import dev.tidemark.env.Shard;
+import dev.tidemark.env.Timers;
 import dev.tidemark.log.ActiveLogs;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
@@ -10,6 +11,7 @@ import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import java.io.IOException;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +36,7 @@ final class Maintenance {
   private final long retentionIntervalMs;
   private final Replication replication;
   private final ActiveLogs active;
+  private Timers.@Nullable Timer nextCheckpoint; // null while one is being written
   private long visits;
   private boolean stopped;
 
@@ -57,11 +60,8 @@ final class Maintenance {
         .schedule(Math.min(FIRST_RETENTION_MS, retentionIntervalMs), this::applyRetention);
     // Until the first checkpoint a kill would pass for a loss of power, which costs the ISR and
     // ELR.
-    shard
-        .timers()
-        .schedule(
-            replication.hasOthers() ? 0 : replication.checkpointIntervalMs(),
-            this::writeCheckpoints);
+    scheduleCheckpoints(replication.hasOthers());
+    partitions.checkpointRequests().onRequest(this::checkpointEarly);
     shard.timers().schedule(PRODUCER_EXPIRY_INTERVAL_MS, this::expireProducers);
     shard.timers().schedule(IDLE_INTERVAL_MS, this::closeIdleFiles);
     if (replication.hasOthers()) {
@@ -142,7 +142,16 @@ final class Maintenance {
     shard.timers().schedule(PRODUCER_EXPIRY_INTERVAL_MS, this::expireProducers);
   }
 
+  private void checkpointEarly() {
+    if (nextCheckpoint != null) {
+      nextCheckpoint.cancel();
+      nextCheckpoint = null;
+      shard.execute(this::writeCheckpoints);
+    }
+  }
+
   private void writeCheckpoints() {
+    nextCheckpoint = null;
     if (stopped) {
       return;
     }
@@ -156,8 +165,10 @@ final class Maintenance {
           }
         });
     Checkpoints.Update update = checkpoints.changes();
+    CheckpointRequests requests = partitions.checkpointRequests();
+    int covered = requests.size();
     if (update == null) {
-      scheduleCheckpoints();
+      scheduleCheckpoints(false);
       return;
     }
     shard
@@ -170,7 +181,10 @@ final class Maintenance {
             },
             (done, failure) -> {
               checkpoints.ended(failure);
-              scheduleCheckpoints();
+              scheduleCheckpoints(requests.size() > covered);
+              if (failure == null) {
+                requests.complete(covered);
+              }
             });
   }
 
@@ -194,7 +208,10 @@ final class Maintenance {
     }
   }
 
-  private void scheduleCheckpoints() {
-    shard.timers().schedule(replication.checkpointIntervalMs(), this::writeCheckpoints);
+  private void scheduleCheckpoints(boolean now) {
+    nextCheckpoint =
+        shard
+            .timers()
+            .schedule(now ? 0 : replication.checkpointIntervalMs(), this::writeCheckpoints);
   }
 }

@@ -43,6 +43,7 @@ final class Membership implements ControllerAccess {
   private final RequestHandler quorumHere;
   private final LeaderLease lease;
   private final BrokerLife life;
+  private final PlannedHandovers handovers;
 
   /**
    * @param calls the controller in this process
@@ -90,6 +91,15 @@ final class Membership implements ControllerAccess {
             data,
             owner);
     view.addListener(creation);
+    this.handovers =
+        new PlannedHandovers(
+            nodeId, view, data.timers(), cluster.sessionTimeoutMs(), life::beatNow);
+    view.addListener(handovers);
+    life.acknowledgeAtMost(handovers::maxAcknowledgedOffset);
+  }
+
+  PlannedHandovers handovers() {
+    return handovers;
   }
 
   BrokerLife life() {

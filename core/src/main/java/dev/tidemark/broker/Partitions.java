@@ -45,6 +45,7 @@ public final class Partitions implements LedPartitions {
   private Function<AssignedLog, @Nullable HostedReplica> maker = log -> null;
   private final Traffic traffic = new Traffic(null);
   private final Set<LogId> changed = new LinkedHashSet<>();
+  private final CheckpointRequests checkpointRequests = new CheckpointRequests();
   private boolean allChanged = true;
   private final MetadataView view;
   private BooleanSupplier mayServe = () -> true;
@@ -247,6 +248,10 @@ public final class Partitions implements LedPartitions {
     if (!allChanged) {
       changed.add(id);
     }
+  }
+
+  CheckpointRequests checkpointRequests() {
+    return checkpointRequests;
   }
 
   /** All that a checkpoint tells may have changed. */

@@ -29,6 +29,7 @@ final class ReplicaRoles {
   private final TopicConfigs topicConfigs;
   private final RoleListener followers;
   private final List<Integer> itself;
+  private @Nullable PlannedHandovers handovers;
 
   ReplicaRoles(int nodeId, MetadataView view, TopicConfigs topicConfigs, RoleListener followers) {
     this.nodeId = nodeId;
@@ -77,8 +78,22 @@ final class ReplicaRoles {
     return replica;
   }
 
-  /** Gives a replica the role that the metadata name now. */
+  /** Lets planned handovers delay role changes; a standalone node has none. */
+  void deferFor(PlannedHandovers planned) {
+    handovers = planned;
+  }
+
+  /** Gives a replica the role that the metadata name, unless a planned handover delays that. */
   void apply(HostedReplica replica) {
+    PartitionRegistration state = state(replica.log().id());
+    if (handovers == null
+        || state == null
+        || !handovers.defers(replica, state, () -> applyNow(replica))) {
+      applyNow(replica);
+    }
+  }
+
+  private void applyNow(HostedReplica replica) {
     LogId id = replica.log().id();
     PartitionRegistration state = state(id);
     int floor = topicConfigs.of(view.image(), id.topic()).minInsyncReplicas();

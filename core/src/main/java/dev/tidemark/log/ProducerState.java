@@ -1,5 +1,6 @@
 package dev.tidemark.log;
 
+
 import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.protocol.BatchRecords.EndMarker;
 import java.util.ArrayList;
@@ -45,6 +46,11 @@ public final class ProducerState {
       entries.add(window.entry());
     }
     return entries;
+  }
+
+  /** Whether the log knows this producer. */
+  public boolean contains(long producerId) {
+    return producers.containsKey(producerId);
   }
 
   /** The producer with this id, or null. */

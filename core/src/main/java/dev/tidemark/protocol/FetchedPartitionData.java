@@ -17,6 +17,10 @@ public final class FetchedPartitionData {
   /** The tag of the leader's log end offset: eight bytes, big-endian. */
   static final int LOG_END_OFFSET_TAG = 10_000;
 
+  // Flags: the fields are empty.
+  private static final int EPOCH_VERIFIED_TAG = 10_040;
+  private static final int FINAL_END_TAG = 10_041;
+
   private FetchedPartitionData() {}
 
   /** The records of a received answer, null when there are none. */
@@ -46,5 +50,39 @@ public final class FetchedPartitionData {
       }
     }
     return -1;
+  }
+
+  /**
+   * Marks that the leader could check the follower's last epoch although it has deleted those
+   * records.
+   */
+  public static void markEpochVerified(PartitionData data) {
+    data.unknownTaggedFields().add(new RawTaggedField(EPOCH_VERIFIED_TAG, new byte[0]));
+  }
+
+  /** See {@link #markEpochVerified}. */
+  public static boolean isEpochVerified(PartitionData data) {
+    return has(data, EPOCH_VERIFIED_TAG);
+  }
+
+  /**
+   * Marks that the leader appends nothing more in its epoch. Must be added last, as tags ascend.
+   */
+  public static void markFinalEnd(PartitionData data) {
+    data.unknownTaggedFields().add(new RawTaggedField(FINAL_END_TAG, new byte[0]));
+  }
+
+  /** See {@link #markFinalEnd}. */
+  public static boolean isFinalEnd(PartitionData data) {
+    return has(data, FINAL_END_TAG);
+  }
+
+  private static boolean has(PartitionData data, int tag) {
+    for (RawTaggedField field : data.unknownTaggedFields()) {
+      if (field.tag() == tag) {
+        return true;
+      }
+    }
+    return false;
   }
 }

@@ -13,4 +13,12 @@ public interface Checkpoints {
    * they delete.
    */
   void lower(PartitionLog log, long endOffset) throws IOException;
+
+  /**
+   * Runs {@code done} on the shard once the log's current start offset survives a crash. The
+   * default is for owners that keep no checkpoint.
+   */
+  default void persistLogStart(PartitionLog log, Runnable done) {
+    done.run();
+  }
 }

@@ -33,7 +33,9 @@ public final class ElectionLoss {
     this.seenBeforeMs = before.logEndOffset() < 0 ? UNKNOWN : clock.monotonicMs() - before.seenMs();
     this.electedEndOffset = electedEndOffset;
     this.atMs = clock.wallMs();
-    this.certainty = State.UNCONFIRMED;
+    // A handover has one epoch without a leader. After more, another broker may have led.
+    boolean handedOver = before.copiedAll() && newLeaderEpoch <= oldLeaderEpoch + 2;
+    this.certainty = handedOver ? State.EXACT : State.UNCONFIRMED;
     this.startOffset = electedEndOffset;
     this.endOffset = Math.max(before.logEndOffset(), electedEndOffset);
   }

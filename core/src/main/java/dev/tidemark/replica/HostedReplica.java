@@ -107,7 +107,7 @@ public final class HostedReplica {
       return now;
     }
     boolean leads = committed.leaderId() == context.brokerId();
-    if (leads && now instanceof PartitionLeader same) {
+    if (leads && now instanceof PartitionLeader same && !same.isDraining()) {
       same.onCommitted(committed);
       return same;
     }

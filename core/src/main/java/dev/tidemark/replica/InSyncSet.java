@@ -57,6 +57,7 @@ final class InSyncSet {
   private long proposalNumber;
 
   private long refusedUntilMs = Long.MIN_VALUE;
+  private long requiredLogStart;
 
   InSyncSet(LogId id, ReplicaContext context, Owner owner) {
     this.id = id;
@@ -186,16 +187,32 @@ final class InSyncSet {
 
   /**
    * The smallest log start offset of the leader and its followers on living brokers; -1 while one
-   * of them has not told its own.
+   * of them has not told its own. Electable followers count even when they are down; under min ISR
+   * any follower may be in the ELR.
    */
-  long smallestStart(long ownStartOffset) {
+  long smallestStart(long ownStartOffset, boolean underMinIsr) {
     long smallest = ownStartOffset;
     for (ReplicaProgress follower : followers) {
-      if (follower.logStartOffset() < smallest && context.brokers().isAlive(follower.brokerId())) {
+      if (follower.logStartOffset() < smallest
+          && (underMinIsr
+              || follower.isInMaximalIsr()
+              || context.brokers().isAlive(follower.brokerId()))) {
         smallest = follower.logStartOffset();
       }
     }
     return smallest;
+  }
+
+  /**
+   * A follower with a lower log start offset stays out of the ISR: as leader it would serve deleted
+   * records.
+   */
+  void requireLogStart(long offset) {
+    requiredLogStart = offset;
+  }
+
+  long requiredLogStart() {
+    return requiredLogStart;
   }
 
   private boolean isWaitedFor(ReplicaProgress follower, long leaderEndOffset, long nowMs) {
@@ -236,6 +253,7 @@ final class InSyncSet {
     if (proposed == null
         && !follower.isInMaximalIsr()
         && nowMs >= refusedUntilMs
+        && follower.logStartOffset() >= requiredLogStart
         && follower.endOffset() >= Math.max(highWatermark, epochStartOffset)
         && leaderEndOffset - follower.endOffset() <= context.lag().offsetsMax()
         && isEligible(follower)) {

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  *     with OFFSET_OUT_OF_RANGE
  * @param records whole batches from position to limit; a last one may be cut off. Null for none.
  *     Read within the call only
+ * @param epochVerified the leader could check the last fetched epoch although it ends at its log
+ *     start
+ * @param finalEnd the leader appends nothing more in its epoch
  */
 public record LeaderAnswer(
     Errors error,
@@ -22,7 +25,21 @@ public record LeaderAnswer(
     long logStartOffset,
     long logEndOffset,
     @Nullable EpochEnd diverging,
-    @Nullable ByteBuffer records) {
+    @Nullable ByteBuffer records,
+    boolean epochVerified,
+    boolean finalEnd) {
+
+  /** A response without flags. */
+  public LeaderAnswer(
+      Errors error,
+      long highWatermark,
+      long logStartOffset,
+      long logEndOffset,
+      @Nullable EpochEnd diverging,
+      @Nullable ByteBuffer records) {
+    this(error, highWatermark, logStartOffset, logEndOffset, diverging, records, false, false);
+  }
+
   public static LeaderAnswer failed(Errors error) {
     return new LeaderAnswer(error, -1, -1, -1, null, null);
   }

@@ -30,6 +30,7 @@ public final class PartitionFollower extends PartitionReplica {
   /** After a tail could not be kept, as on a disk that is full. */
   private static final long CUT_AGAIN_MS = 1_000;
 
+  private final DurableLogStart durableStart = new DurableLogStart();
   private int leaderId;
   private long leaderHighWatermark = UNKNOWN;
   private @Nullable SeenLeader seen;
@@ -62,6 +63,7 @@ public final class PartitionFollower extends PartitionReplica {
     this.need = needWith(leaderId);
     nameLeader();
     syncRest();
+    persistLogStart();
   }
 
   private static FollowerStep needWith(int leader) {
@@ -98,7 +100,8 @@ public final class PartitionFollower extends PartitionReplica {
 
   private void nameLeader() {
     if (leaderId >= 0) {
-      named = new SeenLeader(leaderId, leaderEpoch(), UNKNOWN, context().clock().monotonicMs());
+      named =
+          new SeenLeader(leaderId, leaderEpoch(), UNKNOWN, context().clock().monotonicMs(), false);
     }
   }
 
@@ -149,7 +152,7 @@ public final class PartitionFollower extends PartitionReplica {
         leaderEpoch(),
         log().logEndOffset(),
         log().latestEpoch(),
-        log().logStartOffset(),
+        durableStart.offset(),
         highWatermark());
   }
 
@@ -183,7 +186,7 @@ public final class PartitionFollower extends PartitionReplica {
     if (answer.error() != Errors.NONE) {
       return onError(answer.error());
     }
-    noteLeaderEnd(answer.logEndOffset());
+    noteLeaderEnd(answer.logEndOffset(), false);
     return diverging != null ? onDiverging(asked, diverging) : onRecords(answer);
   }
 
@@ -199,18 +202,18 @@ public final class PartitionFollower extends PartitionReplica {
     return step();
   }
 
-  private void noteLeaderEnd(long logEndOffset) {
+  private void noteLeaderEnd(long logEndOffset, boolean copiedAll) {
     if (logEndOffset >= 0) {
       long nowMs = context().clock().monotonicMs();
-      seen = new SeenLeader(leaderId, leaderEpoch(), logEndOffset, nowMs);
+      seen = new SeenLeader(leaderId, leaderEpoch(), logEndOffset, nowMs, copiedAll);
     }
   }
 
   private FollowerStep onRecords(LeaderAnswer answer) throws IOException {
-    if (!compared) {
+    if (!compared && !answer.epochVerified()) {
       dropWhatCannotBeCompared(answer.logStartOffset());
-      compared = true;
     }
+    compared = true;
     ByteBuffer records = answer.records();
     if (records != null && records.hasRemaining()) {
       beginAnewIfAllIsBelow(answer.logStartOffset(), records);
@@ -221,6 +224,10 @@ public final class PartitionFollower extends PartitionReplica {
     leaderHighWatermark = answer.highWatermark();
     advanceHighWatermark();
     advanceLogStart(answer.logStartOffset());
+    persistLogStart();
+    if (answer.finalEnd() && answer.logEndOffset() == log().logEndOffset()) {
+      noteLeaderEnd(answer.logEndOffset(), true);
+    }
     return step();
   }
 
@@ -263,6 +270,19 @@ public final class PartitionFollower extends PartitionReplica {
     } catch (RefusedAppend e) {
       LOG.error("[Partition {}] Broker {}: {}", log().id(), leaderId, e.getMessage());
       return false;
+    }
+  }
+
+  /**
+   * The leader completes DeleteRecords by the reported log start offset, so only a durable one is
+   * reported.
+   */
+  private void persistLogStart() {
+    if (log().logStartOffset() > durableStart.offset()) {
+      durableStart.persist(
+          log(),
+          context().checkpoints(),
+          () -> context().timers().schedule(0, () -> attention.run()));
     }
   }
 
@@ -420,6 +440,8 @@ public final class PartitionFollower extends PartitionReplica {
 
   private void onShorter() {
     setHighWatermark(withinLog(highWatermark()));
+    durableStart.onTruncated();
+    persistLogStart();
     deleteRemovedFiles();
     syncRest();
   }

@@ -33,9 +33,12 @@ public final class PartitionLeader extends PartitionReplica {
   private final Acknowledgements waitingForCommit = new Acknowledgements();
   private final Acknowledgements waitingForSync = new Acknowledgements();
   private final InSyncSet inSync;
+  private final DurableLogStart durableStart = new DurableLogStart();
   private final LeaderObservers observers = new LeaderObservers();
 
   private @Nullable ElectionLoss loss;
+  private @Nullable LeaderDrain drain;
+  private long epochStartMs;
   private long epochStartOffset;
   private int minInSyncReplicas;
 
@@ -85,7 +88,19 @@ public final class PartitionLeader extends PartitionReplica {
     setLeaderEpoch(committed.leaderEpoch());
     log().assignEpochStart(committed.leaderEpoch());
     epochStartOffset = log().logEndOffset();
-    inSync.transitionToEpoch(committed, context().clock().monotonicMs());
+    epochStartMs = context().clock().monotonicMs();
+    inSync.transitionToEpoch(committed, epochStartMs);
+    requireLogStartOfFollowers();
+  }
+
+  /** Followers must report the current log start offset, and should do so soon. */
+  private void requireLogStartOfFollowers() {
+    inSync.requireLogStart(log().logStartOffset());
+    for (int replica : inSync.committed()) {
+      if (replica != context().brokerId()) {
+        context().contacts().expectUpdate(replica, log().id(), context().clock().monotonicMs());
+      }
+    }
   }
 
   /**
@@ -162,6 +177,27 @@ public final class PartitionLeader extends PartitionReplica {
     advanceHighWatermark();
   }
 
+  /** Stops appending for the rest of this role, and lets followers fetch the end of the log. */
+  public LeaderDrain drain() {
+    if (drain == null) {
+      drain = new LeaderDrain(this);
+      observers.onLogEnd(this);
+    }
+    return drain;
+  }
+
+  /** True once the log end offset is final for this leader epoch. */
+  public boolean isDraining() {
+    return drain != null;
+  }
+
+  /** True if another broker may have led this partition within the last {@code ms}. */
+  public boolean tookOverWithin(long ms) {
+    return leaderEpoch() > 0
+        && (loss != null || !isAlone())
+        && context().clock().monotonicMs() - epochStartMs < ms;
+  }
+
   // --- appending ---
 
   /** True when acks=all is refused: the committed ISR is below {@code min.insync.replicas}. */
@@ -182,6 +218,14 @@ public final class PartitionLeader extends PartitionReplica {
   /** True when a replica is not in the committed ISR. */
   public boolean isUnderReplicated() {
     return inSync.committed().size() < inSync.replicas().size();
+  }
+
+  private void requireNotDraining() throws RefusedAppend {
+    if (drain != null) {
+      throw new RefusedAppend(
+          Errors.NOT_LEADER_OR_FOLLOWER,
+          "The leadership of " + log().id() + " is moving to another broker.");
+    }
   }
 
   private void requireMinimum() throws RefusedAppend {
@@ -211,6 +255,7 @@ public final class PartitionLeader extends PartitionReplica {
     if (origin == AppendOrigin.COORDINATOR) {
       requireMinimum();
     }
+    requireNotDraining();
     long endBefore = log().logEndOffset();
     return appended(endBefore, log().append(records, leaderEpoch(), origin), records.remaining());
   }
@@ -219,6 +264,7 @@ public final class PartitionLeader extends PartitionReplica {
    * Appends a client's batch that was checked, as {@link #append(ByteBuffer, AppendOrigin)} does.
    */
   public AppendResult append(ClientBatch checked) throws RefusedAppend, IOException {
+    requireNotDraining();
     long endBefore = log().logEndOffset();
     return appended(endBefore, log().append(checked, leaderEpoch()), checked.sizeInBytes());
   }
@@ -250,19 +296,21 @@ public final class PartitionLeader extends PartitionReplica {
    * @throws OffsetOutOfRange if it is above the high watermark
    */
   public void deleteRecordsBelow(long newStartOffset) throws OffsetOutOfRange, IOException {
-    long before = log().logStartOffset();
+
     log().advanceLogStartOffset(newStartOffset, highWatermark());
-    if (log().logStartOffset() != before) {
+    durableStart.persist(log(), context().checkpoints(), () -> observers.onLowWatermark(this));
+    if (log().logStartOffset() > inSync.requiredLogStart()) {
+      requireLogStartOfFollowers();
       observers.onLowWatermark(this);
     }
   }
 
   /**
-   * No replica of a living broker has records below it (KIP-107); -1 while one of them has told
-   * nothing.
+   * No live or electable replica has records below it, even after a crash (KIP-107); -1 while one
+   * of them has not reported its log start offset.
    */
   public long lowWatermark() {
-    return inSync.smallestStart(log().logStartOffset());
+    return inSync.smallestStart(durableStart.offset(), isBelowMinimum());
   }
 
   /** The end of what is committed and held here; exclusive. */
@@ -327,6 +375,9 @@ public final class PartitionLeader extends PartitionReplica {
     inSync.stop();
     failWaiting(Errors.NOT_LEADER_OR_FOLLOWER);
     observers.onLeadershipChanged(this);
+    if (drain != null) {
+      drain.check();
+    }
   }
 
   private void advanceHighWatermark() {
@@ -441,7 +492,9 @@ public final class PartitionLeader extends PartitionReplica {
       // It was told so by newer metadata than has come here: it shall ask again.
       return Errors.UNKNOWN_LEADER_EPOCH;
     }
-    if (fetch.brokerEpoch() < follower.brokerEpoch()) {
+    // The registration overrides the last epoch heard, which any Fetch request can claim.
+    if (fetch.brokerEpoch() < follower.brokerEpoch()
+        && !context().brokers().isEligible(fetch.replicaId(), fetch.brokerEpoch())) {
       Probe.FETCH_OF_EARLIER_RUN.reached();
       LOG.info("[Partition {}] A fetch of an earlier life is refused: {}", log().id(), fetch);
       return Errors.NOT_LEADER_OR_FOLLOWER;
@@ -455,10 +508,18 @@ public final class PartitionLeader extends PartitionReplica {
     context().contacts().note(fetch.replicaId(), nowMs);
     long startBefore = follower.logStartOffset();
     follower.onFetch(fetch, end, nowMs);
+    if (fetch.logStartOffset() < inSync.requiredLogStart()) {
+      context().contacts().expectUpdate(fetch.replicaId(), log().id(), nowMs);
+    } else {
+      context().contacts().onUpdate(fetch.replicaId(), log().id());
+    }
     inSync.maybeAdd(follower, highWatermark(), epochStartOffset, end, nowMs);
     advanceHighWatermark();
     if (follower.logStartOffset() != startBefore) {
       observers.onLowWatermark(this);
+    }
+    if (drain != null) {
+      drain.check();
     }
   }
 

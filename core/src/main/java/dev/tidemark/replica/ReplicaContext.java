@@ -45,6 +45,12 @@ public record ReplicaContext(
   /** For a broker that is alone in its cluster: nobody else has replicas. */
   public static ReplicaContext alone(
       int brokerId, Background background, Timers timers, Clock clock) {
+    return alone(brokerId, background, timers, clock, (log, endOffset) -> {});
+  }
+
+  /** For a standalone broker that keeps checkpoints. */
+  public static ReplicaContext alone(
+      int brokerId, Background background, Timers timers, Clock clock, Checkpoints checkpoints) {
     return new ReplicaContext(
         brokerId,
         background,
@@ -54,7 +60,7 @@ public record ReplicaContext(
           throw new IllegalStateException("A broker that is alone proposes " + proposal);
         },
         NOBODY_ELSE,
-        (log, endOffset) -> {},
+        checkpoints,
         LagRule.defaults(),
         new FollowerContacts(),
         0);

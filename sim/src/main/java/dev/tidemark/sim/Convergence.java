@@ -11,9 +11,12 @@ import dev.tidemark.sim.load.Workload;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /**
  * The end of a simulation, after the last fault has begun: all has to come back, each step within a
@@ -73,11 +76,15 @@ final class Convergence {
       return;
     }
     long start = checks.startOffset(topic, partition);
-    if (start == 0) {
-      checks.compareProducers(topic, partition);
-    }
+    history.sawLogStart(checks.lowestStartOffset(topic, partition));
     history.beginsAt(start);
     ByteBuffer log = log(topic, partition, checks.assigned(topic, partition).get(0));
+    // A replica copied after a deletion cannot know the producers of the deleted batches.
+    Set<Long> remaining = new HashSet<>();
+    MemoryRecords.readableRecords(log.duplicate())
+        .batches()
+        .forEach(batch -> remaining.add(batch.producerId()));
+    checks.compareProducers(topic, partition, id -> start == 0 || remaining.contains(id));
     List<StoredRecord> records =
         StoredRecord.of(log).stream().filter(record -> record.offset() >= start).toList();
     long end = records.isEmpty() ? start : records.get(records.size() - 1).offset() + 1;

@@ -117,4 +117,21 @@ class ReplicatedDeletionTest {
     cluster.reassign("t", List.of(2, 3));
     assertThat(cluster.answer(deletion)).isEqualTo(new Deleted(Errors.NOT_LEADER_OR_FOLLOWER, -1));
   }
+
+  @Test
+  void waitsForAnEligibleReplicaThatIsDown() throws IOException {
+    SimCluster cluster = new SimCluster(7, 2);
+    cluster.create("t", List.of(1, 2), "min.insync.replicas", "2");
+    assertThat(cluster.produceAll(1, "t", "a", "b")).isEqualTo(Errors.NONE);
+    cluster.broker(2).freeze();
+    cluster.await(() -> !cluster.isUnfenced(2));
+    assertThat(cluster.state("t").elr).containsExactly(2);
+
+    Exchange deletion = delete(cluster, 1, LONG_MS);
+    cluster.runForMs(2_000);
+    assertThat(deletion.isAnswered()).isFalse();
+
+    cluster.broker(2).wake();
+    assertThat(cluster.answer(deletion)).isEqualTo(new Deleted(Errors.NONE, 1));
+  }
 }

@@ -16,7 +16,7 @@ class ElectionLossTest {
   private final VirtualClock clock = new VirtualClock(1_700_000_000_000L);
 
   private ElectionLoss loss(long seenEnd) {
-    SeenLeader before = new SeenLeader(OLD, 3, seenEnd, clock.monotonicMs());
+    SeenLeader before = new SeenLeader(OLD, 3, seenEnd, clock.monotonicMs(), false);
     return new ElectionLoss(before, 4, ELECTED_END, clock);
   }
 
@@ -67,7 +67,7 @@ class ElectionLossTest {
 
   @Test
   void itTellsHowLongBeforeTheElectionTheEndWasSeen() {
-    SeenLeader before = new SeenLeader(OLD, 3, 7, clock.monotonicMs() - 250);
+    SeenLeader before = new SeenLeader(OLD, 3, 7, clock.monotonicMs() - 250, false);
     LostTailEntry entry = new ElectionLoss(before, 4, ELECTED_END, clock).entry(ReplicaCluster.ID);
     assertThat(entry.seenBeforeMs()).isEqualTo(250);
     assertThat(entry.endOffset()).isEqualTo(7);

@@ -11,6 +11,7 @@ import dev.tidemark.protocol.PeerConnection;
 import dev.tidemark.protocol.SessionField;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
@@ -74,6 +75,7 @@ public final class BrokerLife implements MetadataListener {
   private final Timers timers;
   private final Owner owner;
   private Supplier<List<Uuid>> offlineFolders = List::of;
+  private LongSupplier maxAcknowledgedOffset = () -> Long.MAX_VALUE;
   private State state = State.WAITING;
   private long brokerEpoch = -1;
   private boolean isLoaded;
@@ -137,6 +139,11 @@ public final class BrokerLife implements MetadataListener {
   /** Which data folders are told to have failed with each heartbeat. */
   public void offlineFolders(Supplier<List<Uuid>> failed) {
     offlineFolders = failed;
+  }
+
+  /** Caps the metadata offset that heartbeats report as applied. */
+  public void acknowledgeAtMost(LongSupplier offset) {
+    maxAcknowledgedOffset = offset;
   }
 
   /** Registers as soon as this node knows metadata of the cluster. */
@@ -289,7 +296,7 @@ public final class BrokerLife implements MetadataListener {
 
   /** The controller is to hear from it now: a folder has failed, or the lease is wanted. */
   public void beatNow() {
-    if (state == State.RUNNING || state == State.FENCED) {
+    if (state == State.RUNNING || state == State.FENCED || state == State.LEAVING) {
       beat();
     }
   }
@@ -354,7 +361,8 @@ public final class BrokerLife implements MetadataListener {
     return new BrokerHeartbeatRequestData()
         .setBrokerId(incarnation.brokerId())
         .setBrokerEpoch(brokerEpoch)
-        .setCurrentMetadataOffset(view.image().provenance().lastContainedOffset())
+        .setCurrentMetadataOffset(
+            Math.min(view.image().offset(), maxAcknowledgedOffset.getAsLong()))
         .setWantFence(!isLoaded)
         .setWantShutDown(state == State.LEAVING)
         .setOfflineLogDirs(offlineFolders.get());

@@ -130,4 +130,9 @@ public final class ClusterReplication implements Replication {
     fetchers.stop();
     losses.stop();
   }
+
+  @Override
+  public boolean servesFollowersOn(String listenerName) {
+    return settings.listener().equals(listenerName);
+  }
 }

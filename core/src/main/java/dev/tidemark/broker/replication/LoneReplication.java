@@ -25,7 +25,7 @@ final class LoneReplication implements Replication {
 
   @Override
   public ReplicaContext context(Background slowWork, Checkpoints checkpoints) {
-    return ReplicaContext.alone(nodeId, slowWork, shard.timers(), shard.clock());
+    return ReplicaContext.alone(nodeId, slowWork, shard.timers(), shard.clock(), checkpoints);
   }
 
   @Override
@@ -66,5 +66,10 @@ final class LoneReplication implements Replication {
   @Override
   public void stop() {
     // Nothing was begun.
+  }
+
+  @Override
+  public boolean servesFollowersOn(String listenerName) {
+    return false;
   }
 }

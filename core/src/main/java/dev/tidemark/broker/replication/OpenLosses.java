@@ -154,6 +154,9 @@ public final class OpenLosses implements MetadataListener {
 
   /** This broker was elected. */
   void note(LogId id, ElectionLoss loss) {
+    if (loss.certainty() == State.EXACT) {
+      return; // a complete handover
+    }
     PartitionRegistration state = view.partition(id.topicId(), id.partition());
     List<Open> known = of(id);
     known.add(new Open(loss, state == null ? DirectoryId.LOST : folderOf(loss, state)));

@@ -32,6 +32,9 @@ public interface Replication {
   /** False of a broker that is alone: nobody else has replicas, and nobody fetches as one. */
   boolean hasOthers();
 
+  /** True for the inter-broker listener, the only one on which followers may fetch. */
+  boolean servesFollowersOn(String listenerName);
+
   /** For the fetches of one connection of a follower broker. */
   ServedSession newSession(LedPartitions partitions);
 

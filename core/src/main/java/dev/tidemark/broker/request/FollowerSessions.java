@@ -36,7 +36,7 @@ public final class FollowerSessions {
   boolean takes(Request request, FetchRequestData data) {
     return data.replicaState().replicaId() >= 0
         && request.version() >= FIRST_VERSION_WITH_EPOCH
-        && replication.hasOthers();
+        && replication.servesFollowersOn(request.client().listenerName().value());
   }
 
   void serve(Request request, FetchRequestData data) {

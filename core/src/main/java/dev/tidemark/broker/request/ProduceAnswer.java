@@ -69,8 +69,10 @@ final class ProduceAnswer {
       return;
     }
     waitingPartitions++;
+    short successCode = answer.errorCode();
     answer.setErrorCode(Errors.REQUEST_TIMED_OUT.code()); // unless acknowledged before
-    WaitingAcknowledgement waiting = error -> acknowledged(answer, error, ifUnacknowledged);
+    WaitingAcknowledgement waiting =
+        error -> acknowledged(answer, successCode, error, ifUnacknowledged);
     if (acks == ACKS_ALL) {
       partition.whenCommitted(endOffsetExclusive, waiting);
     } else {
@@ -78,8 +80,9 @@ final class ProduceAnswer {
     }
   }
 
-  private void acknowledged(PartitionProduceResponse answer, Errors error, Runnable ifNot) {
-    answer.setErrorCode(error.code());
+  private void acknowledged(
+      PartitionProduceResponse answer, short successCode, Errors error, Runnable ifNot) {
+    answer.setErrorCode(error == Errors.NONE ? successCode : error.code());
     if (error != Errors.NONE) {
       answer.setBaseOffset(-1);
       ifNot.run();

@@ -156,20 +156,13 @@ final class ProduceRun {
           "zstd needs version 7 of Produce: readers as old as this client could not read it");
       return true;
     }
-    if (refusedSequences.lacksEarlier(
-        topicKey, produced.index(), records, recordsAt, partition.log())) {
-      onRefused(partition, lacksEarlier(partition), response);
+    RefusedAppend outOfOrder =
+        refusedSequences.checkOrder(topicKey, produced.index(), records, recordsAt, partition);
+    if (outOfOrder != null) {
+      onRefused(partition, outOfOrder, response);
       return true;
     }
     return append(partition, records, response);
-  }
-
-  private static RefusedAppend lacksEarlier(PartitionLeader partition) {
-    return new RefusedAppend(
-        Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
-        "An earlier batch of this producer for "
-            + partition.log().id()
-            + " was refused and has not come again.");
   }
 
   private void mayComeAgain(PartitionProduceResponse response) {
@@ -276,6 +269,10 @@ final class ProduceRun {
     mayComeAgain(response);
     partition.produced(false);
     fail(response, refused.error(), refused.getMessage());
+    if (refused.error() == Errors.DUPLICATE_SEQUENCE_NUMBER) {
+      // Clients treat this error as success. The batch's offset is no longer known.
+      answer.appended(partition, partition.log().logEndOffset(), response, () -> {});
+    }
     if (!WITHOUT_LOG_START.contains(refused.error())) {
       response.setLogStartOffset(partition.log().logStartOffset());
     }

@@ -1,11 +1,13 @@
 package dev.tidemark.broker.request;
 
-import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.RefusedAppend;
 import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.replica.PartitionLeader;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +23,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class RefusedSequences {
   static final int CAPACITY = 1_000;
+
+  /**
+   * How long a batch may be in flight to the previous leader: twice the clients' default request
+   * timeout.
+   */
+  private static final long IN_FLIGHT_MS = 60_000;
 
   private final Map<Key, Integer> lowest = new LinkedHashMap<>();
   private final BatchHeader header = new BatchHeader();
@@ -59,16 +67,31 @@ final class RefusedSequences {
     }
   }
 
-  /** True if the log would begin with this batch, though an earlier one was refused. */
-  boolean lacksEarlier(
-      Object topic, int partition, @Nullable ByteBuffer records, int at, PartitionLog log) {
-    if (lowest.isEmpty() || !isOfProducer(records, at) || header.baseSequence() == 0) {
-      return false;
+  /** Why the log must not take this batch as the first one of its producer; null if it may. */
+  @Nullable RefusedAppend checkOrder(
+      Object topic, int partition, @Nullable ByteBuffer records, int at, PartitionLeader leader) {
+    if (!isOfProducer(records, at)
+        || header.baseSequence() <= 0
+        || leader.log().producers().contains(header.producerId())) {
+      return null;
     }
-    Integer refused = lowest.get(key(topic, partition));
-    return refused != null
-        && refused < header.baseSequence()
-        && log.producers().entry(header.producerId()) == null;
+    int refused = lowest.getOrDefault(key(topic, partition), Integer.MAX_VALUE);
+    if (refused < header.baseSequence()) {
+      return new RefusedAppend(
+          Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
+          "An earlier batch of this producer for "
+              + leader.log().id()
+              + " was refused and has not come again.");
+    }
+    // Clients retry a batch only after all earlier ones, so a second attempt is in order.
+    if (refused > header.baseSequence() && leader.tookOverWithin(IN_FLIGHT_MS)) {
+      return new RefusedAppend(
+          Errors.NOT_LEADER_OR_FOLLOWER,
+          "The leader of "
+              + leader.log().id()
+              + " has changed and has no earlier batch of this producer; retry in sequence order.");
+    }
+    return null;
   }
 
   /** A batch was appended, or had been before. */

@@ -2,10 +2,14 @@ package dev.tidemark.replica.fetch;
 
 import dev.tidemark.replica.FetchPosition;
 import dev.tidemark.replica.PartitionFollower;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /** A follower in the care of a fetcher, and what the leader's session knows of it. */
 final class FetchedFollower {
+  private static final long FIRST_BACKOFF_MS = 5;
+  private static final int MAX_DOUBLINGS = 20;
+
   final PartitionFollower follower;
   final PartitionKey key;
 
@@ -17,6 +21,9 @@ final class FetchedFollower {
 
   /** Which question for offsets an answer or a timer is about. */
   long questionNumber;
+
+  /** Consecutive responses from a leader that has not applied its election yet. */
+  private int earlyFetches;
 
   FetchedFollower(PartitionFollower follower) {
     this.follower = follower;
@@ -34,5 +41,25 @@ final class FetchedFollower {
         || known.lastFetchedEpoch() != now.lastFetchedEpoch()
         || known.leaderEpoch() != now.leaderEpoch()
         || known.logStartOffset() != now.logStartOffset();
+  }
+
+  void onResponse(Errors error) {
+    earlyFetches =
+        switch (error) {
+          case UNKNOWN_LEADER_EPOCH,
+              NOT_LEADER_OR_FOLLOWER,
+              UNKNOWN_TOPIC_ID,
+              UNKNOWN_TOPIC_OR_PARTITION ->
+              Math.min(earlyFetches + 1, MAX_DOUBLINGS);
+          default -> 0;
+        };
+  }
+
+  /**
+   * A new leader is usually milliseconds behind in metadata, so that backoff starts short and
+   * doubles.
+   */
+  long backoffMs(long maxMs) {
+    return earlyFetches == 0 ? maxMs : Math.min(maxMs, FIRST_BACKOFF_MS << (earlyFetches - 1));
   }
 }

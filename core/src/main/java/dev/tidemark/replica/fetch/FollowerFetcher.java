@@ -262,6 +262,7 @@ public final class FollowerFetcher {
         FetchPosition told = one == null ? null : one.told;
         if (one != null && told != null) {
           held.record(one, FetchResponse.recordsSize(data));
+          one.onResponse(Errors.forCode(data.errorCode()));
           settle(one, take(one.follower, told, data));
         }
       }
@@ -281,7 +282,9 @@ public final class FollowerFetcher {
             data.logStartOffset(),
             FetchedPartitionData.logEndOffsetOf(data),
             diverging,
-            FetchedPartitionData.recordsOf(data));
+            FetchedPartitionData.recordsOf(data),
+            FetchedPartitionData.isEpochVerified(data),
+            FetchedPartitionData.isFinalEnd(data));
     try {
       return follower.onAnswer(told, answer);
     } catch (IOException e) {
@@ -321,7 +324,7 @@ public final class FollowerFetcher {
 
   private void backOff(FetchedFollower one) {
     one.resting = true;
-    context.timers().schedule(settings.backoffMs(), () -> resume(one));
+    context.timers().schedule(one.backoffMs(settings.backoffMs()), () -> resume(one));
   }
 
   private void resume(FetchedFollower one) {

@@ -38,6 +38,7 @@ final class ServedPartition implements LeaderObserver {
   private long toldHighWatermark;
   private long toldLogStartOffset;
   private int toldError;
+  private boolean sentFinalEnd;
 
   /** Among those that may have something to answer. */
   boolean queued;
@@ -72,6 +73,7 @@ final class ServedPartition implements LeaderObserver {
     if (now != leader) {
       detach();
       leader = now;
+      sentFinalEnd = false;
       if (now != null) {
         now.addObserver(this);
       }
@@ -137,11 +139,34 @@ final class ServedPartition implements LeaderObserver {
       return refused(source.missing(key.topicId(), key.partition(), asked.leaderEpoch()));
     }
     try {
-      return toData(leader.read(asked.within(maxBytes, atLeastOneBatch)));
+      PartitionData data = toData(leader.read(asked.within(maxBytes, atLeastOneBatch)));
+      if (data.errorCode() == Errors.NONE.code()) {
+        addMarks(data, leader);
+      }
+      return data;
     } catch (IOException e) {
       LOG.warn(
           "Read of {} at {} failed: {}", leader.log().id(), asked.fetchOffset(), e.getMessage());
       return refused(Errors.KAFKA_STORAGE_ERROR);
+    }
+  }
+
+  private void addMarks(PartitionData data, PartitionLeader from) {
+    long start = from.log().logStartOffset();
+    if (asked.fetchOffset() == start
+        && asked.lastFetchedEpoch() >= 0
+        && from.log().epochForOffset(start - 1) >= 0) {
+      FetchedPartitionData.markEpochVerified(data);
+    }
+    if (from.isDraining()) {
+      FetchedPartitionData.markFinalEnd(data);
+    }
+  }
+
+  /** The follower has received the response that marked the log end offset as final. */
+  void onFinalEndReceived() {
+    if (leader != null && leader.isDraining()) {
+      leader.drain().onFinalEndReceived(asked.replicaId());
     }
   }
 
@@ -182,6 +207,7 @@ final class ServedPartition implements LeaderObserver {
   boolean isNews(PartitionData data) {
     return FetchResponse.recordsSize(data) > 0
         || data.errorCode() != toldError
+        || (!sentFinalEnd && FetchedPartitionData.isFinalEnd(data))
         || FetchResponse.isDivergingEpoch(data);
   }
 
@@ -195,6 +221,7 @@ final class ServedPartition implements LeaderObserver {
   /** It is sent. */
   void noteTold(PartitionData data) {
     toldError = data.errorCode();
+    sentFinalEnd = FetchedPartitionData.isFinalEnd(data);
     if (data.errorCode() == Errors.NONE.code()) {
       toldHighWatermark = data.highWatermark();
       toldLogStartOffset = data.logStartOffset();

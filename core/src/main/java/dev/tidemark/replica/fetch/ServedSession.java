@@ -1,6 +1,7 @@
 package dev.tidemark.replica.fetch;
 
 import dev.tidemark.env.Timers;
+import dev.tidemark.protocol.FetchedPartitionData;
 import dev.tidemark.replica.FollowerFetch;
 import dev.tidemark.replica.ReplicaContext;
 import java.util.ArrayDeque;
@@ -40,6 +41,9 @@ public final class ServedSession implements ServedPartition.Owner {
 
   private record Part(ServedPartition partition, PartitionData data) {}
 
+  /** The longest wait of a Fetch request while a leader expects an update from its sender. */
+  private static final long SHORT_WAIT_MS = 20;
+
   private final LedPartitions source;
   private final ServingSettings settings;
   private final ReplicationThrottle throttle;
@@ -48,6 +52,7 @@ public final class ServedSession implements ServedPartition.Owner {
   private final Map<PartitionKey, ServedPartition> partitions = new LinkedHashMap<>();
   private final ArrayDeque<ServedPartition> changed = new ArrayDeque<>();
   private final WithheldPartitions withheld;
+  private final List<ServedPartition> sentFinalEnd = new ArrayList<>();
   private int sessionId;
   private int sessionEpoch;
   private @Nullable FetchRequestData waiting;
@@ -55,6 +60,7 @@ public final class ServedSession implements ServedPartition.Owner {
   private Timers.@Nullable Timer maxWait;
   private Timers.@Nullable Timer linger;
   private Timers.@Nullable Timer quotaFree;
+  private Timers.@Nullable Timer shortWait;
   private boolean waking;
   private long reads;
 
@@ -90,6 +96,9 @@ public final class ServedSession implements ServedPartition.Owner {
       return;
     }
     context.contacts().note(request.replicaState().replicaId(), context.clock().monotonicMs());
+    // The next request of a session proves that the previous response has arrived.
+    sentFinalEnd.forEach(ServedPartition::onFinalEndReceived);
+    sentFinalEnd.clear();
     for (ForgottenTopic topic : request.forgottenTopicsData()) {
       topic.partitions().forEach(partition -> forget(new PartitionKey(topic.topicId(), partition)));
     }
@@ -104,6 +113,16 @@ public final class ServedSession implements ServedPartition.Owner {
       answerNow();
     } else {
       answerIfEnough();
+      context
+          .contacts()
+          .whenUpdateExpected(
+              request.replicaState().replicaId(), context.clock().monotonicMs(), this::shortenWait);
+    }
+  }
+
+  private void shortenWait() {
+    if (waiting != null && shortWait == null) {
+      shortWait = timers.schedule(SHORT_WAIT_MS, this::answerNow);
     }
   }
 
@@ -156,6 +175,7 @@ public final class ServedSession implements ServedPartition.Owner {
     partitions.values().forEach(ServedPartition::detach);
     partitions.clear();
     changed.clear();
+    sentFinalEnd.clear();
     withheld.clear();
   }
 
@@ -216,6 +236,10 @@ public final class ServedSession implements ServedPartition.Owner {
     if (maxWait != null) {
       maxWait.cancel();
       maxWait = null;
+    }
+    if (shortWait != null) {
+      shortWait.cancel();
+      shortWait = null;
     }
     if (linger != null) {
       linger.cancel();
@@ -331,6 +355,9 @@ public final class ServedSession implements ServedPartition.Owner {
           .add(part.data());
       count(part);
       part.partition().noteTold(part.data());
+      if (FetchedPartitionData.isFinalEnd(part.data())) {
+        sentFinalEnd.add(part.partition());
+      }
       if (part.partition().hasMoreThan(part.data())) {
         mark(part.partition());
       }

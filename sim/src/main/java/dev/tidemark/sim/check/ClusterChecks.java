@@ -241,6 +241,14 @@ public final class ClusterChecks implements NodeWatch, Committed {
         .orElse(0);
   }
 
+  /** The lowest log start offset among the replicas of a partition. */
+  public long lowestStartOffset(String topic, int partition) {
+    return replicas(topic, partition)
+        .mapToLong(replica -> replica.log.logStartOffset())
+        .min()
+        .orElse(0);
+  }
+
   /** Whether each replica of each partition knows that all of it is committed. */
   public boolean isKnownToBeCommitted() {
     return nodes.values().stream()
@@ -248,13 +256,13 @@ public final class ClusterChecks implements NodeWatch, Committed {
         .allMatch(one -> one.replica.highWatermark() == one.log.logEndOffset());
   }
 
-  /** To be called when all replicas of a partition have the same log, from its first record on. */
-  public void compareProducers(String topic, int partition) {
+  /** To be called when all replicas of a partition have the same log. */
+  public void compareProducers(String topic, int partition, Predicate<Long> producerIds) {
     Map<List<String>, Integer> known = new LinkedHashMap<>();
     for (NodeTrack node : nodes.values()) {
       for (ReplicaTrack one : node.replicas) {
         if (one.log.id().topic().equals(topic) && one.log.id().partition() == partition) {
-          known.putIfAbsent(producers(one.log), node.node.id());
+          known.putIfAbsent(producers(one.log, producerIds), node.node.id());
         }
       }
     }
@@ -264,8 +272,9 @@ public final class ClusterChecks implements NodeWatch, Committed {
     }
   }
 
-  private static List<String> producers(PartitionLog log) {
+  private static List<String> producers(PartitionLog log, Predicate<Long> producerIds) {
     return log.producers().entries().stream()
+        .filter(one -> producerIds.test(one.producerId()))
         .map(one -> one.producerId() + "/" + one.epoch() + " to " + one.lastSequence())
         .sorted()
         .toList();

@@ -33,6 +33,7 @@ public final class PartitionHistory {
   private final Consumer<String> listener;
   private long acknowledgedEnd;
   private long deletableBelow;
+  private long deletedBelow;
   private long startOffset;
 
   /** Of a partition of which nobody has been told anything yet. */
@@ -70,6 +71,20 @@ public final class PartitionHistory {
   /** Somebody asks to delete what lies below an offset. */
   public void mayDeleteBelow(long offset) {
     deletableBelow = Math.max(deletableBelow, offset);
+  }
+
+  /** DeleteRecords has succeeded for everything below an offset. */
+  public void deletedBelow(long offset) {
+    deletedBelow = Math.max(deletedBelow, offset);
+  }
+
+  /** The leader or an in-sync replica has this log start offset now. */
+  public void sawLogStart(long offset) {
+    if (offset < deletedBelow) {
+      violation(
+          "starts at %d although the records below %d were deleted"
+              .formatted(offset, deletedBelow));
+    }
   }
 
   /** Whether a reader may be told that there is nothing at an offset any more. */

@@ -3,7 +3,11 @@ package dev.tidemark.sim.load;
 import dev.tidemark.sim.SimulatedCluster;
 import dev.tidemark.sim.check.PartitionHistory;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /** An administrator who deletes the older records of one partition now and then. */
 public final class Pruner {
@@ -29,7 +33,7 @@ public final class Pruner {
   }
 
   private void later() {
-    client.after(1 + client.randomness().nextInt(MAX_PAUSE_MS), this::delete);
+    client.after(1 + client.randomness().nextInt(MAX_PAUSE_MS), this::checkLogStart);
   }
 
   private void delete() {
@@ -47,6 +51,38 @@ public final class Pruner {
     history.mayDeleteBelow(offset);
     DeleteRecordsRequestData request = Requests.deleteBelow(client.topic(), partition, offset);
     client.call(
-        leader, ApiKeys.DELETE_RECORDS, Requests.DELETE_VERSION, request, answer -> later());
+        leader,
+        ApiKeys.DELETE_RECORDS,
+        Requests.DELETE_VERSION,
+        request,
+        response -> onResponse(offset, response));
+  }
+
+  private void onResponse(long offset, @Nullable ApiMessage response) {
+    if (response instanceof DeleteRecordsResponseData data
+        && data.topics().find(client.topic()).partitions().find(partition).errorCode()
+            == Errors.NONE.code()) {
+      history.deletedBelow(offset);
+    }
+    later();
+  }
+
+  /** Checks before each deletion, which would hide it, that no earlier one was undone. */
+  private void checkLogStart() {
+    Integer leader = client.leaderOf(partition);
+    if (leader == null) {
+      delete();
+      return;
+    }
+    Earliest.ask(
+        client,
+        leader,
+        partition,
+        start -> {
+          if (start >= 0) {
+            history.sawLogStart(start);
+          }
+          delete();
+        });
   }
 }

@@ -143,6 +143,9 @@ public final class Writer {
     private final MemoryRecords records;
     private boolean isUnderWay;
 
+    /** The broker of the last attempt; -1 before the first one. */
+    private int sentTo = -1;
+
     Batch(List<String> keys, MemoryRecords records) {
       this.keys = keys;
       this.records = records;
@@ -158,19 +161,13 @@ public final class Writer {
     private boolean idle = true;
     private boolean failed;
 
-    /** Where batches were sent last; -1 before the first one. */
-    private int sentTo = -1;
-
-    /** A batch of this producer id was acknowledged, so that whoever leads next knows it. */
-    private boolean isKnown;
-
     Lane(int partition) {
       this.partition = partition;
     }
 
     private void begin() {
       sequence = 0;
-      isKnown = false;
+
       idle = false;
     }
 
@@ -216,13 +213,21 @@ public final class Writer {
         return;
       }
       Integer leader = client.leaderOf(partition);
-      if (waits || leader == null || awaitsAnother(leader)) {
+      if (waits || leader == null) {
         retryLater();
         return;
       }
-      sentTo = leader;
+      boolean earlierIsElsewhere = false;
       for (Batch batch : batches) {
-        if (!batch.isUnderWay) {
+        if (batch.isUnderWay) {
+          earlierIsElsewhere |= batch.sentTo != leader;
+        } else if (earlierIsElsewhere && batch.sentTo >= 0) {
+          // As in Kafka's RecordAccumulator, a new batch may overtake one in flight, a retry may
+          // not.
+          retryLater();
+          return;
+        } else {
+          batch.sentTo = leader;
           batch.isUnderWay = true;
           client.call(
               leader,
@@ -232,14 +237,6 @@ public final class Writer {
               told -> onAnswer(batch, told));
         }
       }
-    }
-
-    /**
-     * The first batches of a producer keep their order only if they go to one broker
-     * (docs/decisions/0018-first-batches-keep-their-order.md).
-     */
-    private boolean awaitsAnother(int leader) {
-      return !isKnown && leader != sentTo && batches.stream().anyMatch(batch -> batch.isUnderWay);
     }
 
     private void retryLater() {
@@ -274,7 +271,7 @@ public final class Writer {
       boolean isBehindAnother =
           error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER && batches.peek() != batch;
       if (error == Errors.NONE) {
-        isKnown = true;
+
         for (int i = 0; i < batch.keys.size(); i++) {
           histories.get(partition).acknowledged(told.baseOffset() + i, batch.keys.get(i));
         }

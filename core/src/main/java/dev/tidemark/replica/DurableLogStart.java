@@ -1,0 +1,39 @@
+package dev.tidemark.replica;
+
+import dev.tidemark.log.PartitionLog;
+
+/** How much of a replica's log start offset is known to survive a crash. Owned by the shard. */
+final class DurableLogStart {
+  private long offset;
+  private long requestedOffset;
+  private int truncations;
+
+  long offset() {
+    return offset;
+  }
+
+  /** Checkpoints the log start offset if it has moved, and then runs {@code done}. */
+  void persist(PartitionLog log, Checkpoints checkpoints, Runnable done) {
+    long start = log.logStartOffset();
+    if (start <= requestedOffset) {
+      return;
+    }
+    requestedOffset = start;
+    int truncationsBefore = truncations;
+    checkpoints.persistLogStart(
+        log,
+        () -> {
+          if (truncations == truncationsBefore) {
+            offset = Math.max(offset, start);
+            done.run();
+          }
+        });
+  }
+
+  /** A truncation lowers the checkpoint, including one that is being written. */
+  void onTruncated() {
+    truncations++;
+    offset = 0;
+    requestedOffset = 0;
+  }
+}
