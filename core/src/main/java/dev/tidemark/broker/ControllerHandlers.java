@@ -45,7 +45,11 @@ final class ControllerHandlers {
     ControllerCalls calls = new ControllerCalls(controller, control, control);
     registry.add(
         ApiKeys.API_VERSIONS,
-        new ApiVersionsHandler(registry, new FeaturesAnswer(controller::image)::make));
+        new ApiVersionsHandler(
+            registry,
+            new FeaturesAnswer(controller::image)::make,
+            identity.clusterId(),
+            settings.nodeId()));
     QuorumHandler quorum = new QuorumHandler(log);
     RaftMetadataLog.handled().stream()
         .filter(api -> !CHANGES_OF_VOTERS.contains(api))

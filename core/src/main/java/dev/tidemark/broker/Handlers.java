@@ -105,7 +105,8 @@ final class Handlers {
   void register(HandlerRegistry registry, ControllerAccess controller, Self self) {
     registry.add(
         ApiKeys.API_VERSIONS,
-        new ApiVersionsHandler(registry, new FeaturesAnswer(view::image)::make));
+        new ApiVersionsHandler(
+            registry, new FeaturesAnswer(view::image)::make, self.clusterId(), settings.nodeId()));
     registerRecords(registry, self.replication(), self.lease());
     registerFolders(registry, self.logDirs(), self.moves(), self.replication());
     registerMetadata(registry, controller, self);

@@ -2,10 +2,10 @@ package dev.tidemark.broker;
 
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.apache.kafka.common.errors.NotCoordinatorException;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchRequest;
 
 /**
@@ -86,8 +86,12 @@ final class LeasedRegistry {
   }
 
   private static void isNoCoordinator(Request request) {
+    // ListGroups has no other coordinator to look for, so clients do not retry NOT_COORDINATOR.
+    Errors error =
+        request.api() == ApiKeys.LIST_GROUPS
+            ? Errors.COORDINATOR_NOT_AVAILABLE
+            : Errors.NOT_COORDINATOR;
     request.fail(
-        new NotCoordinatorException(
-            "This broker has not heard from the controller for too long to serve"));
+        error.exception("This broker has not heard from the controller for too long to serve"));
   }
 }

@@ -21,6 +21,9 @@ public final class ClientBatch {
   /** A batch that becomes no more than this may change its codec on the shard. */
   private static final long RECODED_ON_SHARD_BYTES = 64 << 10;
 
+  /** Rebuilding puts whole records on the heap, and any client can send an irregular batch. */
+  private static final long MAX_IRREGULAR_INFLATED_BYTES = 16 << 20;
+
   private final BatchRules rules;
   private ByteBuffer records;
   private boolean checked;
@@ -44,7 +47,9 @@ public final class ClientBatch {
       }
       BatchViolation violation = validator.check(records, rules, wallMs, budget);
       if ((violation != null && violation.inflatesTooFar())
-          || (recodes() && validator.inflatedBytes() > RECODED_ON_SHARD_BYTES)) {
+          || ((recodes() || validator.isIrregular())
+              && Math.max(uncompressedBytes(), validator.inflatedBytes())
+                  > RECODED_ON_SHARD_BYTES)) {
         return false;
       }
       take(violation, validator);
@@ -65,7 +70,8 @@ public final class ClientBatch {
 
   private void take(@Nullable BatchViolation violation, BatchValidator validator)
       throws RefusedAppend {
-    if (violation != null && violation.inflatesTooFar()) {
+    if ((violation != null && violation.inflatesTooFar())
+        || (validator.isIrregular() && validator.inflatedBytes() > MAX_IRREGULAR_INFLATED_BYTES)) {
       // Clients split a batch that is too large, and send it again.
       throw new RefusedAppend(
           Errors.MESSAGE_TOO_LARGE,
@@ -78,7 +84,9 @@ public final class ClientBatch {
     if (violation != null) {
       throw refusal(violation);
     }
-    recode(validator.inflatedBytes());
+    if (recodes() || validator.isIrregular()) {
+      recode(validator.inflatedBytes());
+    }
     checked = true;
   }
 
@@ -97,13 +105,18 @@ public final class ClientBatch {
   }
 
   private void recode(long inflatedBytes) throws RefusedAppend {
-    if (!recodes()) {
-      return;
-    }
+
     if (rules.compressionId() == 0 && inflatedBytes > rules.maxMessageBytes()) {
       throw tooLarge(inflatedBytes);
     }
-    ByteBuffer recoded = BatchRecords.withTopicCodec(records, rules);
+    ByteBuffer recoded;
+    try {
+      recoded = BatchRecords.rebuild(records, rules);
+    } catch (IllegalArgumentException e) { // such as a negative timestamp
+      throw new RefusedAppend(
+          Errors.INVALID_RECORD,
+          "The record batch for " + rules.partition() + " is invalid: " + e.getMessage());
+    }
     if (recoded.remaining() > rules.maxMessageBytes()) {
       throw tooLarge(recoded.remaining());
     }

@@ -6,6 +6,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 import org.apache.kafka.common.utils.internals.CloseableIterator;
 import org.jspecify.annotations.Nullable;
@@ -96,14 +97,12 @@ public final class BatchRecords {
   }
 
   /**
-   * The batch in {@code records} stored with the codec that the topic asks for; the same buffer
-   * when it is so already. The batch was checked and its timestamps are set.
+   * Encodes a checked batch again, with consecutive offsets and with the topic's codec, if it has
+   * one.
    */
-  public static ByteBuffer withTopicCodec(ByteBuffer records, BatchRules rules) {
+  public static ByteBuffer rebuild(ByteBuffer records, BatchRules rules) {
     BatchHeader header = new BatchHeader().wrap(records, records.position());
-    if (rules.compressionId() < 0 || rules.compressionId() == header.compressionId()) {
-      return records;
-    }
+    int compressionId = rules.compressionId() < 0 ? header.compressionId() : rules.compressionId();
     MutableRecordBatch batch =
         MemoryRecords.readableRecords(records.duplicate()).batches().iterator().next();
     ByteBufferOutputStream out =
@@ -112,11 +111,11 @@ public final class BatchRecords {
         new MemoryRecordsBuilder(
             out,
             BatchHeader.MAGIC_V2,
-            Codecs.codec(rules),
+            Codecs.codec(compressionId, rules),
             header.isLogAppendTime() ? TimestampType.LOG_APPEND_TIME : TimestampType.CREATE_TIME,
             0L,
             header.isLogAppendTime() ? header.maxTimestampMs() : -1L,
-            header.producerId(),
+            header.hasProducerId() ? header.producerId() : -1L,
             header.producerEpoch(),
             header.baseSequence(),
             header.isTransactional(),
@@ -125,7 +124,7 @@ public final class BatchRecords {
             Integer.MAX_VALUE);
     try (CloseableIterator<Record> records2 = batch.streamingIterator(Codecs.buffers())) {
       while (records2.hasNext()) {
-        builder.append(records2.next());
+        builder.append(new SimpleRecord(records2.next()));
       }
     }
     return builder.build().buffer();

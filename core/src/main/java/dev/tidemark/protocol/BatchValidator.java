@@ -24,6 +24,7 @@ public final class BatchValidator {
   private final PlainRecords plain = new PlainRecords();
   private long maxTimestampMs;
   private long inflatedBytes;
+  private boolean irregular;
 
   /**
    * Checks {@code records}, from position to limit; null means that they are good and that the
@@ -37,6 +38,7 @@ public final class BatchValidator {
   public @Nullable BatchViolation check(
       ByteBuffer records, BatchRules rules, long nowMs, InflationBudget budget) {
     inflatedBytes = 0;
+    irregular = false;
     BatchViolation violation = checkFrame(records, rules);
     if (violation == null) {
       violation = checkHeader(rules);
@@ -48,6 +50,14 @@ public final class BatchValidator {
       header.setMaxTimestamp(rules.logAppendTime(), rules.logAppendTime() ? nowMs : maxTimestampMs);
     }
     return violation;
+  }
+
+  /**
+   * Whether the last batch has offset deltas out of order, or a null with a length other than -1.
+   * Kafka accepts both. They must not be stored: see {@link BatchRecords#rebuild}.
+   */
+  public boolean isIrregular() {
+    return irregular;
   }
 
   /** What the batch that was checked last becomes when it is decompressed; 0 if it is not. */
@@ -90,9 +100,11 @@ public final class BatchValidator {
               + rules.maxMessageBytes()
               + ".");
     }
-    if (size < remaining) {
+    if (remaining - size >= BatchHeader.LENGTH_OVERHEAD) {
       return invalid(rules, "is not alone: exactly one record batch per partition is accepted");
     }
+    records.limit(records.position() + (int) size); // drops padding, as Kafka does
+
     return null;
   }
 
@@ -182,9 +194,7 @@ public final class BatchValidator {
               ? BatchViolation.INFLATES_TOO_FAR
               : invalid(rules, "is malformed at record " + i + ": " + cursor.fault());
         }
-        if (cursor.offsetDelta() != i) {
-          return invalid(rules, "has the offset delta " + cursor.offsetDelta() + " at record " + i);
-        }
+        irregular |= cursor.offsetDelta() != i || cursor.sawIrregularNull();
         long timestampMs = baseTimestampMs + cursor.timestampDelta();
         newestMs = Math.max(newestMs, timestampMs);
         if (rules.keysRequired() && !cursor.hasKey()) {

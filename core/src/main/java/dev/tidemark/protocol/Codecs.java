@@ -37,9 +37,9 @@ final class Codecs {
     return BUFFERS.get();
   }
 
-  /** The codec for a topic with these settings. */
-  static Compression codec(BatchRules rules) {
-    return switch (CompressionType.forId(rules.compressionId())) {
+  /** A codec with the topic's compression level. */
+  static Compression codec(int id, BatchRules rules) {
+    return switch (CompressionType.forId(id)) {
       case NONE -> Compression.NONE;
       case GZIP -> Compression.gzip().level(rules.gzipLevel()).build();
       case SNAPPY -> Compression.snappy().build();

@@ -60,10 +60,8 @@ public record ReceivedRequest(
           sizeInBytes < CountedReadable.FROM_BYTES
               ? new ByteBufferAccessor(frame)
               : new CountedReadable(frame);
+      // Like Kafka, ignore bytes after the body: librdkafka pads its Metadata request.
       AbstractRequest body = AbstractRequest.parseRequest(api, version, fields).request;
-      if (frame.hasRemaining()) {
-        throw new InvalidRequestException(frame.remaining() + " bytes follow the request");
-      }
       return new ReceivedRequest(header, body, false, sizeInBytes);
     } catch (InvalidRequestException | UnsupportedVersionException e) {
       throw e;

@@ -27,6 +27,7 @@ final class RecordCursor implements AutoCloseable {
   private @Nullable String fault;
   private boolean inflatesTooFar;
 
+  private boolean sawIrregularNull;
   private boolean hasKey;
   private int keySize;
   private long timestampDelta;
@@ -90,15 +91,15 @@ final class RecordCursor implements AutoCloseable {
     offsetDelta = readVarint();
     keySize = readVarint();
     hasKey = keySize >= 0;
-    skip(keySize, -1, "key");
-    skip(readVarint(), -1, "value");
+    skip(keySize, true, "key");
+    skip(readVarint(), true, "value");
     int headers = readVarint();
     if (fault == null && (headers < 0 || headers > length)) {
       return fail("a record states " + headers + " headers");
     }
     for (int i = 0; i < headers && fault == null; i++) {
-      skip(readVarint(), 0, "header key");
-      skip(readVarint(), -1, "header value");
+      skip(readVarint(), false, "header key");
+      skip(readVarint(), true, "header value");
     }
     if (fault == null && consumed() - start != length) {
       fail("a record states " + length + " bytes but has " + (consumed() - start));
@@ -106,11 +107,12 @@ final class RecordCursor implements AutoCloseable {
     return fault == null;
   }
 
-  private void skip(int size, int smallest, String what) throws IOException {
+  private void skip(int size, boolean nullable, String what) throws IOException {
     if (fault != null) {
       return;
     }
-    if (size < smallest) {
+    sawIrregularNull |= size < -1;
+    if (size < 0 && !nullable) {
       fail("a record states the " + what + " length " + size);
       return;
     }
@@ -229,6 +231,11 @@ final class RecordCursor implements AutoCloseable {
   /** So much was decompressed so far; 0 when nothing is compressed. */
   long inflatedBytes() {
     return payload == null ? 0 : consumedBefore + end;
+  }
+
+  /** Whether a key or value so far had a length below -1, which Kafka reads as null. */
+  boolean sawIrregularNull() {
+    return sawIrregularNull;
   }
 
   boolean hasKey() {

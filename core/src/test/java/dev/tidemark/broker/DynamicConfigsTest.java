@@ -10,6 +10,7 @@ import dev.tidemark.metadata.TopicSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.config.ConfigDef;
@@ -187,7 +188,7 @@ class DynamicConfigsTest {
     plane.groups.coordinator(); // it applies the configs of groups from now on
     createTopic("t");
     List<String> set = new ArrayList<>();
-    set.addAll(setPadded(ConfigResource.Type.TOPIC, "t", TopicKeys.keys()));
+    set.addAll(setPadded(ConfigResource.Type.TOPIC, "t", TopicKeys.reported(Set.of())));
     set.addAll(setPadded(ConfigResource.Type.BROKER, "", BrokerKeys.keys()));
     set.addAll(setPadded(ConfigResource.Type.GROUP, "g", GroupConfig.CONFIG_DEF.configKeys()));
     assertThat(set)

@@ -127,12 +127,12 @@ class RequestLimitsTest {
   }
 
   @Test
-  void aGroupWhoseOffsetsAreAskedForTwiceInOneRequestIsRefused() {
+  void aGroupWhoseOffsetsAreAskedForOftenInOneRequestIsRefused() {
     OffsetFetchRequestData data =
         new OffsetFetchRequestData()
             .setGroups(
                 Collections.nCopies(
-                    2, new OffsetFetchRequestGroup().setGroupId("g").setTopics(null)));
+                    OFTEN, new OffsetFetchRequestGroup().setGroupId("g").setTopics(null)));
     OffsetFetchResponse answer =
         plane.call(
             OffsetFetchRequest.Builder.forTopicNames(data, false).build((short) 9),

@@ -10,14 +10,18 @@ import java.util.Deque;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
+import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.HeartbeatRequest;
+import org.apache.kafka.common.requests.ListGroupsRequest;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.OffsetCommitRequest;
+import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.Test;
 
 /** What requests and their answers meet when the leader's lease lapses. */
@@ -39,6 +43,7 @@ class ServingLeaseTest {
     new LeasedRegistry(registry, lease)
         .leaderTells(ApiKeys.LIST_OFFSETS, handled::add)
         .coordinatorTells(ApiKeys.HEARTBEAT, handled::add)
+        .coordinatorTells(ApiKeys.LIST_GROUPS, handled::add)
         .coordinatorCommits(ApiKeys.OFFSET_COMMIT, handled::add);
   }
 
@@ -132,5 +137,17 @@ class ServingLeaseTest {
     assertThat(handled).isEmpty();
     assertThat(lease.waiting()).isZero();
     assertThat(peer.framesInUse).isZero();
+  }
+
+  @Test
+  void withoutARenewalListGroupsGetsAnErrorThatClientsRetry() {
+    AbstractRequest request = new ListGroupsRequest.Builder(new ListGroupsRequestData()).build();
+    receive(request, 1);
+    shard.advance(MARGIN_MS);
+
+    var sent =
+        new ControlPlane.Sent(
+            peer, new RequestHeader(ApiKeys.LIST_GROUPS, request.version(), "test", 1));
+    assertThat(sent.answer().errorCounts()).containsOnlyKeys(Errors.COORDINATOR_NOT_AVAILABLE);
   }
 }

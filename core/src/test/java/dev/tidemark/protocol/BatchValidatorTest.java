@@ -138,7 +138,7 @@ class BatchValidatorTest {
       BatchViolation violation = validator.check(sealed(batch), RULES, NOW);
       if (violation == null) {
         accepted++;
-        readableByKafka(batch);
+        readableByKafka(validator.isIrregular() ? BatchRecords.rebuild(batch, RULES) : batch);
       }
     }
     assertThat(accepted).isLessThan(2000);
@@ -183,7 +183,7 @@ class BatchValidatorTest {
       boolean thorough = true;
       try (RecordCursor cursor = RecordCursor.over(batch, header)) {
         for (int n = 0; n < header.recordCount() && thorough; n++) {
-          thorough = cursor.next() && cursor.offsetDelta() == n;
+          thorough = cursor.next() && cursor.offsetDelta() == n && !cursor.sawIrregularNull();
         }
         thorough = thorough && cursor.atEnd();
       }
@@ -361,7 +361,7 @@ class BatchValidatorTest {
       BatchRules rules = new BatchRules("t-0", false, 100_000, false, 10_000, 5_000, id, -1, 9, 3);
       ByteBuffer batch = batch(codec);
       assertThat(validator.check(batch, rules, NOW)).isNull();
-      ByteBuffer stored = BatchRecords.withTopicCodec(batch, rules);
+      ByteBuffer stored = BatchRecords.rebuild(batch, rules);
       assertThat(header(stored).compressionId()).isEqualTo(id);
       assertThat(header(stored).crcMatches()).isTrue();
       assertThat(header(stored).maxTimestampMs()).isEqualTo(NOW - 1);

@@ -2,6 +2,7 @@ package dev.tidemark.broker.request;
 
 import dev.tidemark.metadata.EffectiveConfigs.Level;
 import java.util.List;
+import java.util.Objects;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
@@ -22,6 +23,17 @@ record ConfigDescription(
 
   ConfigDescription(ConfigKey key, List<Level> levels, boolean readOnly) {
     this(key, levels, null, readOnly);
+  }
+
+  /** A key without a definition may hold a plugin's secret, so its value is hidden. */
+  static DescribeConfigsResourceResult ofUnknownKey(
+      String name, List<Level> levels, ConfigDescriptions.Detail detail) {
+    ConfigDef secret =
+        new ConfigDef().define(name, ConfigDef.Type.PASSWORD, ConfigDef.Importance.LOW, null);
+    return new ConfigDescription(
+            Objects.requireNonNull(secret.configKeys().get(name)), levels, true)
+        .describe(detail)
+        .setConfigType(ConfigType.UNKNOWN.id());
   }
 
   /** The default as text, or null where there is none. */

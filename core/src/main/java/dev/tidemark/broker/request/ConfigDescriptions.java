@@ -13,7 +13,9 @@ import dev.tidemark.metadata.TopicKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 import org.apache.kafka.common.config.ConfigResource;
@@ -73,7 +75,8 @@ public final class ConfigDescriptions {
       throw new UnknownTopicOrPartitionException("There is no topic with the name " + topic);
     }
     List<DescribeConfigsResourceResult> all = new ArrayList<>();
-    for (ConfigKey key : TopicKeys.keys().values()) {
+    for (ConfigKey key :
+        TopicKeys.reported(dynamic(ConfigResource.Type.TOPIC, topic).keySet()).values()) {
       List<Level> levels = new ArrayList<>(effective.ofTopic(view.image(), topic, key.name));
       Level byDefault = topicDefault(key);
       if (byDefault != null) {
@@ -117,11 +120,7 @@ public final class ConfigDescriptions {
   }
 
   private List<DescribeConfigsResourceResult> clusterDefaults(Detail detail) {
-    Map<String, String> set =
-        new TreeMap<>(
-            view.image()
-                .configs()
-                .configMapForResource(new ConfigResource(ConfigResource.Type.BROKER, "")));
+    Map<String, String> set = new TreeMap<>(dynamic(ConfigResource.Type.BROKER, ""));
     List<DescribeConfigsResourceResult> all = new ArrayList<>();
     set.forEach(
         (name, value) -> {
@@ -130,6 +129,8 @@ public final class ConfigDescriptions {
           Level level = new Level(name, value, ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG);
           if (key != null) {
             all.add(new ConfigDescription(key, List.of(level), false).describe(detail));
+          } else {
+            all.add(ConfigDescription.ofUnknownKey(name, List.of(level), detail));
           }
         });
     return all;
@@ -138,7 +139,7 @@ public final class ConfigDescriptions {
   private List<DescribeConfigsResourceResult> ownBroker(Detail detail) {
     List<DescribeConfigsResourceResult> all = new ArrayList<>();
     for (ConfigKey key : BrokerKeys.keys().values()) {
-      if (key.internalConfig) {
+      if (key.internalConfig && effective.ofBroker(view.image(), key.name).isEmpty()) {
         continue;
       }
       List<Level> levels = brokerLevels(key);
@@ -150,6 +151,12 @@ public final class ConfigDescriptions {
       if (!levels.isEmpty()) {
         all.add(new ConfigDescription(key, levels, false).describe(detail));
       }
+    }
+    Set<String> unknown = new TreeSet<>(dynamic(ConfigResource.Type.BROKER, "").keySet());
+    unknown.addAll(dynamic(ConfigResource.Type.BROKER, Integer.toString(nodeId)).keySet());
+    all.forEach(known -> unknown.remove(known.name()));
+    for (String name : unknown) {
+      all.add(ConfigDescription.ofUnknownKey(name, effective.ofBroker(view.image(), name), detail));
     }
     return all;
   }
@@ -190,13 +197,10 @@ public final class ConfigDescriptions {
     if (group.isEmpty()) {
       throw new InvalidRequestException("Group name must not be empty");
     }
-    Map<String, String> own =
-        view.image()
-            .configs()
-            .configMapForResource(new ConfigResource(ConfigResource.Type.GROUP, group));
+    Map<String, String> own = dynamic(ConfigResource.Type.GROUP, group);
     List<DescribeConfigsResourceResult> all = new ArrayList<>();
     for (ConfigKey key : new TreeMap<>(GroupConfig.CONFIG_DEF.configKeys()).values()) {
-      if (GroupConfig.isInternal(key.name)) {
+      if (GroupConfig.isInternal(key.name) && !own.containsKey(key.name)) {
         continue;
       }
       List<Level> levels = new ArrayList<>();
@@ -225,10 +229,7 @@ public final class ConfigDescriptions {
     if (name.isEmpty()) {
       throw new InvalidRequestException("Client metrics subscription name must not be empty");
     }
-    Map<String, String> own =
-        view.image()
-            .configs()
-            .configMapForResource(new ConfigResource(ConfigResource.Type.CLIENT_METRICS, name));
+    Map<String, String> own = dynamic(ConfigResource.Type.CLIENT_METRICS, name);
     List<DescribeConfigsResourceResult> all = new ArrayList<>();
     for (ConfigKey key : new TreeMap<>(ClientMetricsConfigs.configDef().configKeys()).values()) {
       List<Level> levels = new ArrayList<>();
@@ -240,5 +241,9 @@ public final class ConfigDescriptions {
       all.add(new ConfigDescription(key, levels, defaultValue, false).describe(detail));
     }
     return all;
+  }
+
+  private Map<String, String> dynamic(ConfigResource.Type type, String name) {
+    return view.image().configs().configMapForResource(new ConfigResource(type, name));
   }
 }

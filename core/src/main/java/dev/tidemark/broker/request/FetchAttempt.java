@@ -5,6 +5,7 @@ import dev.tidemark.log.AbortedTxn;
 import dev.tidemark.log.LogRead;
 import dev.tidemark.log.OffsetOutOfRange;
 import dev.tidemark.protocol.FileRecords;
+import dev.tidemark.protocol.LegacyErrors;
 import dev.tidemark.protocol.ReceivedRequest;
 import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.replica.PartitionLeader;
@@ -68,6 +69,7 @@ final class FetchAttempt {
     for (FetchedPartition one : wanted) {
       PartitionReplica partition = find(one);
       PartitionData data = readOrRelease(one, partition);
+      data.setErrorCode(LegacyErrors.forFetch(data.errorCode(), reader.version()));
       answerNow |=
           data.errorCode() != Errors.NONE.code()
               || FetchResponse.isDivergingEpoch(data)

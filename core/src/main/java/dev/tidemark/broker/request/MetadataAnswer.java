@@ -1,6 +1,7 @@
 package dev.tidemark.broker.request;
 
 import dev.tidemark.broker.Request;
+import dev.tidemark.protocol.LegacyErrors;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -121,7 +122,7 @@ final class MetadataAnswer {
     if (nodes.alive(partition.leader, listener) == null) {
       BrokerRegistration leader = nodes.image().cluster().broker(partition.leader);
       boolean lives = leader != null && !leader.fenced();
-      Errors error = lives ? Errors.LISTENER_NOT_FOUND : Errors.LEADER_NOT_AVAILABLE;
+      Errors error = lives ? LegacyErrors.listenerNotFound(version) : Errors.LEADER_NOT_AVAILABLE;
       answer.setErrorCode(error.code()).setLeaderId(-1);
     } else if (!nodes.isServed(topic, id, partition, listener)) {
       answer.setErrorCode(Errors.LEADER_NOT_AVAILABLE.code()).setLeaderId(-1);

@@ -17,7 +17,7 @@ import org.apache.kafka.image.TopicImage;
 
 /**
  * OffsetCommit: by topic name, or by topic id from version 10 on. What is not in the metadata is
- * refused here; the coordinator gets the rest, by name.
+ * refused here; the coordinator gets the rest, with both name and id in every version.
  */
 public final class OffsetCommitHandler implements RequestHandler {
   private final GroupCoordination groups;
@@ -48,7 +48,7 @@ public final class OffsetCommitHandler implements RequestHandler {
             OffsetCommitRequestPartition::partitionIndex,
             error);
       } else {
-        OffsetCommitRequestTopic resolved = knownPartitions(topic, image, byId, response);
+        OffsetCommitRequestTopic resolved = knownPartitions(topic, image, response);
         if (!resolved.partitions().isEmpty()) {
           known.add(resolved);
         }
@@ -66,11 +66,8 @@ public final class OffsetCommitHandler implements RequestHandler {
   }
 
   private static OffsetCommitRequestTopic knownPartitions(
-      OffsetCommitRequestTopic topic,
-      TopicImage image,
-      boolean byId,
-      OffsetCommitResponse.Builder response) {
-    Uuid id = byId ? image.id() : Uuid.ZERO_UUID;
+      OffsetCommitRequestTopic topic, TopicImage image, OffsetCommitResponse.Builder response) {
+    Uuid id = image.id();
     OffsetCommitRequestTopic known =
         new OffsetCommitRequestTopic().setTopicId(id).setName(image.name());
     for (OffsetCommitRequestPartition partition : topic.partitions()) {

@@ -46,10 +46,7 @@ public final class OffsetDeleteHandler implements RequestHandler {
             new OffsetDeleteRequestTopic().setName(topic.name()).setPartitions(partitions));
       }
     }
-    if (known.isEmpty() && !data.topics().isEmpty()) {
-      request.answer(response.build().data());
-      return;
-    }
+
     data.setTopics(known);
     GroupAnswer.whenDone(
         request,

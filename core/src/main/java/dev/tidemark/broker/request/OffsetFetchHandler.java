@@ -5,9 +5,7 @@ import dev.tidemark.broker.RequestHandler;
 import dev.tidemark.group.GroupCoordination;
 import dev.tidemark.metadata.MetadataView;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
@@ -27,6 +25,9 @@ import org.apache.kafka.image.TopicImage;
 public final class OffsetFetchHandler implements RequestHandler {
   private static final int NO_LEADER_EPOCH = -1;
 
+  /** Each repetition costs the client a few bytes and may return all offsets of a group. */
+  private static final int MAX_REPEATED_GROUPS = 16;
+
   private final GroupCoordination groups;
   private final MetadataView view;
 
@@ -40,12 +41,13 @@ public final class OffsetFetchHandler implements RequestHandler {
     OffsetFetchRequest body = (OffsetFetchRequest) request.body();
     boolean byId = OffsetFetchRequest.useTopicIds(request.version());
     List<CompletableFuture<OffsetFetchResponseGroup>> answers = new ArrayList<>();
-    Set<String> seen = new HashSet<>();
+    long distinct = body.groups().stream().map(OffsetFetchRequestGroup::groupId).distinct().count();
+    if (body.groups().size() - distinct > MAX_REPEATED_GROUPS) {
+      throw new InvalidRequestException(
+          "the request repeats groups more than %d times; name each group once"
+              .formatted(MAX_REPEATED_GROUPS));
+    }
     for (OffsetFetchRequestGroup group : body.groups()) {
-      if (!seen.add(group.groupId())) {
-        throw new InvalidRequestException(
-            "the request names the group '%s' more than once".formatted(group.groupId()));
-      }
       answers.add(fetch(request, group, byId, body.requireStable()));
     }
     short version = request.version();
@@ -63,6 +65,8 @@ public final class OffsetFetchHandler implements RequestHandler {
     List<OffsetFetchResponseTopics> unknown = new ArrayList<>();
     if (byId && !OffsetFetchRequest.requestAllOffsets(group)) {
       group.setTopics(resolve(group.topics(), unknown));
+    } else if (!OffsetFetchRequest.requestAllOffsets(group)) {
+      group.topics().forEach(this::addTopicId);
     }
     boolean nothingLeft =
         !OffsetFetchRequest.requestAllOffsets(group)
@@ -77,6 +81,14 @@ public final class OffsetFetchHandler implements RequestHandler {
         .fetchOffsets(request.context(), group, requireStable)
         .thenApply(fetched -> complete(fetched, unknown, byId))
         .exceptionally(failure -> failed(request, group, failure));
+  }
+
+  /** Lets the coordinator hide the offsets of an earlier topic with the same name. */
+  private void addTopicId(OffsetFetchRequestTopics topic) {
+    TopicImage image = view.image().topics().getTopic(topic.name());
+    if (image != null) {
+      topic.setTopicId(image.id());
+    }
   }
 
   /** One group that is refused is no reason to refuse the others of the request. */

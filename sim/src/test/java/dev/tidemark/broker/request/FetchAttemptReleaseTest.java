@@ -63,7 +63,7 @@ class FetchAttemptReleaseTest {
     wanted.update(new FetchPartition().setPartition(ID.partition()).setPartitionMaxBytes(5000));
     FetchAttempt attempt =
         new FetchAttempt(
-            partitions, 5000, new FetchReader(true, true, true, ""), ReadReplicas.LEADER);
+            partitions, 5000, new FetchReader(true, (short) 17, ""), ReadReplicas.LEADER);
     attempt.readAll(List.of(wanted));
     return attempt;
   }

@@ -97,7 +97,10 @@ class FetchAttemptTest {
 
   private FetchAttempt attempt(int maxBytes, boolean readCommitted) {
     return new FetchAttempt(
-        partitions, maxBytes, new FetchReader(readCommitted, true, true, ""), ReadReplicas.LEADER);
+        partitions,
+        maxBytes,
+        new FetchReader(readCommitted, SESSION_VERSION, ""),
+        ReadReplicas.LEADER);
   }
 
   private PartitionData fetch(int maxBytes, FetchedPartition wanted) {
@@ -266,7 +269,7 @@ class FetchAttemptTest {
           new FetchAttempt(
               partitions,
               500,
-              new FetchReader(false, true, true, "rack"),
+              new FetchReader(false, SESSION_VERSION, "rack"),
               (of, offset, rack) -> BETTER_REPLICA);
       attempt.readAll(session.inOrder());
       assertThat(attempt.answerNow()).as("fetch %d", fetch).isTrue();

@@ -1,0 +1,25 @@
+package dev.tidemark.protocol;
+
+import org.apache.kafka.common.protocol.Errors;
+
+/** Replaces error codes that are newer than a request's version with ones its client retries. */
+public final class LegacyErrors {
+  private static final short FIRST_FETCH_WITH_STORAGE_ERROR = 6;
+  private static final short FIRST_METADATA_WITH_LISTENER_ERROR = 6;
+
+  private LegacyErrors() {}
+
+  /** The error code of a partition in a Fetch response of {@code version}. */
+  public static short forFetch(short code, short version) {
+    return code == Errors.KAFKA_STORAGE_ERROR.code() && version < FIRST_FETCH_WITH_STORAGE_ERROR
+        ? Errors.NOT_LEADER_OR_FOLLOWER.code()
+        : code;
+  }
+
+  /** The error of a partition in a Metadata response whose leader lacks the client's listener. */
+  public static Errors listenerNotFound(short version) {
+    return version < FIRST_METADATA_WITH_LISTENER_ERROR
+        ? Errors.LEADER_NOT_AVAILABLE
+        : Errors.LISTENER_NOT_FOUND;
+  }
+}
