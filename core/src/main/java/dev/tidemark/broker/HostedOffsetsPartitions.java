@@ -56,7 +56,7 @@ final class HostedOffsetsPartitions implements OffsetsPartitions {
       return null;
     }
     try {
-      LogRead read = leader.log().read(startOffset, maxBytes, true, leader.highWatermark());
+      LogRead read = leader.log().read(startOffset, maxBytes, true, leader.log().logEndOffset());
       FileSlice slice = read.slice();
       if (slice == null) {
         return ByteBuffer.allocate(0);

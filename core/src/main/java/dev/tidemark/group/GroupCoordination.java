@@ -1,28 +1,31 @@
 package dev.tidemark.group;
 
 import dev.tidemark.env.Shard;
+import dev.tidemark.metadata.GroupConfigs;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
-import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToIntFunction;
-import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.group.GroupConfigManager;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
+import org.apache.kafka.coordinator.group.GroupCoordinatorShard.DeletedTopic;
 import org.apache.kafka.coordinator.group.ShardGroupCoordinator;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorMetrics;
-import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
 import org.apache.kafka.image.ConfigurationsDelta;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
@@ -40,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GroupCoordination implements MetadataListener {
   private static final String OFFSETS = Topic.GROUP_METADATA_TOPIC_NAME;
+  private static final long LOAD_RETRY_BACKOFF_MS = 5_000;
 
   private final OffsetsPartitions partitions;
   private final MetadataView view;
@@ -47,7 +51,7 @@ public final class GroupCoordination implements MetadataListener {
   private final int nodeId;
   private final Map<String, String> properties;
   private final ToIntFunction<String> maxMessageBytes;
-  private final Map<Integer, Integer> elected = new TreeMap<>();
+  private final Map<Integer, OffsetsLeadership> elected = new TreeMap<>();
   private @Nullable ShardGroupCoordinator coordinator;
   private int offsetsTopicPartitions; // of the configuration, while the topic is not there
   private boolean stopped;
@@ -128,12 +132,16 @@ public final class GroupCoordination implements MetadataListener {
 
   @Override
   public void onMetadataUpdate(MetadataDelta delta, MetadataImage image) {
+    TopicsDelta topics = delta.topicsDelta();
+    boolean deletesTopics = topics != null && !topics.deletedTopicIds().isEmpty();
+    if (deletesTopics && !stopped) {
+      warmUp(); // offsets without a topic id cannot be recognized as stale later
+    }
     ShardGroupCoordinator current = coordinator;
     if (current == null || stopped) {
       return;
     }
     GroupCoordinator made = current.coordinator();
-    TopicsDelta topics = delta.topicsDelta();
     if (topics != null) {
       followLeadership(made, image);
     }
@@ -142,16 +150,35 @@ public final class GroupCoordination implements MetadataListener {
       configs.changes().keySet().forEach(resource -> followConfig(made, image, resource));
     }
     current.onMetadataUpdate(delta, image);
+    if (deletesTopics) {
+      deleteOffsets(current, topics);
+    }
+  }
+
+  private void deleteOffsets(ShardGroupCoordinator current, TopicsDelta topics) {
+    List<DeletedTopic> deleted =
+        topics.deletedTopicIds().stream()
+            .sorted()
+            .map(id -> topics.image().getTopic(id))
+            .filter(Objects::nonNull)
+            .map(topic -> new DeletedTopic(topic.id(), topic.name()))
+            .toList();
+    elected.forEach(
+        (id, leadership) -> {
+          if (leadership.isLoading()) {
+            leadership.defer(deleted);
+          } else {
+            current.deleteOffsets(new TopicPartition(OFFSETS, id), deleted);
+          }
+        });
   }
 
   private ShardGroupCoordinator create() {
     Time time = new ShardTime(shard.clock());
-    GroupCoordinatorConfig config =
-        GroupCoordinatorConfig.fromProps(only(GroupCoordinatorConfig.CONFIG_DEF));
+    GroupConfigs configs = GroupConfigs.of(properties);
+    GroupCoordinatorConfig config = configs.coordinator();
     offsetsTopicPartitions = config.offsetsTopicPartitions();
-    GroupConfigManager groupConfigs =
-        new GroupConfigManager(
-            config, ShareGroupConfig.fromProps(only(ShareGroupConfig.CONFIG_DEF)));
+    GroupConfigManager groupConfigs = new GroupConfigManager(config, configs.share());
     ShardGroupCoordinator.Environment environment =
         new ShardGroupCoordinator.Environment(
             time,
@@ -164,7 +191,8 @@ public final class GroupCoordination implements MetadataListener {
     ShardGroupCoordinator.Ports ports =
         new ShardGroupCoordinator.Ports(
             new OffsetsWriter(partitions, maxMessageBytes),
-            new OffsetsLoader(partitions, shard, new GroupCoordinatorRecordSerde()),
+            new OffsetsLoader(
+                partitions, shard, new GroupCoordinatorRecordSerde(), view, new Loads()),
             new NoOpStatePersister(),
             noPartitionMetadata());
     return ShardGroupCoordinator.create(nodeId, config, groupConfigs, environment, ports);
@@ -174,22 +202,14 @@ public final class GroupCoordination implements MetadataListener {
   private static PartitionMetadataClient noPartitionMetadata() {
     return new PartitionMetadataClient() {
       @Override
-      public Map<
-              org.apache.kafka.common.TopicPartition,
-              CompletableFuture<PartitionMetadataClient.OffsetResponse>>
-          listLatestOffsets(java.util.Set<org.apache.kafka.common.TopicPartition> asked) {
+      public Map<TopicPartition, CompletableFuture<PartitionMetadataClient.OffsetResponse>>
+          listLatestOffsets(java.util.Set<TopicPartition> asked) {
         return Map.of();
       }
 
       @Override
       public void close() {}
     };
-  }
-
-  private Map<String, String> only(ConfigDef definition) {
-    Map<String, String> some = new HashMap<>(properties);
-    some.keySet().retainAll(definition.names());
-    return some;
   }
 
   private void start(GroupCoordinator made) {
@@ -230,7 +250,7 @@ public final class GroupCoordination implements MetadataListener {
     }
     led.forEach(
         (id, epoch) -> {
-          if (!epoch.equals(elected.put(id, epoch))) {
+          if (elected.computeIfAbsent(id, key -> new OffsetsLeadership()).updateEpoch(epoch)) {
             made.onElection(id, epoch);
           }
         });
@@ -239,6 +259,39 @@ public final class GroupCoordination implements MetadataListener {
   private void addIfLed(Map<Integer, Integer> led, int id, PartitionRegistration partition) {
     if (partition.leader == nodeId) {
       led.put(id, partition.leaderEpoch);
+    }
+  }
+
+  private final class Loads implements OffsetsLoader.Listener {
+    @Override
+    public @Nullable OffsetsLeadership leadership(int partition) {
+      return stopped ? null : elected.get(partition);
+    }
+
+    @Override
+    public void onLoaded(TopicPartition partition, List<CoordinatorRecord> tombstones) {
+      OffsetsLeadership leadership = leadership(partition.partition());
+      if (coordinator != null && leadership != null) {
+        coordinator.appendTombstones(partition, tombstones);
+        coordinator.deleteOffsets(partition, leadership.finishLoading());
+      }
+    }
+
+    @Override
+    public void onFailed(int partition) {
+      OffsetsLeadership failed = leadership(partition);
+      if (failed != null) {
+        int epoch = failed.leaderEpoch();
+        shard.timers().schedule(LOAD_RETRY_BACKOFF_MS, () -> retry(partition, failed, epoch));
+      }
+    }
+
+    /** The runtime loads again only in a higher epoch, unless it has resigned in between. */
+    private void retry(int partition, OffsetsLeadership failed, int epoch) {
+      if (failed.equals(leadership(partition)) && failed.leaderEpoch() == epoch) {
+        coordinator().onResignation(partition, OptionalInt.empty());
+        coordinator().onElection(partition, epoch);
+      }
     }
   }
 }

@@ -1,8 +1,10 @@
 package dev.tidemark.group;
 
 import dev.tidemark.env.Shard;
+import dev.tidemark.metadata.MetadataView;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
@@ -16,6 +18,7 @@ import org.apache.kafka.coordinator.common.runtime.CoordinatorPlayback;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.Deserializer;
 import org.apache.kafka.coordinator.common.runtime.Deserializer.UnknownRecordTypeException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,14 +38,39 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
   /** How often in all before the load fails: ten minutes. */
   private static final int MAX_WAITS = 60_000;
 
+  /**
+   * How long a loaded partition waits for its high watermark to reach the log end. Until then reads
+   * would miss the previous leader's last commits, but below min ISR it never gets there.
+   */
+  private static final long HIGH_WATERMARK_WAIT_MS = 2_000;
+
+  /** The owner of the partitions being loaded. */
+  interface Listener {
+    /** Identifies the current leadership of a partition; null if this broker does not lead it. */
+    @Nullable OffsetsLeadership leadership(int partition);
+
+    /** Operations scheduled from here run before any request sees the partition. */
+    void onLoaded(TopicPartition partition, List<CoordinatorRecord> tombstones);
+
+    void onFailed(int partition);
+  }
+
   private final OffsetsPartitions partitions;
   private final Shard shard;
   private final Deserializer<CoordinatorRecord> deserializer;
   private final LoadCount count;
+  private final MetadataView view;
+  private final Listener listener;
   private boolean closed;
 
   OffsetsLoader(
-      OffsetsPartitions partitions, Shard shard, Deserializer<CoordinatorRecord> deserializer) {
+      OffsetsPartitions partitions,
+      Shard shard,
+      Deserializer<CoordinatorRecord> deserializer,
+      MetadataView view,
+      Listener listener) {
+    this.view = view;
+    this.listener = listener;
     this.partitions = partitions;
     this.shard = shard;
     this.deserializer = deserializer;
@@ -69,23 +97,33 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
     private final CompletableFuture<LoadSummary> future = new CompletableFuture<>();
     private final TopicPartition partition;
     private final CoordinatorPlayback<CoordinatorRecord> playback;
+    private final @Nullable OffsetsLeadership leadership;
+    private final StaleOffsets stale = new StaleOffsets(() -> view.image().topics());
     private final long startedMs = shard.clock().wallMs();
     private long offset = -1; // -1 = not begun
     private long committedOffset = -1;
     private long records;
     private long bytes;
     private int waits;
+    private long highWatermarkWaitedMs;
 
     Load(TopicPartition partition, CoordinatorPlayback<CoordinatorRecord> playback) {
       this.partition = partition;
       this.playback = playback;
+      this.leadership = listener.leadership(partition.partition());
     }
 
     void step() {
+      if (leadership == null || !leadership.equals(listener.leadership(partition.partition()))) {
+        // The future stays open: the runtime would take its result for that of a later load.
+        count.end(records);
+        return;
+      }
       try {
         stepOrThrow();
       } catch (IOException | RuntimeException e) {
         future.completeExceptionally(e);
+        listener.onFailed(partition.partition());
       }
     }
 
@@ -107,7 +145,7 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
       }
       ByteBuffer batches = partitions.read(partition, offset, STEP_BYTES);
       if (batches == null || !batches.hasRemaining()) {
-        waitForPartition(); // the high watermark is still on its way to the end
+        waitForPartition();
         return;
       }
       bytes += batches.remaining();
@@ -162,7 +200,7 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
             record.offset(),
             batch.producerId(),
             batch.producerEpoch(),
-            deserializer.deserialize(key, record.value()));
+            stale.filter(deserializer.deserialize(key, record.value())));
       } catch (UnknownRecordTypeException e) {
         LOG.warn(
             "{}: the record at offset {} is of an unknown type {}, perhaps of a newer version;"
@@ -189,7 +227,14 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
     }
 
     private void finish() {
+      if (partitions.highWatermark(partition) < offset
+          && highWatermarkWaitedMs < HIGH_WATERMARK_WAIT_MS) {
+        highWatermarkWaitedMs += WAIT_MS;
+        shard.timers().schedule(WAIT_MS, this::step);
+        return;
+      }
       future.complete(new LoadSummary(startedMs, shard.clock().wallMs(), 0, records, bytes));
+      listener.onLoaded(partition, stale.tombstones());
     }
   }
 }

@@ -20,8 +20,8 @@ public interface OffsetsPartitions {
 
   /**
    * Whole batches from {@code startOffset} on, copied into a buffer of at most about {@code
-   * maxBytes} (one batch may be larger) that the caller owns; empty at the end. Null if the
-   * partition is not led here.
+   * maxBytes} (one batch may be larger) that the caller owns; empty at the log end offset. Null if
+   * the partition is not led here.
    */
   @Nullable ByteBuffer read(TopicPartition partition, long startOffset, int maxBytes)
       throws IOException;

@@ -7,9 +7,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
@@ -26,9 +29,13 @@ import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchRespon
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.CreateTopicsRequest;
 import org.apache.kafka.common.requests.DeleteGroupsRequest;
 import org.apache.kafka.common.requests.DeleteGroupsResponse;
+import org.apache.kafka.common.requests.DeleteTopicsRequest;
 import org.apache.kafka.common.requests.DescribeGroupsRequest;
 import org.apache.kafka.common.requests.DescribeGroupsResponse;
 import org.apache.kafka.common.requests.FindCoordinatorRequest;
@@ -47,6 +54,8 @@ import org.apache.kafka.common.requests.OffsetFetchRequest;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 import org.apache.kafka.common.requests.SyncGroupRequest;
 import org.apache.kafka.common.requests.SyncGroupResponse;
+import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
+import org.apache.kafka.coordinator.group.generated.OffsetCommitValue;
 
 /** What consumers ask of the group "g", and a topic "orders" of two partitions for them. */
 final class GroupClient {
@@ -61,9 +70,16 @@ final class GroupClient {
           "group.initial.rebalance.delay.ms",
           "" + INITIAL_DELAY_MS);
 
-  private ControlPlane plane = new ControlPlane(PROPERTIES);
+  private final Map<String, String> properties;
+  private ControlPlane plane;
 
   GroupClient() {
+    this(PROPERTIES);
+  }
+
+  GroupClient(Map<String, String> properties) {
+    this.properties = properties;
+    this.plane = new ControlPlane(properties);
     createTopic();
     findCoordinator("g");
   }
@@ -74,7 +90,7 @@ final class GroupClient {
 
   /** A new run on what the one before has left. */
   void restart() {
-    plane = plane.restarted(PROPERTIES);
+    plane = plane.restarted(properties);
   }
 
   /** Lets time pass. */
@@ -93,6 +109,27 @@ final class GroupClient {
                 .setNumPartitions(2)
                 .setReplicationFactor((short) 1));
     plane.send(new CreateTopicsRequest(request, ApiKeys.CREATE_TOPICS.latestVersion()));
+  }
+
+  void deleteTopic() {
+    plane.send(
+        new DeleteTopicsRequest.Builder(
+                new DeleteTopicsRequestData().setTopicNames(List.of("orders")))
+            .build((short) 5));
+  }
+
+  /** Appends the record that Tidemark 0.1.0 wrote for a commit by name. Visible after a restart. */
+  void commitWithoutTopicId(long offset) {
+    var key = new OffsetCommitKey().setGroup("g").setTopic("orders");
+    var value =
+        new OffsetCommitValue().setOffset(offset).setCommitTimestamp(plane.data.clock().wallMs());
+    var record =
+        new SimpleRecord(
+            MessageUtil.toCoordinatorTypePrefixedBytes(key),
+            MessageUtil.toVersionPrefixedBytes((short) 4, value));
+    plane.offsets.append(
+        new TopicPartition("__consumer_offsets", plane.groups.coordinator().partitionFor("g")),
+        MemoryRecords.withRecords(Compression.NONE, record).buffer());
   }
 
   Uuid ordersId() {

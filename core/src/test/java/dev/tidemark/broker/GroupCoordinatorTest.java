@@ -4,6 +4,7 @@ import static dev.tidemark.broker.GroupClient.offset;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.broker.ControlPlane.Sent;
+import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -62,5 +63,79 @@ class GroupCoordinatorTest {
     groups.plane().groups.stop();
     groups.plane().runAll();
     assertThat(waiting.isAnswered()).isTrue();
+  }
+
+  @Test
+  void offsets_of_a_topic_deleted_before_the_first_group_request_are_deleted() {
+    groups.commit("orders", 50);
+    groups.restart();
+    groups.deleteTopic();
+    groups.createTopic();
+    groups.findCoordinator("g");
+
+    assertThat(offset(groups.fetch("orders"))).isEqualTo(-1);
+  }
+
+  @Test
+  void offsets_of_a_topic_deleted_while_no_coordinator_was_active_are_deleted() {
+    groups.commit("orders", 50);
+    groups.plane().groups.stop();
+    groups.deleteTopic();
+    groups.createTopic();
+    groups.restart();
+    groups.findCoordinator("g");
+
+    assertThat(offset(groups.fetch("orders"))).isEqualTo(-1);
+    assertThat(groups.fetch((short) 9, null).topics()).isEmpty();
+
+    groups.commit("orders", 7);
+    groups.restart();
+    groups.findCoordinator("g");
+    assertThat(offset(groups.fetch("orders"))).isEqualTo(7);
+  }
+
+  @Test
+  void offsets_stored_without_a_topic_id_last_exactly_as_long_as_their_topic() {
+    groups.commitWithoutTopicId(50);
+    groups.restart();
+    groups.findCoordinator("g");
+    assertThat(offset(groups.fetch("orders"))).isEqualTo(50);
+
+    groups.restart();
+    groups.plane().offsets.setOpen(false);
+    groups.deleteTopic();
+    groups.createTopic();
+    groups.plane().offsets.setOpen(true);
+    groups.findCoordinator("g");
+    groups.advance(20);
+    assertThat(offset(groups.fetch("orders"))).isEqualTo(-1);
+
+    groups.restart();
+    groups.findCoordinator("g");
+    assertThat(offset(groups.fetch("orders"))).isEqualTo(-1);
+  }
+
+  @Test
+  void a_failed_load_is_retried_in_the_same_leader_epoch() {
+    groups.commit("orders", 42);
+    groups.restart();
+    groups.plane().offsets.failNextRead();
+    groups.findCoordinator("g");
+    assertThat(groups.fetch("orders").errorCode()).isNotZero();
+
+    groups.advance(10_000);
+
+    assertThat(offset(groups.fetch("orders"))).isEqualTo(42);
+  }
+
+  @Test
+  void an_explicit_replication_factor_of_the_offsets_topic_is_not_lowered() {
+    GroupClient client = new GroupClient(Map.of("offsets.topic.replication.factor", "3"));
+
+    var coordinator = client.findCoordinator("g");
+
+    assertThat(coordinator.errorCode()).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE.code());
+    assertThat(coordinator.errorMessage()).contains("offsets.topic.replication.factor");
+    assertThat(client.plane().view.image().topics().getTopic("__consumer_offsets")).isNull();
   }
 }

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponseTopic;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
@@ -16,7 +15,6 @@ import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchRespon
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.DeleteTopicsRequest;
 import org.apache.kafka.common.requests.OffsetDeleteRequest;
 import org.apache.kafka.common.requests.OffsetDeleteResponse;
 import org.apache.kafka.common.requests.OffsetFetchRequest;
@@ -92,12 +90,7 @@ class GroupOffsetsTest {
   @Test
   void the_offsets_of_a_deleted_topic_go_with_it() {
     groups.commit("orders", 42);
-    groups
-        .plane()
-        .send(
-            new DeleteTopicsRequest.Builder(
-                    new DeleteTopicsRequestData().setTopicNames(List.of("orders")))
-                .build((short) 5));
+    groups.deleteTopic();
     assertThat(groups.plane().view.image().topics().getTopic("orders")).isNull();
     assertThat(offset(groups.fetch("orders"))).isEqualTo(-1);
 

@@ -1,6 +1,7 @@
 package dev.tidemark.group;
 
 import dev.tidemark.metadata.FakeShard;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,6 +18,7 @@ public final class InMemoryOffsets implements OffsetsPartitions {
   private final FakeShard shard;
   private final Map<TopicPartition, Log> logs = new HashMap<>();
   private boolean open = true;
+  private boolean failNextRead;
 
   public InMemoryOffsets(FakeShard shard) {
     this.shard = shard;
@@ -38,6 +40,10 @@ public final class InMemoryOffsets implements OffsetsPartitions {
   /** Whether the partitions are there yet. */
   public void setOpen(boolean isOpen) {
     open = isOpen;
+  }
+
+  public void failNextRead() {
+    failNextRead = true;
   }
 
   /** Bytes in all logs. */
@@ -74,7 +80,12 @@ public final class InMemoryOffsets implements OffsetsPartitions {
   }
 
   @Override
-  public @Nullable ByteBuffer read(TopicPartition partition, long startOffset, int maxBytes) {
+  public @Nullable ByteBuffer read(TopicPartition partition, long startOffset, int maxBytes)
+      throws IOException {
+    if (failNextRead) {
+      failNextRead = false;
+      throw new IOException("injected read failure");
+    }
     if (!open) {
       return null;
     }

@@ -142,4 +142,27 @@ class GroupFailoverTest {
     cluster.heal();
     assertThat(committedOnceLoaded(cluster, 1)).isEqualTo(42L);
   }
+
+  @Test
+  void groupsLoadWhileTheHighWatermarkIsBehindTheLogEnd() throws IOException {
+    SimCluster cluster = new SimCluster(3, 3);
+    cluster.create("t", List.of(1, 2, 3));
+    cluster.create(OFFSETS, List.of(1, 2, 3), "min.insync.replicas", "3");
+    commitOnceLoaded(cluster, 1, 41);
+    cluster.cut(1, 3);
+    cluster.cut(2, 3);
+    sendCommit(cluster, 1, 42);
+    cluster.runForMs(100);
+    cluster.broker(1).kill();
+    cluster.await(() -> cluster.leads(2, OFFSETS));
+
+    assertThat(committedOnceLoaded(cluster, 2)).isEqualTo(41L);
+
+    cluster.heal();
+    cluster.broker(1).start();
+    cluster.await(() -> cluster.isr(OFFSETS).size() == 3);
+    cluster.runForMs(40_000); // broker 3's Fetch on the cut link has to time out
+    commitOnceLoaded(cluster, 2, 43);
+    assertThat(committed(cluster, 2)).isEqualTo(43L);
+  }
 }

@@ -1,19 +1,17 @@
 package org.apache.kafka.coordinator.group;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorEventProcessor;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorLoader;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorResult;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntimeMetrics;
 import org.apache.kafka.coordinator.common.runtime.KRaftCoordinatorMetadataDelta;
@@ -22,7 +20,6 @@ import org.apache.kafka.coordinator.common.runtime.PartitionWriter;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorMetrics;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
-import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.image.TopicsDelta;
 import org.apache.kafka.server.share.persister.Persister;
 import org.apache.kafka.server.util.PartitionMetadataClient;
@@ -119,7 +116,8 @@ public final class ShardGroupCoordinator {
 
   /**
    * Tells the coordinator of new metadata. Kafka's own method waits until the offsets of deleted
-   * topics are gone, which happens on this very thread; here that comes later.
+   * topics are gone, which happens on this very thread; here the caller uses {@link
+   * #deleteOffsets}.
    */
   public void onMetadataUpdate(MetadataDelta delta, MetadataImage image) {
     TopicsDelta topics = delta.topicsDelta();
@@ -130,31 +128,39 @@ public final class ShardGroupCoordinator {
     service.onMetadataUpdate(new MetadataDelta.Builder().setImage(image).build(), image);
     runtime.onMetadataUpdate(
         new KRaftCoordinatorMetadataDelta(delta), new KRaftCoordinatorMetadataImage(image));
-    deleteOffsets(topics);
   }
 
-  private void deleteOffsets(TopicsDelta topics) {
-    List<GroupCoordinatorShard.DeletedTopic> deleted = new ArrayList<>();
-    for (Uuid id : new TreeSet<>(topics.deletedTopicIds())) {
-      TopicImage topic = topics.image().getTopic(id);
-      if (topic != null) {
-        deleted.add(new GroupCoordinatorShard.DeletedTopic(id, topic.name()));
-      }
+  /** Schedules the removal of deleted topics' offsets from one loaded partition. */
+  public void deleteOffsets(
+      TopicPartition partition, List<GroupCoordinatorShard.DeletedTopic> deleted) {
+    if (!deleted.isEmpty()) {
+      scheduleDeletion(partition, shard -> shard.onTopicsDeleted(deleted));
     }
-    List<CompletableFuture<Void>> deletions =
-        runtime.scheduleWriteAllOperation(
-            "on-topics-deleted", shard -> shard.onTopicsDeleted(deleted));
-    for (CompletableFuture<Void> deletion : deletions) {
-      var unused =
-          deletion.whenComplete(
-              (done, failure) -> {
-                if (failure != null) {
-                  LOG.warn(
-                      "Offsets of deleted topics {} stay until they expire: {}",
-                      deleted,
-                      failure.getMessage());
-                }
-              });
+  }
+
+  /** Schedules an append of offset tombstones, in as many batches as they need. */
+  public void appendTombstones(TopicPartition partition, List<CoordinatorRecord> tombstones) {
+    if (!tombstones.isEmpty()) {
+      scheduleDeletion(
+          partition, shard -> new CoordinatorResult<>(tombstones, /* isAtomic= */ false));
     }
+  }
+
+  private void scheduleDeletion(
+      TopicPartition partition,
+      CoordinatorRuntime.CoordinatorWriteOperation<GroupCoordinatorShard, Void, CoordinatorRecord>
+          operation) {
+    var unused =
+        runtime
+            .scheduleWriteOperation("on-topics-deleted", partition, operation)
+            .whenComplete(
+                (done, failure) -> {
+                  if (failure != null) {
+                    LOG.warn(
+                        "Offsets of deleted topics may stay in {} until it is loaded again: {}",
+                        partition,
+                        failure.getMessage());
+                  }
+                });
   }
 }

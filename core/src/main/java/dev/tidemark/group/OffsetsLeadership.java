@@ -1,0 +1,40 @@
+package dev.tidemark.group;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.coordinator.group.GroupCoordinatorShard.DeletedTopic;
+
+/** One uninterrupted leadership of an offsets partition, which may span several leader epochs. */
+final class OffsetsLeadership {
+  private final List<DeletedTopic> deletedWhileLoading = new ArrayList<>();
+  private int leaderEpoch = -1;
+  private boolean loading = true;
+
+  int leaderEpoch() {
+    return leaderEpoch;
+  }
+
+  /** Returns whether the epoch is a new one. */
+  boolean updateEpoch(int epoch) {
+    boolean changed = epoch != leaderEpoch;
+    leaderEpoch = epoch;
+    return changed;
+  }
+
+  boolean isLoading() {
+    return loading;
+  }
+
+  /** Keeps deletions for later: the coordinator rejects operations on a loading partition. */
+  void defer(List<DeletedTopic> deleted) {
+    deletedWhileLoading.addAll(deleted);
+  }
+
+  /** Ends loading and returns the deferred deletions. */
+  List<DeletedTopic> finishLoading() {
+    loading = false;
+    List<DeletedTopic> deleted = List.copyOf(deletedWhileLoading);
+    deletedWhileLoading.clear();
+    return deleted;
+  }
+}
