@@ -38,7 +38,6 @@ import dev.tidemark.broker.request.OffsetCommitHandler;
 import dev.tidemark.broker.request.OffsetDeleteHandler;
 import dev.tidemark.broker.request.OffsetFetchHandler;
 import dev.tidemark.broker.request.OffsetForLeaderEpochHandler;
-import dev.tidemark.broker.request.OffsetsTopicSettings;
 import dev.tidemark.broker.request.ProduceHandler;
 import dev.tidemark.broker.request.RackAwareReplicas;
 import dev.tidemark.broker.request.ReadReplicas;
@@ -162,11 +161,7 @@ final class Handlers {
         new ClusterNodes(
             view, self.clusterId(), settings.nodeId(), partitions, controller::activeController);
     AutoTopicCreation creation =
-        new AutoTopicCreation(
-            controller.topicCreator(),
-            self.room(),
-            view,
-            OffsetsTopicSettings.of(settings.texts()));
+        new AutoTopicCreation(controller.topicCreator(), self.room(), view, settings.texts());
     ProducerIds producerIds = new ProducerIds(controller.producerIdBlocks());
     producerIds.prefetch(); // so that the first producer need not wait for a sync
     registry

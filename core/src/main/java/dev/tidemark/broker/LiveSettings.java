@@ -44,6 +44,21 @@ final class LiveSettings implements MetadataListener {
     bounds.maxConnections(now.get(HonouredSettings.MAX_CONNECTIONS));
     bounds.maxConnectionsPerIp(now.get(HonouredSettings.MAX_CONNECTIONS_PER_IP));
     cleaner.accept(CleanerSettings.of(now));
+    warnIfMinIsrDiffers(now);
+  }
+
+  private void warnIfMinIsrDiffers(SettingValues now) {
+    Setting<Integer> minIsr = HonouredSettings.MIN_INSYNC_REPLICAS;
+    int inFile = settings.get(minIsr);
+    int inCluster = now.get(minIsr);
+    if (settings.texts().containsKey(minIsr.name()) && inFile != inCluster) {
+      LOG.warn(
+          "min.insync.replicas is {} in server.properties, but the cluster's value {} applies."
+              + " Change it with 'tidemark config set --cluster min.insync.replicas={}'.",
+          inFile,
+          inCluster,
+          inFile);
+    }
   }
 
   @Override

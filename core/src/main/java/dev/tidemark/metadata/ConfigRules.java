@@ -16,8 +16,6 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.coordinator.group.GroupConfig;
-import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
-import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.server.metrics.ClientMetricsConfigs;
 import org.apache.kafka.storage.internals.log.CleanerConfig;
@@ -132,6 +130,11 @@ public final class ConfigRules {
         definition == null
             ? DynamicKeys.isOfListenerOrSecurity(key)
             : dynamicOnly == null && !DynamicKeys.contains(key);
+    if (fixed && DynamicKeys.isOfUnsupportedFeature(key)) {
+      throw new Refusal(
+          Errors.INVALID_REQUEST,
+          key + " cannot be set: security, tiered storage and plugins are not supported yet.");
+    }
     if (fixed) {
       throw new Refusal(
           Errors.INVALID_REQUEST,
@@ -165,19 +168,11 @@ public final class ConfigRules {
       throw new Refusal(Errors.INVALID_REQUEST, "Default group resources are not allowed.");
     }
     try {
-      GroupConfig.validate(
-          proposed,
-          GroupCoordinatorConfig.fromProps(only(GroupCoordinatorConfig.CONFIG_DEF)),
-          ShareGroupConfig.fromProps(only(ShareGroupConfig.CONFIG_DEF)));
+      GroupConfigs configs = GroupConfigs.of(properties);
+      GroupConfig.validate(proposed, configs.coordinator(), configs.share());
     } catch (ConfigException | ApiException e) {
       throw new Refusal(Errors.INVALID_CONFIG, String.valueOf(e.getMessage()));
     }
-  }
-
-  private Map<String, String> only(ConfigDef definition) {
-    Map<String, String> some = new TreeMap<>(properties);
-    some.keySet().retainAll(definition.names());
-    return some;
   }
 
   /** They are kept for clients' sake; nobody collects the metrics yet. */

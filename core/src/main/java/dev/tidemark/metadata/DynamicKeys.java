@@ -2,6 +2,7 @@ package dev.tidemark.metadata;
 
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.apache.kafka.server.config.DynamicBrokerConfig;
 
 /**
@@ -15,6 +16,9 @@ final class DynamicKeys {
 
   private static final Set<String> FIXED = Set.of("metric.reporters", "cordoned.log.dirs");
 
+  private static final Pattern UNSUPPORTED =
+      Pattern.compile(
+          "\\b(ssl|sasl|remote|authorizer|principal|providers|reporters)\\b|\\.policy\\.class|^security\\.");
   private static final Set<String> ALL = dynamic();
 
   private DynamicKeys() {}
@@ -26,6 +30,11 @@ final class DynamicKeys {
   /** True for a key that Kafka changes while it runs and this broker does not, by any listener. */
   static boolean isOfListenerOrSecurity(String key) {
     return FIXED.contains(key) || FIXED_PREFIXES.stream().anyMatch(key::startsWith);
+  }
+
+  /** True for a key that would have no effect in server.properties either. */
+  static boolean isOfUnsupportedFeature(String key) {
+    return UNSUPPORTED.matcher(key).find();
   }
 
   private static Set<String> dynamic() {

@@ -4,6 +4,7 @@ import dev.tidemark.quorum.MetadataLog;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.kafka.common.config.ConfigResource;
@@ -50,7 +51,8 @@ public final class MetadataBootstrap {
   }
 
   /** Starts the log and appends the first records unless there are some. */
-  public static void writeIfMissing(MetadataLog log, MetadataLog.Listener listener)
+  public static void writeIfMissing(
+      MetadataLog log, Map<String, String> properties, MetadataLog.Listener listener)
       throws IOException {
     boolean[] found = {false};
     log.start(
@@ -63,7 +65,7 @@ public final class MetadataBootstrap {
     }
     IOException[] failure = {null};
     log.append(
-        records(),
+        records(properties),
         new MetadataLog.Completion() {
           @Override
           public void onCommitted(long lastOffset) {
@@ -80,8 +82,12 @@ public final class MetadataBootstrap {
     }
   }
 
-  /** The records, metadata.version first because it decides how the others are read. */
-  static List<ApiMessageAndVersion> records() {
+  /**
+   * The records, metadata.version first because it decides how the others are read.
+   *
+   * @param properties server.properties, which seeds the cluster's min ISR
+   */
+  static List<ApiMessageAndVersion> records(Map<String, String> properties) {
     List<ApiMessageAndVersion> records = new ArrayList<>();
     records.add(
         feature(MetadataVersion.FEATURE_NAME, MetadataVersion.LATEST_PRODUCTION.featureLevel()));
@@ -95,9 +101,15 @@ public final class MetadataBootstrap {
                 .setResourceType(ConfigResource.Type.BROKER.id())
                 .setResourceName("")
                 .setName(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG)
-                .setValue(MIN_INSYNC_REPLICAS),
+                .setValue(
+                    properties.getOrDefault(
+                        TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, MIN_INSYNC_REPLICAS)),
             (short) 0));
     return records;
+  }
+
+  static List<ApiMessageAndVersion> records() {
+    return records(Map.of());
   }
 
   private static ApiMessageAndVersion feature(String name, short level) {

@@ -69,6 +69,11 @@ final class TopicCreation {
         Created created = create(image, topic);
         unified.put(Topic.unifyCollisionChars(topic.name()), topic.name());
         records.addAll(created.records);
+        if (topic.replicationFactor() == -1
+            && topic.assignments().isEmpty()
+            && !request.validateOnly()) {
+          placement.onDefaultUsed(topic.name(), created.replicationFactor);
+        }
         response.topics().add(created.result(image, configs, topic));
       } catch (Refusal e) {
         response.topics().add(refused(topic.name(), e));

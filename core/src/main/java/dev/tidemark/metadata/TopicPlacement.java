@@ -26,16 +26,16 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 
 /** Chooses brokers and folders for new partitions and makes their records. */
 final class TopicPlacement {
-  /** Replicas of a topic where neither the request nor the configuration says it. */
-  private static final int DEFAULT_REPLICATION_FACTOR = 3;
 
   private final DirectoryLoads loads = new DirectoryLoads();
   private final Randomness randomness;
   private final int defaultPartitions;
   private final OptionalInt defaultReplicationFactor;
+  private final Map<String, String> properties;
 
   TopicPlacement(Randomness randomness, ControllerSettings settings) {
     this.randomness = randomness;
+    this.properties = settings.properties();
     this.defaultPartitions = settings.numPartitions();
     this.defaultReplicationFactor = settings.defaultReplicationFactor();
   }
@@ -55,9 +55,14 @@ final class TopicPlacement {
 
   /** The replication factor of a topic that asks for the default. */
   int defaultReplicationFactor(MetadataImage image) {
-    int brokers = image.cluster().brokers().size();
-    return defaultReplicationFactor.orElse(
-        Math.max(1, Math.min(DEFAULT_REPLICATION_FACTOR, brokers)));
+    return defaultReplicationFactor.orElse(DefaultReplicationFactor.of(image));
+  }
+
+  /** Reports a topic that was created with the default replication factor. */
+  void onDefaultUsed(String topic, int replicas) {
+    if (defaultReplicationFactor.isEmpty()) {
+      DefaultReplicationFactor.warnIfLowered(topic, replicas, properties);
+    }
   }
 
   /** Replicas for {@code count} partitions from {@code firstPartition} on, the leader first. */

@@ -32,7 +32,6 @@ import dev.tidemark.broker.request.MetadataHandler;
 import dev.tidemark.broker.request.OffsetCommitHandler;
 import dev.tidemark.broker.request.OffsetDeleteHandler;
 import dev.tidemark.broker.request.OffsetFetchHandler;
-import dev.tidemark.broker.request.OffsetsTopicSettings;
 import dev.tidemark.broker.request.RoomForPartitions;
 import dev.tidemark.broker.request.SyncGroupHandler;
 import dev.tidemark.broker.request.TopicCreator;
@@ -105,8 +104,7 @@ public final class ControlPlane {
     RoomForPartitions room = (yes, no) -> yes.run();
     ClusterNodes nodes = new ClusterNodes(view, "cluster", 1, new Partitions());
     AutoTopicCreation creation =
-        new AutoTopicCreation(
-            TopicCreator.of(calls), room, view, OffsetsTopicSettings.of(settings.texts()));
+        new AutoTopicCreation(TopicCreator.of(calls), room, view, settings.texts());
     ProducerIds producerIds =
         new ProducerIds(
             reply ->

@@ -85,7 +85,7 @@ final class NodeFormat {
     }
     if (cluster.isAlone()) {
       if (options.voters() == FormatOptions.Voters.STANDALONE) {
-        return new FirstVoters.Alone();
+        return new FirstVoters.Alone(settings.texts());
       }
       throw new IllegalArgumentException(
           "node %d has no controller listener, so it is a cluster of its own: name one in controller.listener.names and listeners"
@@ -100,7 +100,7 @@ final class NodeFormat {
 
   private FirstVoters byDefault() {
     if (cluster.isAlone()) {
-      return new FirstVoters.Alone();
+      return new FirstVoters.Alone(settings.texts());
     }
     if (!cluster.isController()) {
       return new FirstVoters.Unknown();

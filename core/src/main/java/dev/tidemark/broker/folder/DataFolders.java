@@ -102,9 +102,9 @@ public final class DataFolders {
   private static void writeMetadata(
       Directory folder, int nodeId, Uuid directoryId, FirstVoters voters, Clock clock)
       throws IOException {
-    if (voters instanceof FirstVoters.Alone) {
+    if (voters instanceof FirstVoters.Alone alone) {
       try (SingleVoterLog log = new SingleVoterLog(folder, nodeId, directoryId, clock)) {
-        MetadataBootstrap.writeIfMissing(log, batch -> {});
+        MetadataBootstrap.writeIfMissing(log, alone.properties(), batch -> {});
       }
     } else if (voters instanceof FirstVoters.Itself itself) {
       QuorumVoter self = new QuorumVoter(nodeId, directoryId, itself.address());

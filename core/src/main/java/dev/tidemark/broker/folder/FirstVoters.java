@@ -4,13 +4,22 @@ import dev.tidemark.quorum.QuorumAddress;
 import dev.tidemark.quorum.QuorumVoter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /** What a format writes of who votes in the metadata log of a new cluster (KIP-853). */
 public sealed interface FirstVoters {
-  /** This node is the whole cluster, and nobody calls its controller. */
-  record Alone() implements FirstVoters {}
+  /**
+   * This node is the whole cluster, and nobody calls its controller.
+   *
+   * @param properties its server.properties, since the format writes the first records
+   */
+  record Alone(Map<String, String> properties) implements FirstVoters {
+    public Alone() {
+      this(Map.of());
+    }
+  }
 
   /** This node votes alone at first; others may join. */
   record Itself(String listenerName, QuorumAddress address) implements FirstVoters {}

@@ -1,5 +1,6 @@
 package dev.tidemark.broker.request;
 
+import dev.tidemark.metadata.DefaultReplicationFactor;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.Reply;
 import java.util.ArrayList;
@@ -33,16 +34,19 @@ public final class AutoTopicCreation {
   private final MetadataView view;
   private final OffsetsTopicSettings offsetsTopic;
   private final Map<String, List<Runnable>> waiting = new HashMap<>();
+  private final Map<String, String> properties;
+  private String lastFailure = "";
 
   public AutoTopicCreation(
       TopicCreator creator,
       RoomForPartitions room,
       MetadataView view,
-      OffsetsTopicSettings offsetsTopic) {
+      Map<String, String> properties) {
     this.creator = creator;
     this.room = room;
     this.view = view;
-    this.offsetsTopic = offsetsTopic;
+    this.properties = properties;
+    this.offsetsTopic = OffsetsTopicSettings.of(properties);
   }
 
   /**
@@ -78,8 +82,13 @@ public final class AutoTopicCreation {
   }
 
   private CreatableTopic settings(String name) {
+    // This broker's explicit values win over the controller's defaults, which -1 asks for.
     CreatableTopic topic =
-        new CreatableTopic().setName(name).setNumPartitions(-1).setReplicationFactor((short) -1);
+        new CreatableTopic()
+            .setName(name)
+            .setNumPartitions(OffsetsTopicSettings.number(properties, "num.partitions", -1))
+            .setReplicationFactor(
+                (short) OffsetsTopicSettings.number(properties, "default.replication.factor", -1));
     if (name.equals(Topic.GROUP_METADATA_TOPIC_NAME)) {
       topic
           .setNumPartitions(offsetsTopic.numPartitions())
@@ -91,6 +100,14 @@ public final class AutoTopicCreation {
                   topic.configs().mustAdd(new CreatableTopicConfig().setName(key).setValue(value)));
     }
     return topic;
+  }
+
+  /** Clients retry many times a second, so a repeated failure is logged once. */
+  private void logFailure(String message) {
+    if (!message.equals(lastFailure)) {
+      lastFailure = message;
+      LOG.warn("{}", message);
+    }
   }
 
   private void finish(String name) {
@@ -131,11 +148,14 @@ public final class AutoTopicCreation {
       for (CreatableTopicResult topic : result.topics()) {
         Errors error = Errors.forCode(topic.errorCode());
         if (error != Errors.NONE && error != Errors.TOPIC_ALREADY_EXISTS) {
-          LOG.warn(
-              "Topic {} was not created on first use: {} ({})",
-              topic.name(),
-              topic.errorMessage(),
-              error);
+          logFailure(
+              "Topic %s was not created on first use: %s (%s)"
+                  .formatted(topic.name(), topic.errorMessage(), error));
+        } else if (error == Errors.NONE
+            && topic.name().equals(Topic.GROUP_METADATA_TOPIC_NAME)
+            && offsetsTopic.explicitReplicationFactor() < 0) {
+          DefaultReplicationFactor.warnIfLowered(
+              topic.name(), topic.replicationFactor(), properties);
         }
       }
       names.forEach(AutoTopicCreation.this::finish);

@@ -79,7 +79,10 @@ public final class FindCoordinatorHandler implements RequestHandler {
     TopicImage topic = nodes.image().topics().getTopic(Topic.GROUP_METADATA_TOPIC_NAME);
     if (topic == null) {
       return none(
-          key, Errors.COORDINATOR_NOT_AVAILABLE, "__consumer_offsets could not be created.");
+          key,
+          Errors.COORDINATOR_NOT_AVAILABLE,
+          "__consumer_offsets could not be created. It needs as many registered brokers as"
+              + " offsets.topic.replication.factor; the broker's log has the cause.");
     }
     int id = Utils.abs(key.hashCode()) % topic.partitions().size();
     PartitionRegistration partition = topic.partitions().get(id);

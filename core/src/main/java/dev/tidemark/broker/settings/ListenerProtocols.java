@@ -42,4 +42,15 @@ record ListenerProtocols(Map<String, String> byListener) {
     }
     return protocol;
   }
+
+  /** Throws {@link InvalidSetting} if the map secures this listener. */
+  void requirePlaintext(String listener) {
+    String protocol = byListener.getOrDefault(listener, "PLAINTEXT");
+    if (!protocol.equals("PLAINTEXT")) {
+      throw InvalidSetting.of(
+          HonouredSettings.LISTENER_SECURITY_PROTOCOL_MAP.name(),
+          listener + ":" + protocol,
+          protocol + " between nodes is not supported yet, only PLAINTEXT is");
+    }
+  }
 }

@@ -49,6 +49,12 @@ public record ListenerSettings(
             orEmpty(values.value(HonouredSettings.LISTENER_SECURITY_PROTOCOL_MAP)),
             controllerNames);
     List<ListenerAddress> all = listening(values, protocols);
+    // A node also connects to listeners that it does not have itself.
+    controllerNames.forEach(protocols::requirePlaintext);
+    String interBroker = values.value(HonouredSettings.INTER_BROKER_LISTENER_NAME);
+    if (interBroker != null) {
+      protocols.requirePlaintext(interBroker.toUpperCase(Locale.ROOT));
+    }
     List<ListenerAddress> clients =
         all.stream().filter(one -> !controllerNames.contains(one.name())).toList();
     List<ListenerAddress> controllers =

@@ -2,11 +2,13 @@ package dev.tidemark.broker.settings;
 
 import dev.tidemark.metadata.BrokerKeys;
 import dev.tidemark.metadata.DynamicOnlyKeys;
+import dev.tidemark.metadata.GroupConfigs;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,7 @@ public final class SettingsParser {
     parser.checkRoles();
     parser.listeners = ListenerSettings.parse(parser::value);
     parser.checkQuorum();
+    parser.checkGroups();
     return parser;
   }
 
@@ -53,9 +56,15 @@ public final class SettingsParser {
       Object value = honoured.parse(text);
       values.put(name, value);
       texts.put(name, text.trim());
-      if (honoured.name().equals(HonouredSettings.MIN_INSYNC_REPLICAS.name())) {
-        warnings.add(ofTheCluster(name, text.trim()));
-      }
+      return;
+    }
+    if (SecurityConfigs.isSwitch(name)) {
+      SecurityConfigs.requireOff(name, text);
+      return;
+    }
+    if (SecurityConfigs.isDetail(name)) {
+      warnings.add(
+          name + " is ignored: Tidemark has no encryption, authentication or authorization.");
       return;
     }
     ConfigKey key = BrokerKeys.find(name);
@@ -66,7 +75,9 @@ public final class SettingsParser {
         throw new InvalidSetting(String.valueOf(e.getMessage()));
       }
       texts.put(name, text.trim());
-      if (!BrokerKeys.isForGroups(name)) {
+      if (!BrokerKeys.isForGroups(name)
+          || name.startsWith("group.share.")
+          || name.startsWith("group.streams.")) {
         warnings.add(name + " is a key of Kafka that has no effect in Tidemark; it is ignored.");
       }
       return;
@@ -79,10 +90,16 @@ public final class SettingsParser {
         .formatted(name, text.trim());
   }
 
-  /** Kept in the metadata, which formatting gives a value: that of a file would seldom count. */
-  private static String ofTheCluster(String name, String value) {
-    return "%1$s=%2$s of this file does not count, the cluster's metadata has a value for all brokers; set it there with 'tidemark config set --cluster %1$s=%2$s' (or --topic NAME) and take it out of the file."
-        .formatted(name, value);
+  /** The coordinator starts on first use, too late to reject a file. */
+  private void checkGroups() {
+    if (texts.keySet().stream()
+        .anyMatch(key -> HonouredSettings.find(key) == null && BrokerKeys.isForGroups(key))) {
+      try {
+        GroupConfigs unused = GroupConfigs.of(texts);
+      } catch (IllegalArgumentException | KafkaException e) {
+        throw new InvalidSetting("Invalid group settings: " + e.getMessage());
+      }
+    }
   }
 
   private static String unknown(String name) {
@@ -100,6 +117,11 @@ public final class SettingsParser {
     if (roles.isEmpty()) {
       throw InvalidSetting.of(
           HonouredSettings.PROCESS_ROLES.name(), "", "must be broker, controller, or both");
+    }
+    if (!roles.contains("controller")
+        && Boolean.FALSE.equals(value(HonouredSettings.DELETE_TOPIC_ENABLE))) {
+      warnings.add(
+          "delete.topic.enable=false has no effect on a broker-only node; set it on the controllers.");
     }
     List<String> folders = value(HonouredSettings.LOG_DIRS);
     if (folders == null) {

@@ -200,12 +200,11 @@ class BrokerSettingsTest {
   }
 
   @Test
-  void a_value_that_the_cluster_keeps_is_warned_of_with_the_command_that_sets_it() {
-    assertThat(BrokerSettings.parse(Map.of("min.insync.replicas", "1")).warnings())
-        .containsExactly(
-            "min.insync.replicas=1 of this file does not count, the cluster's metadata has a value"
-                + " for all brokers; set it there with 'tidemark config set --cluster"
-                + " min.insync.replicas=1' (or --topic NAME) and take it out of the file.");
+  void group_settings_that_contradict_each_other_are_rejected() {
+    assertThatThrownBy(
+            () -> BrokerSettings.parse(Map.of("group.consumer.session.timeout.ms", "30000")))
+        .isInstanceOf(InvalidSetting.class)
+        .hasMessageContaining("group.consumer.min.session.timeout.ms");
   }
 
   @Test

@@ -1,0 +1,37 @@
+package dev.tidemark.metadata;
+
+import java.util.Map;
+import org.apache.kafka.image.MetadataImage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The replication factor of a topic for which neither the request nor a config sets one. */
+public final class DefaultReplicationFactor {
+  private static final Logger LOG = LoggerFactory.getLogger(DefaultReplicationFactor.class);
+  private static final int PREFERRED = 3;
+
+  private DefaultReplicationFactor() {}
+
+  /** Three, or the number of registered brokers if that is lower. */
+  public static int of(MetadataImage image) {
+    return Math.max(1, Math.min(PREFERRED, image.cluster().brokers().size()));
+  }
+
+  /**
+   * Warns that a new topic got fewer than three replicas, except on a standalone node, which no
+   * broker can join.
+   */
+  public static void warnIfLowered(String topic, int replicas, Map<String, String> properties) {
+    if (replicas < PREFERRED
+        && !properties.getOrDefault("controller.listener.names", "").isEmpty()) {
+      LOG.warn(
+          "Topic {} gets replication factor {} instead of {} because too few brokers are registered."
+              + " When more have joined, run 'tidemark topic reassign {} --brokers IDS --replication-factor {}'.",
+          topic,
+          replicas,
+          PREFERRED,
+          topic,
+          PREFERRED);
+    }
+  }
+}

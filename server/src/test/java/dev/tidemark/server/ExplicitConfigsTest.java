@@ -1,0 +1,48 @@
+package dev.tidemark.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ExplicitConfigsTest {
+  @TempDir private Path folder;
+
+  @Test
+  void theFileSeedsMinIsrOnce() throws Exception {
+    assertThat(minIsrOfNewTopic("3")).isEqualTo("3");
+    try (LogLines log = new LogLines()) {
+      assertThat(minIsrOfNewTopic("1")).isEqualTo("3");
+      assertThat(log.with("the cluster's value 3 applies")).hasSize(1);
+    }
+  }
+
+  private String minIsrOfNewTopic(String inFile) throws Exception {
+    BrokerProcess broker =
+        BrokerProcess.start(
+            Map.of(
+                "listeners",
+                "PLAINTEXT://127.0.0.1:0",
+                "log.dirs",
+                folder.toString(),
+                "min.insync.replicas",
+                inFile),
+            true);
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + broker.port()))) {
+      String topic = "t" + inFile;
+      return admin
+          .createTopics(List.of(new NewTopic(topic, 1, (short) 1)))
+          .config(topic)
+          .get()
+          .get("min.insync.replicas")
+          .value();
+    } finally {
+      broker.stop();
+    }
+  }
+}
