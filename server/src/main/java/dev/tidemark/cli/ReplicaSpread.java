@@ -50,6 +50,17 @@ final class ReplicaSpread {
     return true;
   }
 
+  /** Adds replicas until each partition has {@code replicationFactor}, or one on every target. */
+  void raiseTo(int replicationFactor) {
+    for (List<Integer> ids : after.values()) {
+      while (ids.size() < Math.min(replicationFactor, load.size())) {
+        int next = leastLoaded(ids);
+        ids.add(next);
+        load.merge(next, 1, Integer::sum);
+      }
+    }
+  }
+
   private int leastLoaded(List<Integer> without) {
     int best = -1;
     for (int id : load.keySet()) {
@@ -70,7 +81,10 @@ final class ReplicaSpread {
     load.merge(next, 1, Integer::sum);
   }
 
-  /** Then moves replicas from the fullest brokers to the emptiest while that evens them out. */
+  /**
+   * Then moves replicas from the fullest brokers to the emptiest while that evens them out, and
+   * spreads the preferred leaders.
+   */
   void even() {
     int movesLeft = after.values().stream().mapToInt(List::size).sum(); // each moves once at most
     boolean moved = true;
@@ -78,6 +92,7 @@ final class ReplicaSpread {
       moved = moveOne();
       movesLeft--;
     }
+    PreferredLeaders.spread(after.values());
   }
 
   private boolean moveOne() {

@@ -24,7 +24,8 @@ final class TopicReassignCommand extends AdminCommand {
       names = "--brokers",
       paramLabel = "ID",
       split = ",",
-      description = "Spread all partitions evenly over these brokers, moving as few as possible.")
+      description =
+          "Spread replicas and preferred leaders evenly over these brokers, moving as few as possible.")
   List<Integer> brokers = new ArrayList<>();
 
   @Option(
@@ -37,11 +38,22 @@ final class TopicReassignCommand extends AdminCommand {
   @Option(names = "--partition", paramLabel = "N", description = "The partition for --replicas.")
   @Nullable Integer partition;
 
+  @Option(
+      names = "--replication-factor",
+      paramLabel = "N",
+      description = "With --brokers: add replicas until each partition has N.")
+  @Nullable Integer replicationFactor;
+
   @Override
   void refuseMistakes() throws CommandFailure {
     Topics.requireName(name);
     if (brokers.isEmpty() == replicas.isEmpty() || replicas.isEmpty() != (partition == null)) {
       throw CommandFailure.usage("give --brokers, or --partition with --replicas");
+    }
+    if (replicationFactor != null
+        && (brokers.isEmpty() || replicationFactor > brokers.stream().distinct().count())) {
+      throw CommandFailure.usage(
+          "--replication-factor needs --brokers with at least that many brokers");
     }
   }
 
@@ -80,6 +92,15 @@ final class TopicReassignCommand extends AdminCommand {
       throw CommandFailure.failed(
           "a partition of %s has %d replicas, more than --brokers names brokers; name at least as many"
               .formatted(name, before.values().stream().mapToInt(List::size).max().orElse(0)));
+    }
+    if (replicationFactor != null) {
+      int wanted = replicationFactor;
+      if (before.values().stream().anyMatch(ids -> ids.size() > wanted)) {
+        throw CommandFailure.failed(
+            "a partition of %s has more than %d replicas, and --replication-factor only adds some; choose those to keep with --partition and --replicas"
+                .formatted(name, wanted));
+      }
+      spread.raiseTo(wanted);
     }
     spread.even();
     return spread.changes();

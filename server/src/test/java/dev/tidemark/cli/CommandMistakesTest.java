@@ -89,6 +89,10 @@ class CommandMistakesTest {
     run("broker", "drain", "1").requireRefused(1, "too few brokers serve", "add one first");
     run("broker", "unregister", "99").requireRefused(1, "there is no broker 99", "broker list");
     run("broker", "unregister", "1").requireRefused(1, "still has replicas", "broker drain 1");
+    run("topic", "reassign", "taken", "--brokers", "1", "--replication-factor", "2")
+        .requireRefused(2, "at least that many brokers");
+    run("topic", "reassign", "taken", "--brokers", "1", "--replication-factor", "0")
+        .requireRefused(1, "only adds");
     run("topic", "reassign", "taken").requireRefused(2, "give --brokers, or --partition");
     run("topic", "reassign", "taken", "--partition", "7", "--replicas", "1")
         .requireRefused(1, "no partition 7");

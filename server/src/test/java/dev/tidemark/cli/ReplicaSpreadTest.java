@@ -3,6 +3,8 @@ package dev.tidemark.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -75,5 +77,40 @@ class ReplicaSpreadTest {
     ReplicaSpread spread = new ReplicaSpread(topic, List.of(1, 2, 3), topic);
     spread.even();
     assertThat(spread.changes()).isEmpty();
+  }
+
+  private List<Long> preferredLeaderships(ReplicaSpread spread, List<Integer> brokers) {
+    Map<TopicPartition, List<Integer>> all = new HashMap<>(topic);
+    all.putAll(spread.changes());
+    return brokers.stream()
+        .map(id -> all.values().stream().filter(ids -> ids.get(0).equals(id)).count())
+        .toList();
+  }
+
+  @Test
+  void preferredLeadersAreSpreadToo() {
+    List<Integer> brokers = List.of(1, 2, 3, 4);
+    for (int i = 0; i < 30; i++) {
+      add(1 + i % 3, 1 + (i + 1) % 3, 1 + (i + 2) % 3);
+      ReplicaSpread spread = new ReplicaSpread(topic, brokers, topic);
+      spread.even();
+
+      List<Long> led = preferredLeaderships(spread, brokers);
+      assertThat(Collections.max(led) - Collections.min(led)).as("%s", led).isLessThanOrEqualTo(1);
+    }
+  }
+
+  @Test
+  void aTopicOfOneBrokerGrowsToThree() {
+    List<Integer> brokers = List.of(1, 2, 3);
+    for (int i = 0; i < 50; i++) {
+      add(1);
+    }
+    ReplicaSpread spread = new ReplicaSpread(topic, brokers, topic);
+    spread.raiseTo(3);
+    spread.even();
+
+    assertThat(load(spread.changes(), 3)).containsExactly(50, 50, 50);
+    assertThat(preferredLeaderships(spread, brokers)).containsExactlyInAnyOrder(16L, 17L, 17L);
   }
 }

@@ -43,12 +43,16 @@ class BrokersOfAClusterIT {
       assertThat(quorum.get("nodes")).hasSize(3);
       assertThat(quorum.get("activeController").asInt()).isBetween(1, 3);
 
+      cluster
+          .run("topic", "reassign", TOPIC, "--brokers", "1,2,3", "--replication-factor", "3")
+          .requireSuccess();
+      awaitReplicas(cluster, 1, 2, 3);
       assertThat(
               cluster
                   .run("topic", "reassign", TOPIC, "--partition", "0", "--replicas", "3,2")
                   .requireSuccess()
                   .out())
-          .startsWith("tides-0  1,2 -> 3,2\n");
+          .startsWith("tides-0  1,2,3 -> 3,2\n");
       awaitReplicas(cluster, 3, 2);
       assertThat(cluster.json("topic", "moves")).isEmpty();
       cluster.run("topic", "elect", TOPIC).requireSuccess();
