@@ -1,25 +1,42 @@
 package dev.tidemark.cli;
 
+import dev.tidemark.broker.settings.EditedText;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** Reads lines as bytes, whatever their encoding. A line ends with LF or CR LF, or at the end. */
 final class LineReader {
   private static final int BUFFER_BYTES = 64 << 10;
+  private static final byte[] UTF_8_MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
 
   private final InputStream in;
   private final byte[] buffer = new byte[BUFFER_BYTES];
   private int position;
   private int limit;
+  private boolean started;
 
   LineReader(InputStream in) {
     this.in = in;
   }
 
-  /** The next line without its end, or null. */
+  /** The next line without its end, or null. A leading byte order mark is dropped. */
   byte @Nullable [] next() throws IOException {
+    byte[] line = readLine();
+    if (started || line == null) {
+      return line;
+    }
+    started = true;
+    if (EditedText.startsWithUtf16Mark(line)) {
+      throw new IOException("the input is UTF-16; convert it with 'iconv -f UTF-16 -t UTF-8'");
+    }
+    boolean marked = Arrays.equals(Arrays.copyOf(line, UTF_8_MARK.length), UTF_8_MARK);
+    return marked ? Arrays.copyOfRange(line, UTF_8_MARK.length, line.length) : line;
+  }
+
+  private byte @Nullable [] readLine() throws IOException {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     while (true) {
       if (position == limit) {
@@ -40,7 +57,7 @@ final class LineReader {
       if (ended) {
         byte[] bytes = line.toByteArray();
         boolean cr = bytes.length > 0 && bytes[bytes.length - 1] == '\r';
-        return cr ? java.util.Arrays.copyOf(bytes, bytes.length - 1) : bytes;
+        return cr ? Arrays.copyOf(bytes, bytes.length - 1) : bytes;
       }
     }
   }

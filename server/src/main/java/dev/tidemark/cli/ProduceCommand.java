@@ -42,7 +42,9 @@ final class ProduceCommand implements Callable<Integer> {
   @Option(
       names = "--key-separator",
       paramLabel = "TEXT",
-      description = "What stands between key and value in a line; without it there are no keys.")
+      description =
+          "What stands between key and value in a line; without it there are no keys."
+              + " With it, blank lines are skipped.")
   @Nullable String keySeparator;
 
   @Option(
@@ -166,6 +168,9 @@ final class ProduceCommand implements Callable<Integer> {
     for (byte[] line = lines.next(); line != null; line = lines.next()) {
       number++;
       ProducerRecord<byte[], byte[]> record = record(line, separator);
+      if (record == null && new String(line, UTF_8).isBlank()) {
+        continue;
+      }
       if (record == null) {
         producer.flush();
         throw withoutSeparator(line, number);

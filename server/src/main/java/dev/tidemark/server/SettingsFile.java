@@ -1,8 +1,8 @@
 package dev.tidemark.server;
 
+import dev.tidemark.broker.settings.EditedText;
 import java.io.IOException;
-import java.io.Reader;
-import java.nio.charset.StandardCharsets;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -18,8 +18,8 @@ public final class SettingsFile {
   public static Map<String, String> read(Path path, Map<String, String> overrides)
       throws IOException {
     Properties properties = new Properties();
-    try (Reader reader = Files.newBufferedReader(path, StandardCharsets.UTF_8)) {
-      properties.load(reader);
+    try {
+      properties.load(new StringReader(EditedText.decode(Files.readAllBytes(path))));
     } catch (IOException e) {
       throw FileFailure.of("read the settings file", path, e);
     } catch (IllegalArgumentException e) {

@@ -1,5 +1,8 @@
 package dev.tidemark.sim.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.PrintWriter;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -31,7 +34,12 @@ public final class ScenarioCommand implements Runnable {
   /** Runs the command and ends the process with its exit code. */
   public static void main(String[] args) {
     java.util.logging.LogManager.getLogManager().reset(); // brokers that are killed all the time
-    System.exit(new CommandLine(new ScenarioCommand()).execute(args));
+    // An ASCII locale would print a scenario's accents as question marks.
+    System.exit(
+        new CommandLine(new ScenarioCommand())
+            .setOut(new PrintWriter(System.out, true, UTF_8))
+            .setErr(new PrintWriter(System.err, true, UTF_8))
+            .execute(args));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.tidemark.sim.cli;
 
+import dev.tidemark.broker.settings.EditedText;
 import dev.tidemark.sim.scenario.Mistake;
 import dev.tidemark.sim.scenario.Scenario;
 import java.io.IOException;
@@ -26,7 +27,8 @@ final class ScenarioListCommand implements Callable<Integer> {
       List<Path> files = shipped.all();
       int width = files.stream().mapToInt(f -> ShippedScenarios.name(f).length()).max().orElse(1);
       for (Path file : files) {
-        String title = Scenario.parse(file.toString(), Files.readString(file)).title();
+        String title =
+            Scenario.parse(file.toString(), EditedText.decode(Files.readAllBytes(file))).title();
         out.printf("%-" + width + "s  %s%n", ShippedScenarios.name(file), title);
       }
       out.flush();

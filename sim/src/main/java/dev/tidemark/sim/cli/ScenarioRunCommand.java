@@ -1,5 +1,6 @@
 package dev.tidemark.sim.cli;
 
+import dev.tidemark.broker.settings.EditedText;
 import dev.tidemark.sim.scenario.Mistake;
 import dev.tidemark.sim.scenario.Scenario;
 import dev.tidemark.sim.scenario.ScenarioRun;
@@ -56,7 +57,8 @@ final class ScenarioRunCommand implements Callable<Integer> {
     PrintWriter err = spec.commandLine().getErr();
     List<String> told = new ArrayList<>();
     try {
-      Scenario scenario = Scenario.parse(file.toString(), Files.readString(file));
+      Scenario scenario =
+          Scenario.parse(file.toString(), EditedText.decode(Files.readAllBytes(file)));
       ScenarioRun.Outcome outcome =
           new ScenarioRun(
                   scenario,

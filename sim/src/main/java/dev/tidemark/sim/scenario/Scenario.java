@@ -45,13 +45,13 @@ public final class Scenario {
     String title = "";
     Scene scene = null;
     int number = 0;
-    for (String line : text.split("\n", -1)) {
+    ProseCheck prose = new ProseCheck();
+    for (String saved : text.split("\n", -1)) {
+      String line = saved.stripTrailing();
       number++;
       try {
         if (line.startsWith(PICTURE)) {
-          if (scene == null) {
-            throw new Mistake("a picture (eight blanks) belongs below a step (four blanks)");
-          }
+          scene = sceneAbove(passages);
           scene.picture.add(line.substring(PICTURE.length()));
         } else if (line.startsWith(STEP)) {
           if (scene == null || !scene.picture.isEmpty()) {
@@ -60,6 +60,7 @@ public final class Scenario {
           }
           scene.sentences.add(step(number, line));
         } else {
+          prose.check(number, line);
           scene = null;
           passages.add(new Prose(line));
           title = title.isEmpty() && line.startsWith(TITLE) ? line.substring(2) : title;
@@ -72,6 +73,19 @@ public final class Scenario {
       throw new Mistake("a story begins with its title, as in '# The safe prefix'").at(file, 1);
     }
     return new Scenario(file, title, passages);
+  }
+
+  /** The scene that a picture line belongs to. Drops the blank lines between the two. */
+  private static Scene sceneAbove(List<Passage> passages) {
+    for (int last = passages.size() - 1; last >= 0; last--) {
+      if (passages.get(last) instanceof Scene scene) {
+        return scene;
+      }
+      if (!passages.remove(last).equals(new Prose(""))) {
+        break;
+      }
+    }
+    throw new Mistake("a picture (eight blanks) belongs below a step (four blanks)");
   }
 
   private static Sentence step(int number, String line) {

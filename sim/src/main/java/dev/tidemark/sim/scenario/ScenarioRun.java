@@ -66,6 +66,12 @@ public final class ScenarioRun {
       }
     }
     List<String> drawn = draw();
+    for (int i = 0; i < scene.picture().size(); i++) {
+      String line = scene.picture().get(i);
+      if (!drawn.contains(line) && Vocabulary.isStep(line)) {
+        throw ProseCheck.misindented(line).at(scenario.file(), scene.pictureLine() + i);
+      }
+    }
     drawn.forEach(line -> lines.accept(Scenario.picture(line)));
     if (!scene.picture().isEmpty() && !scene.picture().equals(drawn)) {
       differences.add(

@@ -39,6 +39,15 @@ final class Vocabulary {
     return patterns;
   }
 
+  static boolean isStep(String text) {
+    try {
+      Sentence unused = read(0, text);
+      return true;
+    } catch (Mistake e) {
+      return false;
+    }
+  }
+
   /** Understands a line, or says what could stand there. */
   static Sentence read(int number, String text) {
     List<String> words =

@@ -1,5 +1,7 @@
 package dev.tidemark.sim.cli;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -7,8 +9,11 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** What {@code tidemark scenario} does and returns. */
@@ -74,5 +79,51 @@ class ScenarioCommandTest {
     assertThat(told.toString()).contains("short  A story");
     assertThat(run("run", "--quiet", "--folder", folder.toString(), "short")).isZero();
     assertThat(told.toString()).contains("held    A story");
+  }
+
+  @Test
+  void aScenarioHoldsHoweverAnEditorSavedIt() throws IOException {
+    Path story = file("story.md", STORY.formatted(0).replace("A story", "Marée"));
+    assertThat(run("run", "--rewrite", story.toString())).isZero();
+    String text = Files.readString(story);
+
+    for (byte[] saved :
+        List.of(
+            text.replace("\n", "\r\n").getBytes(UTF_8),
+            text.replace("\n", "    \n").getBytes(UTF_8),
+            text.replace("\n", "\n\n").getBytes(UTF_8),
+            ("\uFEFF" + text).getBytes(UTF_8),
+            text.getBytes(ISO_8859_1))) {
+      Files.write(story, saved);
+      told.getBuffer().setLength(0);
+      assertThat(run("run", "--quiet", story.toString())).as("%s", complaints).isZero();
+      assertThat(told.toString()).isEqualToIgnoringNewLines("held    Marée");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "\t%s",
+        "  %s",
+        "%s",
+        "Prose.\n%s",
+        "```\n%s\n```",
+        "\u00a0\u00a0%s",
+        "        %s"
+      })
+  void aMisindentedStepIsAnError(String layout) throws IOException {
+    Path story = file("story.md", STORY.formatted(0) + layout.formatted("expect LEO of 1 is 7"));
+
+    assertThat(run("run", "--rewrite", story.toString())).isEqualTo(2);
+    assertThat(complaints.toString())
+        .contains("story.md:", "'expect LEO of 1 is 7' reads as a step");
+  }
+
+  @Test
+  void wrappedProseMayReadAsAStep() throws IOException {
+    Path story = file("story.md", STORY.formatted(0) + "\nAll of this happens on\nbroker 1\n");
+
+    assertThat(run("run", story.toString())).isZero();
   }
 }

@@ -1,0 +1,32 @@
+package dev.tidemark.sim.scenario;
+
+/** Rejects prose that was meant as a step, since a step that is skipped cannot fail. */
+final class ProseCheck {
+  private boolean inCodeFence;
+  private int lastParagraphLine = -1;
+
+  /** Takes the prose lines of one file in order; throws {@link Mistake}. */
+  void check(int number, String line) {
+    String text = line.replace('\u00a0', ' ').strip();
+    if (text.startsWith("```") || text.startsWith("~~~")) {
+      inCodeFence = !inCodeFence;
+    } else if (!text.isEmpty() && !text.startsWith("#")) {
+      // A wrapped sentence may happen to leave words such as "broker 1" on a line of their own.
+      boolean wrapped =
+          !inCodeFence
+              && lastParagraphLine == number - 1
+              && text.equals(line)
+              && !text.startsWith("expect ");
+      if (!wrapped && Vocabulary.isStep(text)) {
+        throw misindented(text);
+      }
+      lastParagraphLine = number;
+    }
+  }
+
+  static Mistake misindented(String step) {
+    return new Mistake(
+        "'%s' reads as a step but would not run; indent it by exactly four blanks, or put it in backticks if it is prose"
+            .formatted(step.strip()));
+  }
+}
