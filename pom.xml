@@ -76,6 +76,7 @@
     <!-- How long the tests with random input run; the profile nightly raises all of it. -->
     <tidemark.rounds>1</tidemark.rounds>
     <tidemark.fuzz.frames>100000</tidemark.fuzz.frames>
+    <tidemark.excludedTags>nightly</tidemark.excludedTags>
     <tidemark.faults.runs>3</tidemark.faults.runs>
     <tidemark.faults.seconds>30</tidemark.faults.seconds>
     <tidemark.test.timeout>10 m</tidemark.test.timeout>
@@ -335,6 +336,7 @@
       <properties>
         <tidemark.rounds>50</tidemark.rounds>
         <tidemark.fuzz.frames>10000000</tidemark.fuzz.frames>
+        <tidemark.excludedTags/>
         <tidemark.faults.runs>20</tidemark.faults.runs>
         <tidemark.faults.seconds>60</tidemark.faults.seconds>
         <tidemark.test.timeout>120 m</tidemark.test.timeout>

@@ -139,6 +139,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <argLine>-Xmx512m</argLine>
+          <excludedGroups>${tidemark.excludedTags}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>
             <tidemark.test.tar>${project.build.directory}/tidemark-${project.version}.tar.gz</tidemark.test.tar>

@@ -16,11 +16,11 @@ import java.util.List;
  * @param err its notes and mistakes
  * @param tookMs how long it took
  */
-record CommandUnderTest(int exitCode, String out, String err, long tookMs) {
+public record CommandUnderTest(int exitCode, String out, String err, long tookMs) {
   private static final long SOON_MS = 15_000;
 
   /** Runs it with {@code input} as its standard input. */
-  static CommandUnderTest run(InputStream input, String... args) {
+  public static CommandUnderTest run(InputStream input, String... args) {
     InputStream inBefore = System.in;
     PrintStream outBefore = System.out;
     PrintStream errBefore = System.err;
@@ -49,7 +49,7 @@ record CommandUnderTest(int exitCode, String out, String err, long tookMs) {
     assertThat(tookMs).as("how long this took: %s", err).isLessThan(SOON_MS);
   }
 
-  CommandUnderTest requireSuccess() {
+  public CommandUnderTest requireSuccess() {
     assertThat(exitCode).as(err).isZero();
     return this;
   }

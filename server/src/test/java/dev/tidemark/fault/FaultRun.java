@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class FaultRun {
   private static final int NODES = 3;
   private static final int PARTITIONS = 3;
-  private static final String TOPIC = "tides";
+  static final String TOPIC = "tides";
   static final boolean WITH_CUTS = LinkedNetwork.isPossible();
 
   private final long seed;
@@ -56,25 +56,36 @@ final class FaultRun {
   void run(int seconds) throws Exception {
     try (NodeCluster cluster =
         WITH_CUTS ? NodeCluster.startLinked(NODES) : NodeCluster.start(NODES)) {
-      cluster
-          .admin()
-          .createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) NODES)))
-          .all()
-          .get();
-      cluster.awaitInSync(TOPIC);
-      try {
-        runOn(cluster, seconds);
-      } catch (Throwable e) {
-        throw new AssertionError(this + "\n" + cluster.logs(), e);
-      }
+      run(cluster, started -> inject(cluster, started, seconds));
     }
   }
 
-  private void runOn(NodeCluster cluster, int seconds) throws Exception {
+  /** What is done to a cluster under load. */
+  @FunctionalInterface
+  interface Disruption {
+    void run(Load load) throws Exception;
+  }
+
+  /** Disrupts a cluster of three nodes, then stops and checks it. */
+  void run(NodeCluster cluster, Disruption disruption) throws Exception {
+    cluster
+        .admin()
+        .createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) NODES)))
+        .all()
+        .get();
+    cluster.awaitInSync(TOPIC);
+    try {
+      runOn(cluster, disruption);
+    } catch (Throwable e) {
+      throw new AssertionError(this + "\n" + cluster.logs(), e);
+    }
+  }
+
+  private void runOn(NodeCluster cluster, Disruption disruption) throws Exception {
     Load started = new Load(cluster, TOPIC, PARTITIONS, seed);
     load = started;
     try {
-      inject(cluster, started, seconds);
+      disruption.run(started);
       assignToAll(cluster);
       cluster.awaitInSync(TOPIC);
       started.stopWriting();

@@ -85,6 +85,11 @@ final class Load {
     return all;
   }
 
+  /** How many records of the Java producers were acknowledged so far; callable while they write. */
+  int progress() {
+    return writers.stream().mapToInt(writer -> writer.acknowledged().size()).sum();
+  }
+
   /** Lets the Java reader come to the end of what was acknowledged. */
   void readToTheEnd() throws InterruptedException {
     reader.awaitPast(acknowledged());

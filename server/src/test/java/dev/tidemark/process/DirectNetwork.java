@@ -12,8 +12,13 @@ final class DirectNetwork implements NodeNetwork {
   private final List<Integer> ports;
 
   DirectNetwork(int count) throws IOException {
-    this.count = count;
-    this.ports = FreePorts.take(2 * count);
+    this(FreePorts.take(2 * count));
+  }
+
+  /** {@code ports} has those of all brokers, then those of all controllers. */
+  DirectNetwork(List<Integer> ports) {
+    this.count = ports.size() / 2;
+    this.ports = ports;
   }
 
   @Override

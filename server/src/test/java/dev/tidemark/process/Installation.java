@@ -3,6 +3,7 @@ package dev.tidemark.process;
 import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,7 +20,7 @@ public final class Installation {
   private static final int NOBODY = 65534;
   private static final int SIGINT = 2;
   private static final String IGNORED_SIGNALS = "SigIgn:";
-  private static final Installation INSTANCE = unpack();
+  private static final Installation INSTANCE = unpack(Path.of(property("tidemark.test.tar")));
 
   private final Path work;
   private final Path home;
@@ -33,18 +34,19 @@ public final class Installation {
     return INSTANCE;
   }
 
-  private static Installation unpack() {
+  static Installation unpack(Path tarball) {
     try {
       Path work = Files.createTempDirectory("tidemark it ");
       run("chmod", "755", work.toString());
       Path unpacked = Files.createDirectory(work.resolve("a folder with spaces"));
-      run("tar", "-xzf", property("tidemark.test.tar"), "-C", unpacked.toString());
+      run("tar", "-xzf", tarball.toString(), "-C", unpacked.toString());
       run("chmod", "-R", "a-w,a+rX", unpacked.toString());
       Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(work)));
-      return new Installation(
-          work, unpacked.resolve("tidemark-" + property("tidemark.test.version")));
+      try (Stream<Path> top = Files.list(unpacked)) {
+        return new Installation(work, top.findFirst().orElseThrow());
+      }
     } catch (IOException e) {
-      throw new java.io.UncheckedIOException(e);
+      throw new UncheckedIOException(e);
     }
   }
 

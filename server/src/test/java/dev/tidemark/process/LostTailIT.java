@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** What a killed leader had acknowledged with acks=1 alone is known, shown and dropped. */
 class LostTailIT {
   private static final int TIMEOUT_SECONDS = 60;
-  private static final String TOPIC = "tides";
+  static final String TOPIC = "tides";
   private static final int SAFE = 2;
   private static final int AT_RISK = 5;
 
@@ -50,7 +50,7 @@ class LostTailIT {
    * The first of them may be on their way to the follower, which the kernel hands over when it goes
    * on; so what is lost is what the new leader does not have.
    */
-  private static void loseATail(NodeCluster cluster) throws Exception {
+  static void loseATail(NodeCluster cluster) throws Exception {
     cluster
         .admin()
         .createTopics(List.of(new NewTopic(TOPIC, Map.of(0, List.of(1, 2)))))

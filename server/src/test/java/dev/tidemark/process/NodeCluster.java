@@ -50,7 +50,17 @@ public final class NodeCluster implements AutoCloseable {
     return start(count, new LinkedNetwork(count), "");
   }
 
+  /** Starts the nodes from another distribution than the current one. */
+  public static NodeCluster start(int count, Installation installation) throws Exception {
+    return start(count, new DirectNetwork(count), "", installation);
+  }
+
   private static NodeCluster start(int count, NodeNetwork network, String more) throws Exception {
+    return start(count, network, more, Installation.get());
+  }
+
+  static NodeCluster start(int count, NodeNetwork network, String more, Installation installation)
+      throws Exception {
     List<NodeUnderTest> nodes = new ArrayList<>();
     List<String> controllers = new ArrayList<>();
     for (int id = 1; id <= count; id++) {
@@ -59,6 +69,7 @@ public final class NodeCluster implements AutoCloseable {
     }
     String clusterId = clusterId();
     for (NodeUnderTest node : nodes) {
+      node.install(installation);
       node.format(clusterId, String.join(",", controllers));
     }
     NodeCluster cluster = new NodeCluster(nodes, network);
@@ -151,7 +162,7 @@ public final class NodeCluster implements AutoCloseable {
         });
   }
 
-  private static boolean isComplete(TopicPartitionInfo partition) {
+  static boolean isComplete(TopicPartitionInfo partition) {
     return partition.leader() != null && partition.isr().size() == partition.replicas().size();
   }
 

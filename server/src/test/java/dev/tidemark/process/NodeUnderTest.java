@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A {@code tidemark server} of the release as one node of a cluster, broker and controller. */
@@ -20,6 +22,7 @@ public final class NodeUnderTest {
   private final Path folder;
   private final Path config;
   private final Path log;
+  private Installation installation = Installation.get();
   private int logBefore;
   private @Nullable Process process;
 
@@ -45,6 +48,24 @@ public final class NodeUnderTest {
             .formatted(id, dataFolder(), network.properties(id), more));
   }
 
+  /** A node that is a whole cluster; later lines of a properties file override earlier ones. */
+  static NodeUnderTest standalone(Installation installation, NodeNetwork network, String more)
+      throws Exception {
+    String config =
+        "listeners=PLAINTEXT://%s\ncontroller.quorum.bootstrap.servers=\ncontroller.listener.names=\n"
+            .formatted(network.clients(1));
+    NodeUnderTest node =
+        new NodeUnderTest(1, installation.newFolder("node"), network, config + more);
+    node.install(installation);
+    node.format(List.of());
+    return node;
+  }
+
+  /** Chooses the distribution that formats and starts this node from now on. */
+  public void install(Installation next) {
+    installation = next;
+  }
+
   public int id() {
     return id;
   }
@@ -59,36 +80,37 @@ public final class NodeUnderTest {
   }
 
   void format(String clusterId, String controllers) throws Exception {
-    Ran.of(
-            Installation.get()
-                .command(
-                    Map.of(),
-                    "format",
-                    "--config",
-                    config.toString(),
-                    "--cluster-id",
-                    clusterId,
-                    "--initial-controllers",
-                    controllers),
-            "")
-        .requireSuccess();
+    format(List.of("--cluster-id", clusterId, "--initial-controllers", controllers));
+  }
+
+  void format(List<String> options) throws Exception {
+    ProcessBuilder command =
+        installation.command(Map.of(), "format", "--config", config.toString());
+    command.command().addAll(options);
+    Ran.of(command, "").requireSuccess();
   }
 
   /** Starts the process, which needs a while until it serves. */
   public void start() throws IOException {
+    start(command -> {});
+  }
+
+  /** The same with a changed command or environment. */
+  void start(Consumer<ProcessBuilder> change) throws IOException {
     assertThat(isRunning()).as("node %d runs", id).isFalse();
     logBefore = log().length();
     network.starting(id);
-    process =
-        Installation.get()
+    ProcessBuilder command =
+        installation
             .command(network.environment(id), "server", "--config", config.toString())
             .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-            .start();
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+    change.accept(command);
+    process = command.start();
   }
 
   /** Waits for the line that says so. */
-  void awaitReady() throws Exception {
+  public void awaitReady() throws Exception {
     long giveUpNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
     while (!saysReady()) {
       assertThat(System.nanoTime()).as("node %d: %s", id, log()).isLessThan(giveUpNs);
