@@ -66,10 +66,12 @@ public final class OpenLosses implements MetadataListener {
    */
   private static final class Open {
     private final ElectionLoss loss;
+    private final boolean restored;
     private Uuid folder;
     private State noted;
 
-    Open(ElectionLoss loss, Uuid folder) {
+    Open(ElectionLoss loss, Uuid folder, boolean restored) {
+      this.restored = restored;
       this.loss = loss;
       this.folder = folder;
       this.noted = loss.certainty();
@@ -129,7 +131,7 @@ public final class OpenLosses implements MetadataListener {
         LogId id = new LogId(entry.topic(), entry.partition(), Uuid.fromString(ids[0]));
         Uuid of = ids.length < 2 ? DirectoryId.LOST : Uuid.fromString(ids[1]);
         kept.computeIfAbsent(id, any -> new ArrayList<>())
-            .add(new Open(new ElectionLoss(entry), of));
+            .add(new Open(new ElectionLoss(entry), of, true));
       } catch (IllegalArgumentException e) {
         LOG.error("A line of {}/{} is skipped: {}", directory.path(), FILE, e.getMessage());
       }
@@ -159,7 +161,7 @@ public final class OpenLosses implements MetadataListener {
     }
     PartitionRegistration state = view.partition(id.topicId(), id.partition());
     List<Open> known = of(id);
-    known.add(new Open(loss, state == null ? DirectoryId.LOST : folderOf(loss, state)));
+    known.add(new Open(loss, state == null ? DirectoryId.LOST : folderOf(loss, state), false));
     makeRoom(known);
     if (!changed) {
       changed = true;
@@ -240,9 +242,11 @@ public final class OpenLosses implements MetadataListener {
     if (state == null || loss.certainty() == State.EXACT) {
       return true;
     }
-    boolean othersLead = state.leader != nodeId && state.leaderEpoch > loss.newLeaderEpoch();
+    // No leader role watches the old leader's fetches for an entry that was read from the file.
+    boolean unwatched =
+        (state.leader != nodeId || one.restored) && state.leaderEpoch > loss.newLeaderEpoch();
     return loss.certainty() == State.UNCONFIRMED
-        && othersLead
+        && unwatched
         && one.hasItsLog(state)
         && Replicas.contains(state.isr, loss.oldLeaderId());
   }
