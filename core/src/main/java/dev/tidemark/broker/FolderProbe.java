@@ -5,9 +5,10 @@ import dev.tidemark.broker.folder.FolderRefused;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
+import dev.tidemark.env.Shortage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.List;
+import java.util.Arrays;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -21,13 +22,9 @@ final class FolderProbe {
   private static final String FILE = ".tidemark-probe";
   private static final int BYTES = 4096;
 
-  /** What systems say when there is room on the volume, but not for us. */
-  private static final List<String> FULL =
-      List.of("No space left", "no space left", "quota exceeded", "File too large");
-
   private FolderProbe() {}
 
-  /** The folder is well but full. */
+  /** The folder is healthy, but disk space or file descriptors are short. */
   static final class FolderFull extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -38,22 +35,21 @@ final class FolderProbe {
 
   /** Writes, syncs and deletes a small file; throws what the disk says, or {@link FolderFull}. */
   static void run(Directory folder, Uuid directoryId) throws IOException {
-    requireIdentity(folder, directoryId);
-    requireRoom(folder);
     try {
+      requireIdentity(folder, directoryId);
+      requireRoom(folder);
       try (LogFile file = folder.open(FILE, OpenMode.READ_WRITE)) {
         file.write(ByteBuffer.allocate(BYTES), 0);
         file.sync();
       }
       folder.delete(FILE);
     } catch (IOException e) {
-      throw isFull(e) ? new FolderFull(String.valueOf(e.getMessage())) : e;
+      throw isShortage(e) ? new FolderFull(String.valueOf(e.getMessage())) : e;
     }
   }
 
-  private static boolean isFull(IOException failure) {
-    String message = String.valueOf(failure.getMessage());
-    return FULL.stream().anyMatch(message::contains);
+  private static boolean isShortage(IOException failure) {
+    return Arrays.stream(Shortage.values()).anyMatch(one -> one.explains(failure.getMessage()));
   }
 
   /** A disk that was unmounted leaves a folder that takes writes, but is another one. */

@@ -123,7 +123,7 @@ final class LogUse {
    * afterwards that was not before.
    */
   long nextDueMs(boolean maySeek) throws IOException {
-    if (log.isClosedOrFailed()) {
+    if (!log.allowsRetention()) {
       return Long.MAX_VALUE;
     }
     boolean wasOpen = state.hasOpenFiles();

@@ -2,6 +2,7 @@ package dev.tidemark.log;
 
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Directory;
+import dev.tidemark.env.Shortage;
 import dev.tidemark.protocol.InflationBudget;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -25,6 +26,8 @@ public final class PartitionLog implements AutoCloseable {
   private @Nullable LogAppender appender;
   private @Nullable String failure;
   private boolean damaged;
+  private boolean inconsistent; // a change of the segments failed halfway
+
   private @Nullable FailureListener failureListener;
   private @Nullable LogFaults faults;
   private boolean closed;
@@ -165,6 +168,11 @@ public final class PartitionLog implements AutoCloseable {
     use.touch();
     if (closed) {
       throw new RefusedAppend(Errors.NOT_LEADER_OR_FOLLOWER, "The log " + id() + " is closed.");
+    }
+    if (Shortage.FILE_DESCRIPTORS.explains(failure)) {
+      throw new RefusedAppend(
+          Errors.KAFKA_STORAGE_ERROR,
+          "The log %s is about to be reopened: %s.".formatted(id(), failure));
     }
     if (failure != null) {
       throw new RefusedAppend(
@@ -493,6 +501,7 @@ public final class PartitionLog implements AutoCloseable {
     try {
       return new Compaction(state, reader).adopt(cleaned);
     } catch (IOException e) {
+      inconsistent = true;
       throw failed("compaction", e);
     }
   }
@@ -504,11 +513,11 @@ public final class PartitionLog implements AutoCloseable {
    * files are only renamed: see {@link #takeFilesToDelete}.
    */
   public int deleteOldSegments(long highWatermark) throws IOException {
-    if (isClosedOrFailed()) {
+    if (!allowsRetention()) {
       return 0;
     }
     try {
-      return retention.deleteOld(highWatermark);
+      return retention.deleteOld(highWatermark, failure != null);
     } catch (IOException e) {
       throw failed("retention", e);
     } finally {
@@ -548,6 +557,7 @@ public final class PartitionLog implements AutoCloseable {
     try {
       truncation.truncateTo(offset);
     } catch (IOException e) {
+      inconsistent = true;
       throw failed("truncation", e);
     }
   }
@@ -558,6 +568,7 @@ public final class PartitionLog implements AutoCloseable {
     try {
       truncation.truncateFullyAndStartAt(offset);
     } catch (IOException e) {
+      inconsistent = true;
       throw failed("truncation", e);
     }
   }
@@ -588,6 +599,16 @@ public final class PartitionLog implements AutoCloseable {
     return expired;
   }
 
+  /** Forgets all but the {@code keep} producers that wrote last, as if the others had expired. */
+  public void evictProducers(int keep) throws IOException {
+    long offset = state.producers.evictOldest(keep);
+    if (offset >= 0 && !isClosedOrFailed()) {
+      use.touch();
+      state.changed = true;
+      EvictedProducers.write(state, offset);
+    }
+  }
+
   // --- idling and closing ---
 
   /** How it is used. */
@@ -606,6 +627,15 @@ public final class PartitionLog implements AutoCloseable {
 
   void forgetAppender() {
     appender = null;
+  }
+
+  /** Retention goes on after the disk has filled up, since it is what frees the disk. */
+  boolean allowsRetention() {
+    return !closed
+        && (failure == null
+            || (Shortage.DISK_SPACE.explains(failure)
+                && !inconsistent
+                && !retention.isInterrupted()));
   }
 
   boolean isClosedOrFailed() {

@@ -36,10 +36,14 @@ final class ProducerReplay {
   void run(long endOffset) throws IOException {
     state.producers.clear();
     long from = loadSnapshot(Math.min(endOffset, firstNeeded()));
+    long evictedOffset = EvictedProducers.read(state, endOffset);
+    if (evictedOffset >= 0) {
+      state.producers.evictThrough(evictedOffset);
+    }
     for (int i = Math.max(0, state.segments.floor(from)); i < state.segments.count(); i++) {
       Segment segment = state.segments.get(i);
       if (segment.baseOffset() < endOffset && from < endOffset) {
-        replay(segment, from, endOffset);
+        replay(segment, from, endOffset, evictedOffset);
       }
     }
     state.producers.expire(state.clock.wallMs(), state.settings.producerIdExpirationMs());
@@ -66,12 +70,14 @@ final class ProducerReplay {
     return state.segments.first().baseOffset();
   }
 
-  private void replay(Segment segment, long from, long endOffset) throws IOException {
+  private void replay(Segment segment, long from, long endOffset, long evictedOffset)
+      throws IOException {
     int start = from <= segment.baseOffset() ? 0 : segment.positionOf(from);
     BatchScanner scanner = segment.far(start);
     while (scanner.next() && scanner.header().baseOffset() < endOffset) {
       BatchHeader batch = scanner.header();
-      if (!batch.hasProducerId()) {
+      if (!batch.hasProducerId()
+          || (batch.lastOffset() <= evictedOffset && !batch.isTransactional())) {
         continue;
       }
       if (batch.isControl()) {

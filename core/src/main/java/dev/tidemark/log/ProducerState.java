@@ -229,6 +229,32 @@ public final class ProducerState {
     return expired;
   }
 
+  /**
+   * Forgets all but the {@code keep} producers that wrote last, and returns the last offset that a
+   * forgotten one wrote, or -1. Open transactions stay.
+   */
+  long evictOldest(int keep) {
+    long[] lastOffsets =
+        producers.values().stream().mapToLong(ProducerState::lastOffset).sorted().toArray();
+    if (lastOffsets.length <= keep) {
+      return -1;
+    }
+    long offset = lastOffsets[lastOffsets.length - keep - 1];
+    evictThrough(offset);
+    return offset;
+  }
+
+  void evictThrough(long offset) {
+    producers
+        .values()
+        .removeIf(window -> window.txnFirstOffset() < 0 && lastOffset(window) <= offset);
+  }
+
+  private static long lastOffset(ProducerWindow window) {
+    ProducerWindow.Batch last = window.lastBatch();
+    return last == null ? -1 : last.lastOffset();
+  }
+
   void logStartMovedTo(long logStartOffset) {
     forgetEndedBelow(logStartOffset);
   }
@@ -267,7 +293,8 @@ public final class ProducerState {
     return oldestMs > Long.MAX_VALUE - expirationMs ? Long.MAX_VALUE : oldestMs + expirationMs;
   }
 
-  int count() {
+  /** How many producers the log knows. */
+  public int count() {
     return producers.size();
   }
 

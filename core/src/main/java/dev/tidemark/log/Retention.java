@@ -8,27 +8,42 @@ import java.io.IOException;
  */
 final class Retention {
   private final LogState state;
+  private boolean interrupted;
 
   Retention(LogState state) {
     this.state = state;
   }
 
-  int deleteOld(long highWatermark) throws IOException {
+  /** Whether a segment was removed only in part. Deleting later ones would leave a gap. */
+  boolean isInterrupted() {
+    return interrupted;
+  }
+
+  /** With {@code diskFull} nothing is written that recovery can rebuild. */
+  int deleteOld(long highWatermark, boolean diskFull) throws IOException {
     int deleted = 0;
     long bytes = state.segments.sizeInBytes();
     while (isDeletable(bytes, highWatermark)) {
-      if (state.segments.count() == 1) {
+      if (state.segments.count() == 1 && diskFull) {
+        state.snapshots.take(state.logEndOffset, state.producers);
+        state.startSegment(state.logEndOffset);
+      } else if (state.segments.count() == 1) {
         state.roll(state.logEndOffset);
       }
       Segment oldest = state.segments.first();
       bytes -= oldest.size();
+      interrupted = true;
       state.segments.removeFirst();
       state.drop(oldest);
       if (state.snapshots.has(oldest.baseOffset())) {
         state.snapshots.delete(oldest.baseOffset());
       }
       startAtLeastAt(state.segments.first().baseOffset());
+      interrupted = false;
       deleted++;
+    }
+    if (deleted > 0 && !diskFull) {
+      state.writeEpochs();
     }
     return deleted;
   }
@@ -95,16 +110,18 @@ final class Retention {
     if (newStart > highWatermark || newStart < 0) {
       throw new OffsetOutOfRange(state.id, newStart, state.logStartOffset, highWatermark);
     }
-    startAtLeastAt(newStart);
+    if (newStart > state.logStartOffset) {
+      startAtLeastAt(newStart);
+      state.writeEpochs();
+    }
   }
 
-  private void startAtLeastAt(long offset) throws IOException {
+  private void startAtLeastAt(long offset) {
     if (offset > state.logStartOffset) {
       state.logStartOffset = offset;
       state.changed = true;
       state.epochs.truncateFromStart(offset);
       state.producers.logStartMovedTo(offset);
-      state.writeEpochs();
     }
   }
 }

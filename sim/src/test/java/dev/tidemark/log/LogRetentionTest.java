@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.FileSlice;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,7 +102,7 @@ class LogRetentionTest {
             name -> {
               try {
                 return fixture.folder().exists(name);
-              } catch (java.io.IOException e) {
+              } catch (IOException e) {
                 return false;
               }
             });
@@ -181,5 +182,23 @@ class LogRetentionTest {
     assertThat(log.segmentCount()).isEqualTo(3);
     assertThat(LogFixture.bases(log)).hasSize(5);
     assertThat(LogFixture.bases(fixture.openAfterKill(0))).hasSize(5);
+  }
+
+  @Test
+  void aLogThatFilledTheDiskStillDeletesOldSegmentsWithoutAFreeByte() throws Exception {
+    PartitionLog log = tenSegments();
+    fixture.disk.faults().capacityBytes(fixture.disk.usedBytes());
+    assertThatThrownBy(() -> fixture.append(log, 1, "x")).hasMessageContaining("no space left");
+    fixture.clock.advanceMs(5000);
+
+    assertThat(log.deleteOldSegments(9)).isEqualTo(9);
+    for (String name : log.takeFilesToDelete()) {
+      fixture.folder().delete(name);
+    }
+    assertThat(log.deleteOldSegments(10)).as("the active segment").isEqualTo(1);
+
+    PartitionLog again = fixture.openAfterKill(0);
+    assertThat(again.logStartOffset()).isEqualTo(10);
+    assertThat(fixture.append(again, 1, "x").baseOffset()).isEqualTo(10);
   }
 }

@@ -1,0 +1,26 @@
+package dev.tidemark.env;
+
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A file operation that failed for lack of a resource, on a healthy disk. Java reports the error
+ * number only as the C library's text.
+ */
+public enum Shortage {
+  /** ENOSPC, EDQUOT or EFBIG. */
+  DISK_SPACE("[Nn]o space left|[Qq]uota exceeded|File too large"),
+  /** EMFILE or ENFILE. */
+  FILE_DESCRIPTORS("Too many open files|No file descriptors available");
+
+  private final Pattern text;
+
+  Shortage(String text) {
+    this.text = Pattern.compile(text);
+  }
+
+  /** Whether a failure's message names this shortage. */
+  public boolean explains(@Nullable String message) {
+    return message != null && text.matcher(message).find();
+  }
+}

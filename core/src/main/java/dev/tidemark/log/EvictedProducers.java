@@ -1,0 +1,39 @@
+package dev.tidemark.log;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Records the offset up to which a log has evicted producers, so that recovery does not bring back
+ * more of them than the heap holds. Losing the file costs only memory.
+ */
+final class EvictedProducers {
+  private static final String FILE = FileNames.TIDEMARKS + "evicted-producers";
+  private static final Pattern CONTENT = Pattern.compile("(\\d{1,18}) (\\d{1,9})\n");
+
+  private EvictedProducers() {}
+
+  static void write(LogState state, long offset) throws IOException {
+    String line = offset + " " + state.epochs.epochForOffset(offset) + "\n";
+    state.unsynced.replace(FILE, line.getBytes(StandardCharsets.US_ASCII));
+  }
+
+  /** The offset, or -1. Its leader epoch shows whether that record was truncated since. */
+  static long read(LogState state, long endOffset) throws IOException {
+    if (!state.folder.exists(FILE)) {
+      return -1;
+    }
+    Matcher line =
+        CONTENT.matcher(new String(state.folder.readAll(FILE), StandardCharsets.US_ASCII));
+    if (!line.matches()) {
+      return -1;
+    }
+    long offset = Long.parseLong(line.group(1));
+    return offset < endOffset
+            && state.epochs.epochForOffset(offset) == Integer.parseInt(line.group(2))
+        ? offset
+        : -1;
+  }
+}
