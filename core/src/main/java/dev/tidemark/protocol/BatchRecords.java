@@ -1,5 +1,6 @@
 package dev.tidemark.protocol;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -30,8 +31,12 @@ public final class BatchRecords {
 
   /** The first record at or after both bounds in the batch that begins at {@code position}. */
   public static @Nullable Found firstAtOrAfter(
-      ByteBuffer buffer, int position, long timestampMs, long startOffset) {
+      ByteBuffer buffer, int position, long timestampMs, long startOffset) throws IOException {
     BatchHeader header = new BatchHeader().wrap(buffer, position);
+    String unavailable = CodecAvailability.failure(header.compressionId());
+    if (unavailable != null) {
+      throw new IOException(unavailable); // skipping the batch would give a wrong offset
+    }
     try (RecordCursor cursor = RecordCursor.over(buffer, header)) {
       for (int i = 0; i < header.recordCount() && cursor.next(); i++) {
         long recordMs = recordTimestampMs(header, cursor);

@@ -132,7 +132,14 @@ public final class BatchValidator {
           Errors.UNSUPPORTED_COMPRESSION_TYPE,
           text(rules, "has the unknown compression type " + header.compressionId()));
     }
-    return checkProducer(rules);
+    String unavailable = CodecAvailability.failure(header.compressionId());
+    if (unavailable == null) {
+      unavailable = CodecAvailability.failure(rules.compressionId());
+    }
+    // Retriable, so that the producer keeps its records while the broker is repaired.
+    return unavailable == null
+        ? checkProducer(rules)
+        : new BatchViolation(Errors.KAFKA_STORAGE_ERROR, unavailable);
   }
 
   private @Nullable BatchViolation checkProducer(BatchRules rules) {

@@ -2,6 +2,7 @@ package dev.tidemark.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -383,16 +384,14 @@ class BatchValidatorTest {
   }
 
   @Test
-  void aRecordIsFoundByTimeInAnyCodec() {
-    codecs()
-        .forEach(
-            codec -> {
-              ByteBuffer batch = batch(codec);
-              assertThat(BatchRecords.firstAtOrAfter(batch, 0, NOW - 20, 0))
-                  .isEqualTo(new BatchRecords.Found(NOW - 20, 30));
-              assertThat(BatchRecords.firstAtOrAfter(batch, 0, 0, 49))
-                  .isEqualTo(new BatchRecords.Found(NOW - 1, 49));
-              assertThat(BatchRecords.firstAtOrAfter(batch, 0, NOW, 0)).isNull();
-            });
+  void aRecordIsFoundByTimeInAnyCodec() throws IOException {
+    for (var codec : codecs().toList()) {
+      ByteBuffer batch = batch(codec);
+      assertThat(BatchRecords.firstAtOrAfter(batch, 0, NOW - 20, 0))
+          .isEqualTo(new BatchRecords.Found(NOW - 20, 30));
+      assertThat(BatchRecords.firstAtOrAfter(batch, 0, 0, 49))
+          .isEqualTo(new BatchRecords.Found(NOW - 1, 49));
+      assertThat(BatchRecords.firstAtOrAfter(batch, 0, NOW, 0)).isNull();
+    }
   }
 }
