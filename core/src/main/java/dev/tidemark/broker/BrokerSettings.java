@@ -34,7 +34,10 @@ public final class BrokerSettings implements SettingValues {
   private final List<String> warnings;
   private final ListenerSettings listeners;
 
-  private BrokerSettings(SettingsParser parsed) {
+  private final HeapBudget heap;
+
+  private BrokerSettings(SettingsParser parsed, HeapBudget heap) {
+    this.heap = heap;
     this.values = new HashMap<>(parsed.values());
     this.texts = parsed.texts();
     this.warnings = parsed.warnings();
@@ -46,7 +49,16 @@ public final class BrokerSettings implements SettingValues {
    * value that cannot be used; what is merely odd is in {@link #warnings()}.
    */
   public static BrokerSettings parse(Map<String, String> properties) {
-    return new BrokerSettings(SettingsParser.parse(properties));
+    return parse(properties, HeapBudget.UNLIMITED);
+  }
+
+  /** The same for a node with a limited heap. */
+  public static BrokerSettings parse(Map<String, String> properties, HeapBudget heap) {
+    return new BrokerSettings(SettingsParser.parse(properties), heap);
+  }
+
+  HeapBudget heap() {
+    return heap;
   }
 
   /** One line each: unknown keys with the nearest known one, and keys without effect. */

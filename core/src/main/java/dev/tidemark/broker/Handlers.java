@@ -82,7 +82,8 @@ final class Handlers {
             data.inApplicationTime(),
             settings.nodeId(),
             settings.texts(),
-            this::maxMessageBytes);
+            this::maxMessageBytes,
+            settings.heap().groupBytes());
   }
 
   private int maxMessageBytes(String topic) {

@@ -43,7 +43,7 @@ final class LiveSettings implements MetadataListener {
     SettingValues now = new Now(image);
     bounds.maxConnections(now.get(HonouredSettings.MAX_CONNECTIONS));
     bounds.maxConnectionsPerIp(now.get(HonouredSettings.MAX_CONNECTIONS_PER_IP));
-    cleaner.accept(CleanerSettings.of(now));
+    cleaner.accept(CleanerSettings.of(now).cappedBy(settings.heap()));
     warnIfMinIsrDiffers(now);
   }
 

@@ -1,5 +1,6 @@
 package dev.tidemark.group;
 
+import com.yammer.metrics.core.MetricsRegistry;
 import dev.tidemark.env.Shard;
 import dev.tidemark.metadata.GroupConfigs;
 import dev.tidemark.metadata.MetadataListener;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToIntFunction;
@@ -22,7 +24,6 @@ import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.group.GroupConfigManager;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
-import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
 import org.apache.kafka.coordinator.group.GroupCoordinatorShard.DeletedTopic;
 import org.apache.kafka.coordinator.group.ShardGroupCoordinator;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorMetrics;
@@ -49,6 +50,7 @@ public final class GroupCoordination implements MetadataListener {
   private final MetadataView view;
   private final Shard shard;
   private final int nodeId;
+  private final GroupHeapUsage heapUsage;
   private final Map<String, String> properties;
   private final ToIntFunction<String> maxMessageBytes;
   private final Map<Integer, OffsetsLeadership> elected = new TreeMap<>();
@@ -59,6 +61,7 @@ public final class GroupCoordination implements MetadataListener {
   /**
    * @param properties the texts of server.properties, which were checked
    * @param maxMessageBytes max.message.bytes of a topic, by its name
+   * @param maxHeapBytes new groups are rejected once the existing ones take this much
    */
   public GroupCoordination(
       OffsetsPartitions partitions,
@@ -66,7 +69,9 @@ public final class GroupCoordination implements MetadataListener {
       Shard shard,
       int nodeId,
       Map<String, String> properties,
-      ToIntFunction<String> maxMessageBytes) {
+      ToIntFunction<String> maxMessageBytes,
+      long maxHeapBytes) {
+    this.heapUsage = new GroupHeapUsage(shard.clock(), maxHeapBytes);
     this.partitions = partitions;
     this.view = view;
     this.shard = shard;
@@ -104,6 +109,11 @@ public final class GroupCoordination implements MetadataListener {
     }
   }
 
+  /** Throws a retriable error if the group is new and the heap has no room for it. */
+  public void checkRoomFor(String groupId) {
+    heapUsage.checkRoomFor(groupId);
+  }
+
   /** Begins to load groups ahead of the first request, where there are some. */
   public void warmUp() {
     if (view.image().topics().getTopic(OFFSETS) != null) {
@@ -126,7 +136,7 @@ public final class GroupCoordination implements MetadataListener {
   public void onOffline(String topic, int partition) {
     ShardGroupCoordinator current = coordinator;
     if (current != null && !stopped && topic.equals(OFFSETS) && elected.remove(partition) != null) {
-      current.coordinator().onResignation(partition, OptionalInt.empty());
+      resign(current.coordinator(), partition);
     }
   }
 
@@ -186,13 +196,12 @@ public final class GroupCoordination implements MetadataListener {
             new ShardEvents(shard),
             new ShardExecutor(shard),
             new NoRuntimeMetrics(),
-            new GroupCoordinatorMetrics(
-                new com.yammer.metrics.core.MetricsRegistry(), new Metrics(time)));
+            new GroupCoordinatorMetrics(new MetricsRegistry(), new Metrics(time)));
     ShardGroupCoordinator.Ports ports =
         new ShardGroupCoordinator.Ports(
             new OffsetsWriter(partitions, maxMessageBytes),
-            new OffsetsLoader(
-                partitions, shard, new GroupCoordinatorRecordSerde(), view, new Loads()),
+            new OffsetsLoader(partitions, shard, heapUsage.countingSerde(), view, new Loads()),
+            heapUsage.countingSerde(),
             new NoOpStatePersister(),
             noPartitionMetadata());
     return ShardGroupCoordinator.create(nodeId, config, groupConfigs, environment, ports);
@@ -203,7 +212,7 @@ public final class GroupCoordination implements MetadataListener {
     return new PartitionMetadataClient() {
       @Override
       public Map<TopicPartition, CompletableFuture<PartitionMetadataClient.OffsetResponse>>
-          listLatestOffsets(java.util.Set<TopicPartition> asked) {
+          listLatestOffsets(Set<TopicPartition> asked) {
         return Map.of();
       }
 
@@ -246,7 +255,7 @@ public final class GroupCoordination implements MetadataListener {
     }
     for (int id : elected.keySet().stream().filter(id -> !led.containsKey(id)).toList()) {
       elected.remove(id);
-      made.onResignation(id, OptionalInt.empty());
+      resign(made, id);
     }
     led.forEach(
         (id, epoch) -> {
@@ -254,6 +263,11 @@ public final class GroupCoordination implements MetadataListener {
             made.onElection(id, epoch);
           }
         });
+  }
+
+  private void resign(GroupCoordinator made, int partition) {
+    made.onResignation(partition, OptionalInt.empty());
+    heapUsage.removeIf(group -> made.partitionFor(group) == partition);
   }
 
   private void addIfLed(Map<Integer, Integer> led, int id, PartitionRegistration partition) {

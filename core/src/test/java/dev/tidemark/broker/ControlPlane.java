@@ -60,6 +60,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.jspecify.annotations.Nullable;
 
 /** All that answers requests without partitions, on fake shards, spoken to in frames. */
 public final class ControlPlane {
@@ -83,9 +84,7 @@ public final class ControlPlane {
   }
 
   private ControlPlane(
-      Map<String, String> properties,
-      FakeMetadataLog metadataLog,
-      @org.jspecify.annotations.Nullable ControlPlane before) {
+      Map<String, String> properties, FakeMetadataLog metadataLog, @Nullable ControlPlane before) {
     log = metadataLog;
     offsets = before == null ? new InMemoryOffsets(data) : before.offsets.movedTo(data);
     BrokerSettings settings = BrokerSettings.parse(properties);
@@ -97,7 +96,9 @@ public final class ControlPlane {
             settings.deleteTopicEnable(),
             settings.texts());
     Controller controller = new Controller(log, view, control, data, controllerSettings);
-    groups = new GroupCoordination(offsets, view, data, 1, settings.texts(), topic -> 1_000_000);
+    groups =
+        new GroupCoordination(
+            offsets, view, data, 1, settings.texts(), topic -> 1_000_000, Long.MAX_VALUE);
     view.addListener(groups);
     start(controller);
     ControllerCalls calls = new ControllerCalls(controller, control, data);

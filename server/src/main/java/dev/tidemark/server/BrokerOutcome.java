@@ -12,8 +12,6 @@ final class BrokerOutcome implements Broker.Outcome {
   private final CountDownLatch ended = new CountDownLatch(1);
   private volatile @Nullable Throwable failure;
 
-  private BrokerOutcome() {}
-
   /**
    * Runs {@code action} and returns when it is done; throws what it failed with.
    *
@@ -23,10 +21,18 @@ final class BrokerOutcome implements Broker.Outcome {
       throws IOException, InterruptedException {
     BrokerOutcome outcome = new BrokerOutcome();
     action.accept(outcome);
-    if (!outcome.ended.await(timeoutMs, TimeUnit.MILLISECONDS)) {
+    outcome.await(what, timeoutMs);
+  }
+
+  boolean isPending() {
+    return ended.getCount() > 0;
+  }
+
+  void await(String what, long timeoutMs) throws IOException, InterruptedException {
+    if (!ended.await(timeoutMs, TimeUnit.MILLISECONDS)) {
       throw new IOException("the " + what + " was not done within " + timeoutMs + " ms");
     }
-    Throwable failure = outcome.failure;
+    Throwable failure = this.failure;
     if (failure instanceof IOException exception) {
       throw exception;
     }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.broker.Broker;
 import dev.tidemark.broker.BrokerSettings;
+import dev.tidemark.broker.HeapBudget;
 import dev.tidemark.broker.NodeControls;
 import dev.tidemark.broker.NodeInsight;
 import dev.tidemark.broker.folder.DataFolders;
@@ -55,6 +56,7 @@ public final class BrokerProcess {
   private final Embedding embedding;
   private final OpenFiles files;
   private final CountDownLatch fatalFailure = new CountDownLatch(1);
+  private final BrokerOutcome startOutcome = new BrokerOutcome();
   private final BackgroundPool pool;
   private final BrokerSettings settings;
   private final NettyShard data;
@@ -106,7 +108,8 @@ public final class BrokerProcess {
   public static BrokerProcess start(
       Map<String, String> properties, @Nullable FormatOptions format, Embedding embedding)
       throws IOException, InterruptedException {
-    BrokerSettings settings = BrokerSettings.parse(properties);
+    BrokerSettings settings =
+        BrokerSettings.parse(properties, new HeapBudget(Runtime.getRuntime().maxMemory()));
     settings.warnings().forEach(LOG::warn);
     BrokerProcess process = new BrokerProcess(settings, embedding);
     try {
@@ -179,6 +182,9 @@ public final class BrokerProcess {
       Formatted unused = NodeFormat.run(settings, folders, format);
     }
     clusterId = FolderIdentity.read(folders.get(0)).map(FolderIdentity::clusterId).orElse("");
+    if (embedding.equals(Embedding.NONE)) {
+      NativeLibraries.chooseDirectory(folders);
+    }
     openHttp();
     NodeNetwork sockets = new NodeNetwork(settings, data, control, embedding);
     network = sockets;
@@ -194,10 +200,8 @@ public final class BrokerProcess {
             sockets.dialers());
     sockets.bind(started);
     broker = started;
-    BrokerOutcome.await(
-        "start",
-        START_TIMEOUT_MS,
-        outcome -> started.start(sockets.advertised(), sockets.advertisedControllers(), outcome));
+    started.start(sockets.advertised(), sockets.advertisedControllers(), startOutcome);
+    startOutcome.await("start", START_TIMEOUT_MS);
     sockets.acceptClients();
     if (settings.cluster().isBroker()) {
       probe.onServing(started.metrics(), sockets.listeners());
@@ -253,12 +257,19 @@ public final class BrokerProcess {
   }
 
   private void onDiskFailure(String why) {
+    if (startOutcome.isPending()) {
+      startOutcome.onFailed(new IOException(why));
+    }
     LOG.error("The broker stops: {}", why);
     fatalFailure.countDown();
   }
 
   private void onFailure(String shard, Throwable failure) {
-    if (isFatal(shard, failure)) {
+    boolean starting = startOutcome.isPending();
+    if (starting) { // the event may have been a step of the start, which would then never end
+      startOutcome.onFailed(new IOException("the start failed: " + failure, failure));
+    }
+    if (starting || isFatal(shard, failure)) {
       LOG.error("The broker stops: an event on {} failed: {}", shard, failure.toString(), failure);
       probe.onFatalFailure("an event on " + shard + " failed: " + failure);
       fatalFailure.countDown();

@@ -190,6 +190,13 @@ public final class DataFolders {
       return;
     }
     for (Directory folder : folders) {
+      if (holdsMetadata(folder, log)) {
+        throw new FolderRefused(
+            "The metadata log is in %s, but log.dirs begins with %s, and metadata.log.dir has no effect: put %s first in log.dirs."
+                .formatted(folder.path(), folders.get(0).path(), folder.path()));
+      }
+    }
+    for (Directory folder : folders) {
       for (String name : folder.list()) {
         if (name.matches(".+-\\d+") && !name.equals(log) && folder.isDirectory(name)) {
           throw new FolderRefused(

@@ -31,7 +31,8 @@ public record FolderIdentity(String clusterId, int nodeId, Uuid directoryId, int
   /**
    * Names that a folder may hold and still count as empty; an interrupted format leaves the last.
    */
-  private static final List<String> NOT_DATA = List.of("lost+found", ".lock", FILE + ".tmp");
+  private static final List<String> NOT_DATA =
+      List.of("lost+found", ".snapshot", ".snapshots", ".zfs", ".lock", FILE + ".tmp");
 
   /**
    * Reads the identity of a folder; empty when it is not formatted. Throws {@link FolderRefused}

@@ -34,6 +34,7 @@ public final class ConsumerGroupHeartbeatHandler implements RequestHandler {
       return;
     }
     ConsumerGroupHeartbeatRequestData data = request.data(ConsumerGroupHeartbeatRequestData.class);
+    groups.checkRoomFor(data.groupId());
     if (request.version() <= LAST_VERSION_WITH_IDS_OF_THE_BROKER
         && data.memberEpoch() == JOIN
         && data.memberId().isEmpty()) {

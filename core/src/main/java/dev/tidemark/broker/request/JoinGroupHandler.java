@@ -18,6 +18,7 @@ public final class JoinGroupHandler implements RequestHandler {
   @Override
   public void handle(Request request) {
     groups.checkStorable(request.sizeInBytes());
+    groups.checkRoomFor(request.data(JoinGroupRequestData.class).groupId());
     short version = request.version();
     GroupAnswer.whenDone(
         request,

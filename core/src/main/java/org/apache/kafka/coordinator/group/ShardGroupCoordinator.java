@@ -1,5 +1,6 @@
 package org.apache.kafka.coordinator.group;
 
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -60,6 +61,7 @@ public final class ShardGroupCoordinator {
   public record Ports(
       PartitionWriter writer,
       CoordinatorLoader<CoordinatorRecord> loader,
+      GroupCoordinatorRecordSerde serializer,
       Persister persister,
       PartitionMetadataClient partitionMetadata) {}
 
@@ -88,7 +90,7 @@ public final class ShardGroupCoordinator {
             .withWriteTimeout(Duration.ofMillis(config.offsetCommitTimeoutMs()))
             .withCoordinatorRuntimeMetrics(environment.runtimeMetrics())
             .withCoordinatorMetrics(environment.metrics())
-            .withSerializer(new GroupCoordinatorRecordSerde())
+            .withSerializer(ports.serializer())
             .withCompression(Compression.of(config.offsetTopicCompressionType()).build())
             .withAppendLingerMs(config.appendLingerMs())
             .withExecutorService(environment.executor())

@@ -1,0 +1,146 @@
+package dev.tidemark.group;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.env.Clock;
+import java.nio.ByteBuffer;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
+import org.apache.kafka.coordinator.group.generated.ConsumerGroupMetadataKey;
+import org.apache.kafka.coordinator.group.generated.GroupMetadataKey;
+import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
+import org.apache.kafka.coordinator.group.generated.OffsetCommitValue;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Estimates the heap that this coordinator's groups take from the records that it loads and writes,
+ * and admits new groups while there is room. Owned by the data shard.
+ */
+final class GroupHeapUsage {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupHeapUsage.class);
+  private static final int GROUP_BYTES = 2_048;
+  private static final int TOPIC_BYTES = 512;
+  private static final int OFFSET_BYTES = 140;
+  private static final long WARNING_INTERVAL_MS = 60_000;
+
+  private final Clock clock;
+  private final long maxBytes;
+  private final Map<String, Map<String, TopicOffsets>> groups = new HashMap<>();
+  private long usedBytes;
+  private long nextWarningMs = Long.MIN_VALUE;
+
+  /** The offsets of one group in one topic. All count with the longest metadata among them. */
+  private static final class TopicOffsets {
+    private final BitSet partitions = new BitSet();
+    private int metadataLength;
+
+    long bytes() {
+      return partitions.isEmpty()
+          ? 0
+          : TOPIC_BYTES + (long) partitions.cardinality() * (OFFSET_BYTES + metadataLength);
+    }
+  }
+
+  GroupHeapUsage(Clock clock, long maxBytes) {
+    this.clock = clock;
+    this.maxBytes = maxBytes;
+  }
+
+  /** Kafka's serde, with every record counted. */
+  GroupCoordinatorRecordSerde countingSerde() {
+    return new GroupCoordinatorRecordSerde() {
+      @Override
+      public byte[] serializeKey(CoordinatorRecord record) {
+        count(record);
+        return super.serializeKey(record);
+      }
+
+      @Override
+      public CoordinatorRecord deserialize(ByteBuffer key, @Nullable ByteBuffer value) {
+        CoordinatorRecord record = super.deserialize(key, value);
+        count(record);
+        return record;
+      }
+    };
+  }
+
+  /** The error is retriable, because the group may exist in a partition that is still loading. */
+  void checkRoomFor(String groupId) {
+    if (usedBytes < maxBytes || groups.containsKey(groupId)) {
+      return;
+    }
+    String message =
+        "New groups are rejected: %d groups take their whole share of the heap, %d MiB. Delete unused groups, lower offsets.retention.minutes, or raise -Xmx in TIDEMARK_HEAP_OPTS."
+            .formatted(groups.size(), maxBytes >> 20);
+    if (clock.monotonicMs() >= nextWarningMs) {
+      nextWarningMs = clock.monotonicMs() + WARNING_INTERVAL_MS;
+      LOG.warn(message);
+    }
+    throw Errors.COORDINATOR_NOT_AVAILABLE.exception(message);
+  }
+
+  /** Stops counting the groups that the coordinator has unloaded. */
+  void removeIf(Predicate<String> unloaded) {
+    groups.keySet().stream().filter(unloaded).toList().forEach(this::remove);
+  }
+
+  private void count(CoordinatorRecord record) {
+    ApiMessage value = record.value() == null ? null : record.value().message();
+    if (record.key() instanceof OffsetCommitKey key) {
+      countOffset(key, (OffsetCommitValue) value);
+    } else if (record.key() instanceof GroupMetadataKey key) {
+      countGroup(key.group(), value != null);
+    } else if (record.key() instanceof ConsumerGroupMetadataKey key) {
+      countGroup(key.groupId(), value != null);
+    }
+  }
+
+  /** A group that changes its protocol gets a tombstone too, but keeps its offsets. */
+  private void countGroup(String groupId, boolean exists) {
+    Map<String, TopicOffsets> topics = add(groupId);
+    if (!exists && topics.isEmpty()) {
+      remove(groupId);
+    }
+  }
+
+  private void countOffset(OffsetCommitKey key, @Nullable OffsetCommitValue value) {
+    if (key.partition() < 0 || (value == null && !groups.containsKey(key.group()))) {
+      return;
+    }
+    Map<String, TopicOffsets> topics = add(key.group());
+    TopicOffsets offsets = topics.computeIfAbsent(key.topic(), topic -> new TopicOffsets());
+    usedBytes -= offsets.bytes();
+    offsets.partitions.set(key.partition(), value != null);
+    if (value != null) {
+      offsets.metadataLength = Math.max(offsets.metadataLength, value.metadata().length());
+    } else if (offsets.partitions.isEmpty()) {
+      topics.remove(key.topic());
+    }
+    usedBytes += offsets.bytes();
+  }
+
+  private Map<String, TopicOffsets> add(String groupId) {
+    return groups.computeIfAbsent(
+        groupId,
+        id -> {
+          usedBytes += GROUP_BYTES + id.length();
+          return new HashMap<>(2);
+        });
+  }
+
+  private void remove(String groupId) {
+    Map<String, TopicOffsets> topics = requireNonNull(groups.remove(groupId));
+    usedBytes -=
+        GROUP_BYTES
+            + groupId.length()
+            + topics.values().stream().mapToLong(TopicOffsets::bytes).sum();
+  }
+}
