@@ -18,6 +18,7 @@ public final class StoredRecords {
    * A record.
    *
    * @param control whether a coordinator wrote it, as the end of a transaction
+   * @param sequence null unless an idempotent producer wrote it
    */
   public record Stored(
       long offset,
@@ -26,7 +27,11 @@ public final class StoredRecords {
       @Nullable ByteBuffer key,
       @Nullable ByteBuffer value,
       List<StoredHeader> headers,
-      boolean control) {}
+      boolean control,
+      @Nullable ProducerSequence sequence) {}
+
+  /** Identifies a record of an idempotent producer within a partition, across retries. */
+  public record ProducerSequence(long producerId, short producerEpoch, int sequence) {}
 
   /** A header of a record. */
   public record StoredHeader(String key, @Nullable ByteBuffer value) {}
@@ -56,7 +61,10 @@ public final class StoredRecords {
         copy(record.key()),
         copy(record.value()),
         headers,
-        batch.isControlBatch());
+        batch.isControlBatch(),
+        record.sequence() < 0
+            ? null
+            : new ProducerSequence(batch.producerId(), batch.producerEpoch(), record.sequence()));
   }
 
   private static @Nullable ByteBuffer wrapped(byte @Nullable [] bytes) {
@@ -65,5 +73,14 @@ public final class StoredRecords {
 
   private static @Nullable ByteBuffer copy(@Nullable ByteBuffer from) {
     return from == null ? null : ByteBuffer.allocate(from.remaining()).put(from.duplicate()).flip();
+  }
+
+  /** The offset after the last whole batch, which compaction may have emptied; -1 without one. */
+  public static long nextOffset(ByteBuffer batches) {
+    long next = -1;
+    for (MutableRecordBatch batch : MemoryRecords.readableRecords(batches).batches()) {
+      next = batch.nextOffset();
+    }
+    return next;
   }
 }

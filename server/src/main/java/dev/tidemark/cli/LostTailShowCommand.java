@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -52,8 +53,16 @@ final class LostTailShowCommand extends AdminCommand {
                   + " moved away nobody can tell any more: drop the entry");
     }
     List<Stored> records = StoredRecords.of(LostTailCalls.read(broker, id));
+    ResentRecords resent =
+        ResentRecords.find(admin, new TopicPartition(id.topic(), id.partition()), records);
     output.print(
-        records.stream().map(LostTailShowCommand::document).toList(), () -> printText(records));
+        records.stream().map(record -> document(record, resent)).toList(),
+        () -> printText(records, resent));
+    if (resent.count() > 0) {
+      System.err.printf(
+          "Resent by their producer and in the log: %d of %d records. Do not write those again.%n",
+          resent.count(), entry.records());
+    }
     long notKept = entry.records() - records.size();
     if (notKept > 0) {
       System.err.println(
@@ -79,11 +88,12 @@ final class LostTailShowCommand extends AdminCommand {
             + "; 'tidemark lost-tail list' shows those there are");
   }
 
-  private static void printText(List<Stored> records) {
+  private static void printText(List<Stored> records, ResentRecords resent) {
     TextTable table = new TextTable("OFFSET", "EPOCH", "TIMESTAMP", "KEY", "VALUE");
     for (Stored record : records) {
+      Long resentAt = resent.offsetOf(record);
       table.add(
-          record.offset(),
+          record.offset() + (resentAt == null ? "" : " (resent at " + resentAt + ")"),
           record.leaderEpoch(),
           Instant.ofEpochMilli(record.timestampMs()),
           record.control() ? null : text(record.key()),
@@ -96,7 +106,7 @@ final class LostTailShowCommand extends AdminCommand {
     return bytes == null ? null : UTF_8.decode(bytes.duplicate()).toString();
   }
 
-  private static Map<String, @Nullable Object> document(Stored record) {
+  private static Map<String, @Nullable Object> document(Stored record, ResentRecords resent) {
     Map<String, @Nullable Object> document = new LinkedHashMap<>();
     document.put("offset", record.offset());
     document.put("leaderEpoch", record.leaderEpoch());
@@ -112,6 +122,7 @@ final class LostTailShowCommand extends AdminCommand {
       headers.add(one);
     }
     document.put("headers", headers);
+    document.put("resentAt", resent.offsetOf(record));
     return document;
   }
 

@@ -5,6 +5,13 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.requests.RequestUtils;
+import org.apache.kafka.common.requests.ResponseHeader;
 
 /** One request to a broker over a connection of its own, for what Kafka's client has no call. */
 public final class LoneCall {
@@ -35,6 +42,26 @@ public final class LoneCall {
       byte[] told = new byte[bytes];
       in.readFully(told);
       return ByteBuffer.wrap(told);
+    }
+  }
+
+  /** Sends a request in this version and parses its response. */
+  public static ApiMessage call(String host, int port, ApiMessage request, int version)
+      throws IOException {
+    ApiKeys api = ApiKeys.forId(request.apiKey());
+    RequestHeader header = new RequestHeader(api, (short) version, "tidemark-cli", 0);
+    ByteBuffer body =
+        RequestUtils.serialize(header.data(), header.headerVersion(), request, (short) version);
+    ByteBuffer frame =
+        ByteBuffer.allocate(Integer.BYTES + body.remaining()).putInt(body.remaining()).put(body);
+    ByteBuffer response = send(host, port, frame.flip());
+    try {
+      ResponseHeader unused =
+          ResponseHeader.parse(response, api.responseHeaderVersion((short) version));
+      return AbstractResponse.parseResponse(api, new ByteBufferAccessor(response), (short) version)
+          .data();
+    } catch (RuntimeException e) {
+      throw new IOException("its response is no " + api.name + " response", e);
     }
   }
 }

@@ -3,6 +3,10 @@ package dev.tidemark.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.tidemark.broker.settings.HostPort;
+import dev.tidemark.server.LoneCall;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +17,13 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 
@@ -59,10 +70,33 @@ class LostTailIT {
     cluster.awaitInSync(TOPIC);
     produce(cluster, "all", 0, SAFE);
     cluster.node(2).freeze();
-    produce(cluster, "1", SAFE, AT_RISK);
+    produce(cluster, "1", SAFE, AT_RISK - 1);
+    produceLastIdempotently(cluster.node(1), 1);
     cluster.node(1).kill();
     cluster.node(2).thaw();
     cluster.awaitLeader(TOPIC, 2);
+  }
+
+  /** Sends the same batch each time, as a retry does. */
+  private static void produceLastIdempotently(NodeUnderTest leader, int acks) throws IOException {
+    SimpleRecord record =
+        new SimpleRecord(
+            System.currentTimeMillis(),
+            ("v" + (SAFE + AT_RISK - 1)).getBytes(StandardCharsets.UTF_8));
+    MemoryRecords batch =
+        MemoryRecords.withIdempotentRecords(Compression.NONE, 7, (short) 0, 0, record);
+    ProduceRequestData request =
+        new ProduceRequestData().setAcks((short) acks).setTimeoutMs(10_000);
+    request
+        .topicData()
+        .add(
+            new TopicProduceData()
+                .setName(TOPIC)
+                .setPartitionData(List.of(new PartitionProduceData().setRecords(batch))));
+    HostPort address = HostPort.parse(leader.bootstrap());
+    var response = (ProduceResponseData) LoneCall.call(address.host(), address.port(), request, 9);
+    assertThat(response.responses().iterator().next().partitionResponses().get(0).errorCode())
+        .isZero();
   }
 
   private static long end(NodeCluster cluster) throws Exception {
@@ -114,6 +148,12 @@ class LostTailIT {
           .first()
           .asString()
           .matches(kept + " +\\d+ +\\S+Z +- +v" + kept);
+
+      produceLastIdempotently(cluster.node(2), -1);
+      assertThat(cluster.json("lost-tail", "show", id))
+          .filteredOn(record -> record.hasNonNull("resentAt"))
+          .extracting(record -> record.get("offset") + " at " + record.get("resentAt"))
+          .containsExactly((all - 1) + " at " + kept);
 
       assertThat(cluster.run("lost-tail", "drop", id).requireSuccess().out())
           .isEqualTo("Dropped " + id + ".\n");

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Fetch requests that name a replica but do not come from it. */
 class FollowerIdentityTest {
-  private static FetchResponseData fetchAsReplicaTwo(ReplicaStage stage, int port) {
+  private static FetchResponseData fetchAsReplicaTwo(ReplicaStage stage) {
     FetchRequestData request =
         new FetchRequestData()
             .setSessionEpoch(0)
@@ -32,7 +32,8 @@ class FollowerIdentityTest {
             new FetchTopic()
                 .setTopicId(stage.replica(1).log().id().topicId())
                 .setPartitions(List.of(new FetchPartition())));
-    SimulatedCluster.Sent sent = stage.cluster.send(1, port, ApiKeys.FETCH, 15, request);
+    SimulatedCluster.Sent sent =
+        stage.cluster.send(1, ClusterNode.PORT, ApiKeys.FETCH, 15, request);
     stage.await("the response", () -> !sent.isPending());
     return (FetchResponseData) sent.answer();
   }
@@ -40,7 +41,7 @@ class FollowerIdentityTest {
   @Test
   void aWrongBrokerEpochDoesNotLockTheRegisteredFollowerOut() throws IOException {
     ReplicaStage stage = new ReplicaStage(StagePlan.of(2, 2));
-    assertThat(fetchAsReplicaTwo(stage, ClusterNode.PORT)).isNotNull();
+    assertThat(fetchAsReplicaTwo(stage)).isNotNull();
 
     Write write =
         stage

@@ -156,6 +156,7 @@ public final class Writer {
   private final class Lane {
     private final int partition;
     private final ArrayDeque<Batch> batches = new ArrayDeque<>();
+    private @Nullable Batch firstBatch;
     private int sequence;
     private boolean waits;
     private boolean idle = true;
@@ -174,7 +175,12 @@ public final class Writer {
     /** Writes one more, or several at once. */
     private void next() {
       boolean more = !stopping && !failed && partition != left;
-      while (more && batchesLeft > 0 && batches.size() < MAX_IN_FLIGHT) {
+      // While the first batch is open, one slot is kept for a batch that overtakes it.
+      Batch first = batches.peek() == firstBatch ? firstBatch : null;
+      if (more && first != null && batches.size() < MAX_IN_FLIGHT && isAtFormerLeader(first)) {
+        batches.add(newBatch());
+      }
+      while (more && batchesLeft > 0 && batches.size() < MAX_IN_FLIGHT - (first == null ? 0 : 1)) {
         batchesLeft--;
         batches.add(newBatch());
         more = client.randomness().chance(PERCENT_BURST);
@@ -189,6 +195,12 @@ public final class Writer {
       }
     }
 
+    private boolean isAtFormerLeader(Batch batch) {
+      client.refresh();
+      Integer leader = client.leaderOf(partition);
+      return batch.isUnderWay && leader != null && leader != batch.sentTo;
+    }
+
     private Batch newBatch() {
       int count = 1 + client.randomness().nextInt(MAX_RECORDS);
       List<String> keys = new ArrayList<>();
@@ -201,10 +213,15 @@ public final class Writer {
       }
       int first = sequence;
       sequence += count;
-      return new Batch(
-          keys,
-          MemoryRecords.withIdempotentRecords(
-              Compression.NONE, producerId, producerEpoch, first, records));
+      Batch batch =
+          new Batch(
+              keys,
+              MemoryRecords.withIdempotentRecords(
+                  Compression.NONE, producerId, producerEpoch, first, records));
+      if (first == 0) {
+        firstBatch = batch;
+      }
+      return batch;
     }
 
     /** Sends what is not under way, in order; what must wait holds up what follows. */

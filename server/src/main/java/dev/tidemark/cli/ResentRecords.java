@@ -1,0 +1,128 @@
+package dev.tidemark.cli;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.protocol.FetchedPartitionData;
+import dev.tidemark.protocol.StoredRecords;
+import dev.tidemark.protocol.StoredRecords.ProducerSequence;
+import dev.tidemark.protocol.StoredRecords.Stored;
+import dev.tidemark.server.LoneCall;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the records of a lost tail that their idempotent producer sent again to a later leader. */
+final class ResentRecords {
+  private static final int FETCH_VERSION = 12;
+  private static final int FETCH_BYTES = 1 << 20;
+
+  /** Retries arrive soon after the election, so they are near the start of the search. */
+  private static final int MAX_FETCHES = 256;
+
+  private final Set<ProducerSequence> wanted = new HashSet<>();
+  private final Map<ProducerSequence, Long> found = new HashMap<>();
+
+  private ResentRecords() {}
+
+  /**
+   * Searches the partition's committed records. Says on standard error if the search is incomplete.
+   */
+  static ResentRecords find(Admin admin, TopicPartition partition, List<Stored> lost)
+      throws InterruptedException {
+    ResentRecords resent = new ResentRecords();
+    for (Stored record : lost) {
+      if (record.sequence() != null) {
+        resent.wanted.add(record.sequence());
+      }
+    }
+    try {
+      if (!resent.wanted.isEmpty()) {
+        resent.search(leader(admin, partition), partition, lost.get(0).offset());
+      }
+    } catch (IOException | CommandFailure e) {
+      System.err.println("Unmarked records may have been resent too: " + e.getMessage());
+    }
+    return resent;
+  }
+
+  /** The offset at which the log holds this record now; null if it was not found. */
+  @Nullable Long offsetOf(Stored record) {
+    return found.get(record.sequence());
+  }
+
+  int count() {
+    return found.size();
+  }
+
+  private static Node leader(Admin admin, TopicPartition partition)
+      throws CommandFailure, InterruptedException {
+    TopicDescription topic =
+        requireNonNull(
+            AdminCommand.await(admin.describeTopics(List.of(partition.topic())).allTopicNames())
+                .get(partition.topic()));
+    Node leader = topic.partitions().get(partition.partition()).leader();
+    if (leader == null || leader.isEmpty()) {
+      throw CommandFailure.failed(partition + " has no leader.");
+    }
+    return leader;
+  }
+
+  private void search(Node leader, TopicPartition partition, long startOffset) throws IOException {
+    long offset = startOffset;
+    for (int fetches = 0; !wanted.isEmpty(); fetches++) {
+      if (fetches == MAX_FETCHES) {
+        throw new IOException("the search stopped at offset " + offset + ".");
+      }
+      ByteBuffer batches = fetch(leader, partition, offset);
+      if (batches == null) {
+        return;
+      }
+      for (Stored record : StoredRecords.of(batches)) {
+        if (wanted.remove(record.sequence())) {
+          found.put(record.sequence(), record.offset());
+        }
+      }
+      offset = StoredRecords.nextOffset(batches);
+    }
+  }
+
+  private static @Nullable ByteBuffer fetch(Node leader, TopicPartition partition, long offset)
+      throws IOException {
+    FetchPartition position =
+        new FetchPartition()
+            .setPartition(partition.partition())
+            .setFetchOffset(offset)
+            .setPartitionMaxBytes(FETCH_BYTES);
+    FetchRequestData request = new FetchRequestData();
+    request
+        .topics()
+        .add(new FetchTopic().setTopic(partition.topic()).setPartitions(List.of(position)));
+    FetchResponseData response =
+        (FetchResponseData) LoneCall.call(leader.host(), leader.port(), request, FETCH_VERSION);
+    PartitionData data =
+        response.responses().isEmpty()
+            ? new PartitionData().setErrorCode(response.errorCode())
+            : response.responses().get(0).partitions().get(0);
+    if (data.errorCode() != Errors.NONE.code()) {
+      throw new IOException(
+          "reading %s at offset %d failed with %s."
+              .formatted(partition, offset, Errors.forCode(data.errorCode())));
+    }
+    return FetchedPartitionData.recordsOf(data);
+  }
+}
