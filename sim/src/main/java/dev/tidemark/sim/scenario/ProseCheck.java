@@ -7,7 +7,7 @@ final class ProseCheck {
 
   /** Takes the prose lines of one file in order; throws {@link Mistake}. */
   void check(int number, String line) {
-    String text = line.replace('\u00a0', ' ').strip();
+    String text = line.strip();
     if (text.startsWith("```") || text.startsWith("~~~")) {
       inCodeFence = !inCodeFence;
     } else if (!text.isEmpty() && !text.startsWith("#")) {

@@ -47,7 +47,8 @@ public final class Scenario {
     int number = 0;
     ProseCheck prose = new ProseCheck();
     for (String saved : text.split("\n", -1)) {
-      String line = saved.stripTrailing();
+      String line = saved.replace('\u00a0', ' ').stripTrailing(); // as pasted from a web page
+
       number++;
       try {
         if (line.startsWith(PICTURE)) {

@@ -93,6 +93,7 @@ class ScenarioCommandTest {
             text.replace("\n", "    \n").getBytes(UTF_8),
             text.replace("\n", "\n\n").getBytes(UTF_8),
             ("\uFEFF" + text).getBytes(UTF_8),
+            text.replace(" ", "\u00a0").getBytes(UTF_8),
             text.getBytes(ISO_8859_1))) {
       Files.write(story, saved);
       told.getBuffer().setLength(0);
