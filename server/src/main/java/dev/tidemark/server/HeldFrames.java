@@ -13,8 +13,8 @@ import java.util.function.BooleanSupplier;
  * every half second and ends those that keep it for nothing:
  *
  * <ul>
- *   <li>a frame must arrive at a pace at which it is whole in {@link #WHOLE_WITHIN_S} seconds, and
- *       no slower than {@link #SLOWEST_BYTES_PER_S};
+ *   <li>a frame must be whole in {@link #WHOLE_WITHIN_S} seconds and keep arriving at a minimum
+ *       rate. What arrives faster pays for a pause of up to {@link #MAX_PAUSE_MS};
  *   <li>of frames that wait, one must be done with in {@link #DONE_WITHIN_MS}.
  * </ul>
  *
@@ -23,6 +23,14 @@ import java.util.function.BooleanSupplier;
 final class HeldFrames {
   static final int LOOK_EVERY_MS = 500;
   static final int WHOLE_WITHIN_S = 30;
+  static final int MAX_PAUSE_MS = 5_000;
+
+  /**
+   * The most that is required. Kafka's Java client starts a large request far below its average
+   * rate.
+   */
+  static final int SUFFICIENT_BYTES_PER_S = 256 << 10;
+
   static final int SLOWEST_BYTES_PER_S = 16 << 10;
   static final int DONE_WITHIN_MS = 30_000;
 
@@ -115,12 +123,16 @@ final class HeldFrames {
     private long receivedBytes;
     private long doneFrames;
     private long doneMs;
+    private long receivingMs;
+    private long creditBytes;
 
     boolean isStuck(Holder connection, long nowMs, long currentPressure) {
       boolean isFirstLook = pressure != currentPressure;
       boolean stuck = !isFirstLook && isBehind(connection, nowMs);
       if (isFirstLook || connection.doneFrames() != doneFrames) {
         doneMs = nowMs;
+        receivingMs = 0;
+        creditBytes = 0;
       }
       pressure = currentPressure;
       lookedMs = nowMs;
@@ -135,10 +147,17 @@ final class HeldFrames {
       }
       if (connection.isReceivingFrame()) {
         long bytesPerS =
-            Math.max(SLOWEST_BYTES_PER_S, connection.unfinishedFrameBytes() / WHOLE_WITHIN_S);
+            Math.max(
+                SLOWEST_BYTES_PER_S,
+                Math.min(
+                    SUFFICIENT_BYTES_PER_S, connection.unfinishedFrameBytes() / WHOLE_WITHIN_S));
         // A look that comes late was held up on this side, and the peer with it.
         long elapsedMs = Math.min(nowMs - lookedMs, LOOK_EVERY_MS);
-        return connection.receivedBytes() - receivedBytes < bytesPerS * elapsedMs / 1000;
+        long surplusBytes =
+            connection.receivedBytes() - receivedBytes - bytesPerS * elapsedMs / 1000;
+        creditBytes = Math.min(creditBytes + surplusBytes, bytesPerS * MAX_PAUSE_MS / 1000);
+        receivingMs += elapsedMs;
+        return creditBytes < 0 || receivingMs > WHOLE_WITHIN_S * 1000L;
       }
       return nowMs - doneMs >= DONE_WITHIN_MS;
     }

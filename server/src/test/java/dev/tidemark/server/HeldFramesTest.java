@@ -40,15 +40,28 @@ class HeldFramesTest {
   }
 
   @Test
-  void aFrameMustComeAtAPaceAtWhichItIsWholeInThirtySeconds() {
-    peer.unfinished = 30 * MIB;
+  void aLargeFrameMayStartSlowlyButMustBeWholeInThirtySeconds() {
+    peer.unfinished = 95 * MIB;
     pressure();
-    for (int i = 0; i < 100; i++) {
-      peer.received += MIB / 2;
+    for (int i = 0; i < 60; i++) {
+      peer.received += MIB / 4;
       look();
     }
     assertThat(peer.ended).isFalse();
-    peer.received += MIB / 2 - 1;
+    peer.received += MIB;
+    look();
+    assertThat(peer.ended).isTrue();
+  }
+
+  @Test
+  void progressPaysForAPauseOfAtMostFiveSeconds() {
+    peer.unfinished = 95 * MIB;
+    pressure();
+    peer.received += 50 * MIB;
+    for (int i = 0; i <= 10; i++) {
+      look();
+    }
+    assertThat(peer.ended).isFalse();
     look();
     assertThat(peer.ended).isTrue();
   }
