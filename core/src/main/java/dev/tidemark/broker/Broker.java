@@ -228,13 +228,14 @@ public final class Broker {
             advertised,
             settings.rack(),
             identities.stream().map(FolderIdentity::directoryId).toList(),
-            folders.stream()
-                .allMatch(
-                    folder -> folder.cleanStop() || (!cluster.isAlone() && folder.isSameBoot())));
+            folders.stream().allMatch(DataFolder::cleanStop));
     if (cluster.isAlone()) {
       registerAlone(incarnation, folders, first.clusterId(), outcome);
     } else {
-      data.execute(() -> join(incarnation, folders, first.clusterId(), outcome));
+      PreviousIncarnation previous =
+          new PreviousIncarnation(
+              folders, controlSide.controller().quorumState().logEndOffset(), settings);
+      data.execute(() -> join(incarnation, previous, first.clusterId(), outcome));
     }
   }
 
@@ -267,9 +268,12 @@ public final class Broker {
   }
 
   private void join(
-      BrokerIncarnation incarnation, List<DataFolder> folders, String clusterId, Outcome outcome) {
+      BrokerIncarnation incarnation,
+      PreviousIncarnation previous,
+      String clusterId,
+      Outcome outcome) {
     view.keepDeletions();
-    Joining joining = new Joining(folders, clusterId, outcome);
+    Joining joining = new Joining(previous.folders(), clusterId, outcome);
     Membership joined =
         new Membership(
             settings,
@@ -283,6 +287,7 @@ public final class Broker {
             dialer,
             joining);
     membership = joined;
+    joined.life().history(previous);
     joined.life().start();
   }
 
@@ -323,15 +328,16 @@ public final class Broker {
       Outcome outcome) {
     ControllerCalls calls = access.here();
     Replication replication = replication();
+    LedPartitionCalls partitionCalls = partitionCalls(calls);
     HostedLogs hosted =
         new HostedLogs(
             settings.nodeId(),
             data,
-            folders,
+            new DataFolderSet(folders, folders.size() < settings.logDirs().size()),
             partitions,
             topicConfigs,
             view,
-            partitionCalls(calls),
+            partitionCalls,
             replication,
             new DiskOwner());
     calls.onStorageFailure(hosted::suspectMetadataFolder);
@@ -347,6 +353,10 @@ public final class Broker {
     partitions.serveWhile(lease::isHeld);
     view.addListener(hosted);
     view.addListener(lease); // after the roles have changed
+    Runnable whenLoaded =
+        joined == null
+            ? () -> {}
+            : joined.watchReplicas(hosted, partitions, topicConfigs, partitionCalls);
     Checkpoints known = new Checkpoints(partitions, hosted, bootId);
     checkpoints = known;
     Maintenance started =
@@ -378,6 +388,7 @@ public final class Broker {
                     lease));
             started.start();
             compacting.start();
+            whenLoaded.run();
             whenOpen.run();
           } catch (RuntimeException e) {
             outcome.onFailed(e);
@@ -476,7 +487,10 @@ public final class Broker {
           open.add(partition.log());
         });
     // The logs change hands, so the shard must have heard of the end of each sync before.
-    CleanStop closing = new CleanStop(data, partitions, hosted, known, () -> stopControl(outcome));
+    long brokerEpoch =
+        membership == null ? BrokerEpochFiles.NO_EPOCH : membership.life().brokerEpoch();
+    CleanStop closing =
+        new CleanStop(data, partitions, hosted, known, brokerEpoch, () -> stopControl(outcome));
     hosted.afterSyncs(() -> closing.close(open, unclean));
   }
 

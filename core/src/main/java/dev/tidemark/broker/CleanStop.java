@@ -15,11 +15,18 @@ final class CleanStop {
   private final Partitions partitions;
   private final HostedLogs hosted;
   private final Checkpoints known;
+  private final long brokerEpoch;
   private final Runnable done;
 
   /** {@code done} runs in the end, on the data shard, also when something could not be closed. */
   CleanStop(
-      Shard data, Partitions partitions, HostedLogs hosted, Checkpoints known, Runnable done) {
+      Shard data,
+      Partitions partitions,
+      HostedLogs hosted,
+      Checkpoints known,
+      long brokerEpoch,
+      Runnable done) {
+    this.brokerEpoch = brokerEpoch;
     this.data = data;
     this.partitions = partitions;
     this.hosted = hosted;
@@ -73,11 +80,11 @@ final class CleanStop {
   }
 
   /** One folder that fails keeps no other from being marked. */
-  private static void markClean(List<DataFolder> folders) throws IOException {
+  private void markClean(List<DataFolder> folders) throws IOException {
     IOException failure = null;
     for (DataFolder folder : folders) {
       try {
-        DataFolder.writeCleanMarker(folder.directory());
+        BrokerEpochFiles.writeCleanMarker(folder.directory(), brokerEpoch);
       } catch (IOException e) {
         failure = e;
       }

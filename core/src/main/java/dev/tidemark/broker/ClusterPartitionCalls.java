@@ -11,8 +11,11 @@ import dev.tidemark.protocol.PeerConnection;
 import dev.tidemark.protocol.RenewedLeadership;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.NetworkException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
@@ -63,7 +66,7 @@ final class ClusterPartitionCalls implements LedPartitionCalls, MetadataListener
     view.addListener(this);
   }
 
-  /** Its reply is the epoch in which somebody leads next; that need not be this broker. */
+  /** Its reply is the next leader epoch, in which another broker may lead, or none. */
   @Override
   public void renew(LogId id, Reply<Integer> reply) {
     PartitionRegistration state = state(id);
@@ -79,7 +82,7 @@ final class ClusterPartitionCalls implements LedPartitionCalls, MetadataListener
         reply::fail,
         new Accepted(
             id,
-            now -> now.leaderEpoch > before && now.hasLeader(),
+            now -> now.leaderEpoch > before,
             now -> {
               if (now == null) {
                 reply.fail(gone(id));
@@ -90,18 +93,42 @@ final class ClusterPartitionCalls implements LedPartitionCalls, MetadataListener
   }
 
   @Override
-  public void withdraw(LogId id, Runnable whenAnswered) {
-    AlterPartitionRequestData request = renewal(id, requireNonNull(state(id)));
-    request.topics().get(0).partitions().get(0).setNewIsrWithEpochs(List.of());
-    send(
+  public void withdraw(Map<LogId, Integer> fetchedEpochs, Consumer<List<LogId>> whenAnswered) {
+    List<LogId> ids = List.copyOf(fetchedEpochs.keySet());
+    AlterPartitionRequestData request =
+        new AlterPartitionRequestData().setBrokerId(nodeId).setBrokerEpoch(ownEpoch.getAsLong());
+    fetchedEpochs.forEach(
+        (id, epoch) -> {
+          AlterPartitionRequestData.TopicData topic =
+              renewal(id, requireNonNull(state(id))).topics().get(0);
+          topic.partitions().get(0).setLeaderEpoch(epoch).setNewIsrWithEpochs(List.of());
+          request.topics().add(topic);
+        });
+    channel.send(
         ApiKeys.ALTER_PARTITION,
         request,
-        response -> errorOf((AlterPartitionResponseData) response),
-        cause -> {
-          LOG.debug("{} is not withdrawn yet: {}", id, cause.getMessage());
-          whenAnswered.run();
-        },
-        new Accepted(id, now -> true, now -> whenAnswered.run()));
+        TIMEOUT_MS,
+        new PeerConnection.Answer() {
+          @Override
+          public void onResponse(ApiMessage response) {
+            whenAnswered.accept(irreplaceable(ids, (AlterPartitionResponseData) response));
+          }
+
+          @Override
+          public void onFailed(PeerConnection.Failure failure) {
+            LOG.debug("{} replicas are not withdrawn yet: {}", ids.size(), failure);
+            whenAnswered.accept(List.of());
+          }
+        });
+  }
+
+  /** The response has one topic entry per replica, in the order of the request. */
+  private static List<LogId> irreplaceable(List<LogId> ids, AlterPartitionResponseData response) {
+    short noOtherLeader = Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE.code();
+    return IntStream.range(0, response.topics().size())
+        .filter(i -> response.topics().get(i).partitions().get(0).errorCode() == noOtherLeader)
+        .mapToObj(ids::get)
+        .toList();
   }
 
   private AlterPartitionRequestData renewal(LogId id, PartitionRegistration state) {

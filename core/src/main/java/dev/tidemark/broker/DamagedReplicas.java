@@ -4,54 +4,79 @@ import dev.tidemark.env.Probe;
 import dev.tidemark.env.Timers;
 import dev.tidemark.log.LogId;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.apache.kafka.common.DirectoryId;
 import org.apache.kafka.metadata.PartitionRegistration;
-import org.apache.kafka.metadata.Replicas;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replicas that a start found damaged or missing, until each is copied anew from its leader
+ * Replicas that are damaged or missing, until each is copied anew from its leader
  * (docs/decisions/0020-a-damaged-replica-is-copied-anew.md). Owned by the data shard.
  *
- * <p>A replica begins anew only while another broker leads and this one is neither in sync nor
- * eligible. No leader can propose it meanwhile, for in this run it has never fetched. One that the
- * metadata still count asks to be taken out first. The last one that may lead is left as it is,
- * offline: its files are the best there is.
+ * <p>A replica begins anew only while another broker leads and {@link ReplicaWithdrawals} has taken
+ * it out of ISR and ELR. Until then its files may be the best there are.
  */
 final class DamagedReplicas {
   private static final Logger LOG = LoggerFactory.getLogger(DamagedReplicas.class);
   private static final long LOOK_MS = 500;
 
-  /** Each takes syncs on the data shard, or a request that proposals of ISRs wait behind. */
+  /** Each takes syncs on the data shard. */
   private static final int AT_ONCE = 8;
 
-  private final int nodeId;
   private final Timers timers;
   private final HostedLogs logs;
   private final Partitions partitions;
-  private final LedPartitionCalls calls;
+  private final ReplicaWithdrawals withdrawals;
   private final Set<LogId> damaged = new LinkedHashSet<>();
-  private int withdrawing;
+
+  /** Those whose log directory was removed from {@code log.dirs}. They may be intact there. */
+  private final Set<LogId> detached = new HashSet<>();
+
+  private boolean isScheduled;
 
   DamagedReplicas(
-      int nodeId, Timers timers, HostedLogs logs, Partitions partitions, LedPartitionCalls calls) {
-    this.nodeId = nodeId;
+      Timers timers, HostedLogs logs, Partitions partitions, ReplicaWithdrawals withdrawals) {
     this.timers = timers;
     this.logs = logs;
     this.partitions = partitions;
-    this.calls = calls;
+    this.withdrawals = withdrawals;
   }
 
-  /** The start has taken it offline. */
+  /** It is offline because its files are damaged or gone. */
   void add(LogId id) {
     damaged.add(id);
+    schedule();
+  }
+
+  /** It is offline because its log directory is no longer configured. */
+  void addDetached(LogId id) {
+    detached.add(id);
+    add(id);
+  }
+
+  boolean isDamaged(LogId id) {
+    return damaged.contains(id) && !detached.contains(id);
+  }
+
+  private void schedule() {
+    if (!isScheduled) {
+      isScheduled = true;
+      timers.schedule(
+          LOOK_MS,
+          () -> {
+            isScheduled = false;
+            repair();
+          });
+    }
   }
 
   /** It is deleted, or others have it now. */
   void forget(LogId id) {
+    detached.remove(id);
     damaged.remove(id);
   }
 
@@ -60,25 +85,17 @@ final class DamagedReplicas {
     if (!logs.isOpen() || damaged.isEmpty()) {
       return;
     }
-    for (LogId id : damaged.stream().limit(AT_ONCE - withdrawing).toList()) {
+    for (LogId id : damaged.stream().limit(AT_ONCE).toList()) {
       damaged.remove(id);
       damaged.add(id); // the others come first next time
       repair(id);
     }
-    timers.schedule(LOOK_MS, this::repair);
+    schedule();
   }
 
   private void repair(LogId id) {
     PartitionRegistration state = logs.roles().state(id);
-    if (state == null) {
-      return;
-    }
-    if (Replicas.contains(state.isr, nodeId) || Replicas.contains(state.elr, nodeId)) {
-      if (state.replicas.length > 1) {
-        withdrawing++;
-        calls.withdraw(id, () -> withdrawing--);
-      }
-    } else if (state.hasLeader()) {
+    if (state != null && state.hasLeader() && withdrawals.isWithdrawn(id)) {
       beginAnew(id, state);
     }
   }
@@ -102,6 +119,6 @@ final class DamagedReplicas {
     LOG.warn("{} is copied anew from its leader, broker {}", id, state.leader);
     damaged.remove(id);
     partitions.removeOffline(id);
-    logs.makeAnew(id, state);
+    logs.makeAnew(id, detached.remove(id) ? DirectoryId.UNASSIGNED : logs.roles().directory(state));
   }
 }

@@ -8,7 +8,6 @@ import dev.tidemark.log.LogOpening;
 import dev.tidemark.log.OffsetCheckpoint;
 import dev.tidemark.log.TailCopy;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -29,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 final class DataFolder {
   private static final Logger LOG = LoggerFactory.getLogger(DataFolder.class);
-  private static final String CLEAN_MARKER = ".kafka_cleanshutdown";
+
   private static final String DELETED_SUFFIX = "-delete";
   private static final String STRAY_SUFFIX = "-stray";
   private static final String DAMAGED_SUFFIX = "-damaged";
@@ -50,6 +49,8 @@ final class DataFolder {
 
   private final Set<String> takenBack = new TreeSet<>();
   private List<String> lostTailFolders = List.of();
+  private BrokerEpochFiles.Stored storedEpoch = BrokerEpochFiles.UNTRUSTED;
+  private boolean isNew;
 
   private DataFolder(
       Directory directory,
@@ -98,14 +99,19 @@ final class DataFolder {
     for (String name : lostTails) {
       LostTailFolder.deleteRest(directory, name);
     }
-    boolean clean = directory.exists(CLEAN_MARKER);
+    boolean clean = directory.exists(BrokerEpochFiles.CLEAN_MARKER);
     boolean sameBoot = !bootId.isEmpty() && bootId.equals(known.bootId());
     DataFolder folder =
         new DataFolder(directory, directoryId, partitionFolders, copies, clean, known, sameBoot);
     folder.strays.addAll(strays);
     folder.lostTailFolders = lostTails;
+    folder.isNew = !clean && !directory.exists(KnownOffsets.FILE);
+    // Without a checkpoint nothing would show that a log is missing or shortened.
+    if (clean || !known.bootId().isEmpty()) {
+      folder.storedEpoch = BrokerEpochFiles.read(directory);
+    }
     if (clean) {
-      directory.delete(CLEAN_MARKER);
+      directory.delete(BrokerEpochFiles.CLEAN_MARKER);
       directory.sync();
     }
     return folder;
@@ -149,6 +155,16 @@ final class DataFolder {
   /** Its identity wherever it is mounted. */
   Uuid directoryId() {
     return directoryId;
+  }
+
+  /** Whether this is the first start since it was formatted. */
+  boolean isNew() {
+    return isNew;
+  }
+
+  /** The incarnation of the broker that last used it. */
+  BrokerEpochFiles.Stored storedEpoch() {
+    return storedEpoch;
   }
 
   boolean cleanStop() {
@@ -213,7 +229,7 @@ final class DataFolder {
     KnownOffsets.Entry entry = known.of(id);
     if (!holds(id) && entry != null && (cleanStop || sameBoot || entry.recoveryPoint() > 0)) {
       throw new CorruptLog(
-          "%s/%s is missing, though it was there before. Unless another replica leads, from which it is copied anew: restore it from a copy and restart, or delete the topic"
+          "%s/%s is missing, though it was there before. Unless another replica leads, from which it is copied anew: restore it from a copy and restart"
               .formatted(directory.path(), id.folderName()));
     }
   }
@@ -394,11 +410,5 @@ final class DataFolder {
     OffsetCheckpoint.write(directory, OffsetCheckpoint.RECOVERY_POINTS, recoveryPoints);
     OffsetCheckpoint.write(directory, OffsetCheckpoint.LOG_START_OFFSETS, logStartOffsets);
     OffsetCheckpoint.write(directory, OffsetCheckpoint.HIGH_WATERMARKS, highWatermarks);
-  }
-
-  /** Marks a stop after which nothing has to be checked. */
-  static void writeCleanMarker(Directory directory) throws IOException {
-    directory.writeAtomically(
-        CLEAN_MARKER, "{\"version\":0,\"brokerEpoch\":-1}".getBytes(StandardCharsets.UTF_8));
   }
 }

@@ -18,8 +18,22 @@ final class DataFolderSet {
 
   private final List<DataFolder> folders;
 
-  DataFolderSet(List<DataFolder> folders) {
+  private final boolean isAnyLeftOut;
+
+  /** {@code isAnyLeftOut}: a configured log directory failed at the start and is not among them. */
+  DataFolderSet(List<DataFolder> folders, boolean isAnyLeftOut) {
     this.folders = List.copyOf(folders);
+    this.isAnyLeftOut = isAnyLeftOut;
+  }
+
+  /** While true, an unknown directory id may be that of the failed directory. */
+  boolean isAnyLeftOut() {
+    return isAnyLeftOut;
+  }
+
+  /** Whether an operator has formatted a new log directory for this start. */
+  boolean isAnyNew() {
+    return folders.stream().anyMatch(DataFolder::isNew);
   }
 
   List<DataFolder> all() {
@@ -89,13 +103,13 @@ final class DataFolderSet {
     if (assigned == null) {
       List<String> paths = new ArrayList<>();
       folders.forEach(folder -> paths.add(folder.directory().path()));
-      throw new IOException(
-          "it lies in the folder with directory.id %s, which is none of %s: mount that disk, add its path to log.dirs and restart; if it is lost, delete the topic"
+      throw new MissingLogDirectoryException(
+          "it lies in the folder with directory.id %s, which is none of %s"
               .formatted(directoryId, paths));
     }
     if (assigned.hasCopyOf(id)) {
-      throw new IOException(
-          "it was on its way to %s when the broker last ran, and the folder that holds it is not here: mount that disk, add its path to log.dirs and restart; if it is lost, delete the topic"
+      throw new MissingLogDirectoryException(
+          "it was on its way to %s when the broker last ran, and the folder that holds it is not here"
               .formatted(assigned.directory().path()));
     }
     return assigned;

@@ -1,13 +1,16 @@
 package dev.tidemark.broker;
 
+import dev.tidemark.env.Directory;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
 import dev.tidemark.log.CorruptLog;
+import dev.tidemark.log.ExpectedEndMarker;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogOpening;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.metadata.Reply;
 import dev.tidemark.replica.HostedReplica;
+import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -40,6 +43,7 @@ final class FailedPartitions {
   private final FolderWork work;
   private final DataFolder folder;
   private final Partitions partitions;
+  private final ReplicaWithdrawals withdrawals;
   private final Port port;
   private final TreeMap<String, Failed> failed = new TreeMap<>();
   private int attempts;
@@ -52,6 +56,9 @@ final class FailedPartitions {
   private boolean folderFailed;
   private boolean busy;
   private boolean stopped;
+
+  /** The logs that were open when the broker gave up on this folder; null before. */
+  private @Nullable List<PartitionLog> abandoned;
 
   /** Counts up when the folder hangs: what was under way before is not gone on with. */
   private int hangs;
@@ -70,8 +77,8 @@ final class FailedPartitions {
     /** Whether the metadata name this broker as the leader. */
     boolean isLed(LogId id);
 
-    /** Whether this broker leads it and another replica could: one in the ISR or the ELR. */
-    boolean isLedInPlaceOfOthers(LogId id);
+    /** A log cannot be reopened because its files are damaged. */
+    void onDamaged(LogId id);
 
     /** Asks for a new leader epoch; another in-sync replica may lead in it. */
     void renew(LogId id, Reply<Integer> reply);
@@ -92,10 +99,19 @@ final class FailedPartitions {
     PartitionLog open() throws IOException;
   }
 
-  /** {@code served} is true of one that was open in this run: it needs a new leader epoch. */
-  private record Failed(LogId id, boolean served) {}
+  /**
+   * {@code served} is true of one that was open in this run: it needs a new leader epoch. Others
+   * may count on its log up to {@code expectedEndOffset}.
+   */
+  private record Failed(LogId id, boolean served, long expectedEndOffset) {}
 
-  FailedPartitions(Shard shard, DataFolder folder, Partitions partitions, Port port) {
+  FailedPartitions(
+      Shard shard,
+      DataFolder folder,
+      Partitions partitions,
+      ReplicaWithdrawals withdrawals,
+      Port port) {
+    this.withdrawals = withdrawals;
     this.shard = shard;
     this.work = new FolderWork(shard, folder.directory(), this::onHang);
     this.folder = folder;
@@ -108,16 +124,20 @@ final class FailedPartitions {
     return work;
   }
 
-  /** A log takes no more appends, or one that takes none is to lead. It serves reads for now. */
+  /** A log takes no more appends. It serves reads for now. */
   void logFailed(PartitionLog log) {
     if (stopped) {
       return;
     }
     if (!isKnown(log.id())) {
       tell(log);
-      add(new Failed(log.id(), true));
+      Failed one = withdraw(log.id());
+      add(one);
+      if (one.expectedEndOffset() > 0) {
+        // In case the process is killed before the withdrawal commits. Repeated before reopening.
+        work.run(QUEUE, () -> markExpectedEnd(one), (done, failure) -> {});
+      }
     }
-    handOver(log.id());
   }
 
   private void tell(PartitionLog log) {
@@ -137,40 +157,34 @@ final class FailedPartitions {
     }
   }
 
-  /** Others may be able to write while this disk is not: they lead at once, not once it answers. */
-  private void handOver(LogId id) {
-    if (!port.isLedInPlaceOfOthers(id)) {
-      return;
+  /** Others may be able to write while this disk is not, and must not count on this replica. */
+  private Failed withdraw(LogId id) {
+    PartitionReplica role = partitions.role(id.topicId(), id.partition());
+    if (role == null) {
+      return new Failed(id, true, 0);
     }
-    port.renew(
-        id,
-        new Reply<>() {
-          @Override
-          public void succeed(Integer leaderEpoch) {
-            LOG.info("{} is handed over, in leader epoch {}", id, leaderEpoch);
-          }
+    withdrawals.onFailed(id, role.leaderEpoch());
+    boolean isSingle = role instanceof PartitionLeader leader && leader.isAlone();
+    return new Failed(id, true, isSingle ? 0 : role.heldEndOffset());
+  }
 
-          @Override
-          public void fail(Throwable cause) {
-            LOG.warn(
-                "{} is not handed over yet, it will be once its log is open again: {}",
-                id,
-                cause.getMessage());
-          }
-        });
+  private Failed markExpectedEnd(Failed one) throws IOException {
+    Directory partition = folder.directory().directory(one.id().folderName());
+    ExpectedEndMarker.raise(partition, one.expectedEndOffset());
+    return one;
   }
 
   /** A log of this folder could not be opened; the partition is offline. */
   void openingFailed(LogId id) {
     if (!stopped && !isKnown(id)) {
-      add(new Failed(id, false));
+      add(new Failed(id, false, 0));
     }
   }
 
   /** A partition that served until a moment ago is to be opened again from this folder. */
   void interrupted(LogId id) {
     if (!stopped && !isKnown(id)) {
-      add(new Failed(id, true));
+      add(new Failed(id, true, 0));
     }
   }
 
@@ -196,6 +210,11 @@ final class FailedPartitions {
   /** True once the folder failed, until it answers again. */
   boolean isFolderFailed() {
     return folderFailed;
+  }
+
+  /** True once the broker has to stop because of this folder. */
+  boolean hasGivenUp() {
+    return abandoned != null;
   }
 
   private void schedule() {
@@ -269,6 +288,7 @@ final class FailedPartitions {
     if (port.isIndispensable(folder)) {
       if (failures >= PROBES_BEFORE_THE_END) {
         stopped = true;
+        abandoned = takeAllOffline(why);
         port.cannotGoOn(
             "data folder %s failed, and it holds the metadata log: %s. Repair the disk and start again"
                 .formatted(path, why));
@@ -301,12 +321,13 @@ final class FailedPartitions {
         replica -> {
           LogId id = replica.log().id();
           if (folder.holds(id) && !isKnown(id)) {
-            failed.put(id.folderName(), new Failed(id, true));
+            failed.put(id.folderName(), withdraw(id));
           }
         });
     List<PartitionLog> open = new ArrayList<>();
     for (Failed one : failed.values()) {
       open.addAll(takeOffline(one.id()));
+      withdrawals.onOffline(one.id());
       partitions.addOffline(
           one.id(), "data folder %s failed: %s".formatted(folder.directory().path(), why));
     }
@@ -390,14 +411,20 @@ final class FailedPartitions {
           for (PartitionLog log : old) {
             log.close(false);
           }
+          if (one.expectedEndOffset() > 0) {
+            folder.directory().directory(one.id().folderName()).create();
+            Failed unused = markExpectedEnd(one);
+          }
           return opener.open();
         },
         (log, failure) -> {
           if (log == null) {
             openFailed(one, String.valueOf(failure == null ? "" : failure.getMessage()));
             if (failure instanceof CorruptLog) {
-              LOG.error("{} stays offline until a restart: {}", one.id(), failure.getMessage());
-              failed.remove(one.id().folderName(), one); // no waiting heals that
+              LOG.error("{} stays offline: {}", one.id(), failure.getMessage());
+              if (failed.remove(one.id().folderName(), one)) {
+                port.onDamaged(one.id());
+              }
             }
             next.run();
           } else if (stopped || hangs != before || !failed.containsValue(one)) {
@@ -413,11 +440,20 @@ final class FailedPartitions {
     LOG.debug("{} could not be opened again: {}", one.id(), why);
     if (failed.containsValue(one)) {
       partitions.addOffline(one.id(), why);
+      withdrawals.onOffline(one.id());
     }
   }
 
   /** One that led needs a new epoch: its log may have lost what was not synced. */
   private void lead(Failed one, PartitionLog log, Runnable next) {
+    try {
+      withdrawals.admit(log);
+    } catch (IOException e) {
+      openFailed(one, String.valueOf(e.getMessage()));
+      LogCloser.closeUnneeded(log);
+      next.run();
+      return;
+    }
     int before = hangs;
     if (!one.served() || !port.isLed(one.id())) {
       serve(one, log, before);
@@ -492,7 +528,7 @@ final class FailedPartitions {
     if (timer != null) {
       timer.cancel();
     }
-    List<PartitionLog> open = new ArrayList<>();
+    List<PartitionLog> open = new ArrayList<>(abandoned == null ? List.of() : abandoned);
     failed.values().forEach(one -> open.addAll(takeOffline(one.id())));
     return open;
   }

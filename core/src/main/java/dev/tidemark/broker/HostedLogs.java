@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.apache.kafka.common.DirectoryId;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
@@ -59,12 +60,13 @@ final class HostedLogs implements MetadataListener {
   private final ReplicaRoles roles;
   private final NewLogs newLogs;
   private final DamagedReplicas damaged;
+  private final ReplicaWithdrawals withdrawals;
   private boolean open;
 
   HostedLogs(
       int nodeId,
       Shard shard,
-      List<DataFolder> folders,
+      DataFolderSet folders,
       Partitions partitions,
       TopicConfigs topicConfigs,
       MetadataView view,
@@ -72,7 +74,7 @@ final class HostedLogs implements MetadataListener {
       Replication replication,
       Owner owner) {
     this.shard = shard;
-    this.folders = new DataFolderSet(folders);
+    this.folders = folders;
     this.partitions = partitions;
     this.topicConfigs = topicConfigs;
     this.view = view;
@@ -82,11 +84,13 @@ final class HostedLogs implements MetadataListener {
     this.replication = replication;
     this.roles = new ReplicaRoles(nodeId, view, topicConfigs, replication.followers());
     this.newLogs = new NewLogs(shard, this.folders, partitions, corrections, new Creation());
-    this.damaged = new DamagedReplicas(nodeId, shard.timers(), this, partitions, epochs);
+    this.withdrawals = new ReplicaWithdrawals(nodeId, shard.timers(), roles, epochs);
+    this.damaged = new DamagedReplicas(shard.timers(), this, partitions, withdrawals);
     FailedPartitions.Port port =
         new HostedRepair(this, shard.inApplicationTime().clock(), epochs, owner);
-    for (DataFolder folder : folders) {
-      FailedPartitions repaired = new FailedPartitions(shard, folder, partitions, port);
+    for (DataFolder folder : folders.all()) {
+      FailedPartitions repaired =
+          new FailedPartitions(shard, folder, partitions, withdrawals, port);
       failed.put(folder, repaired);
       FolderCheckpoint checkpoint = folder.checkpoint();
       replicaContexts.put(
@@ -104,6 +108,7 @@ final class HostedLogs implements MetadataListener {
     List<PartitionLog> unclean = new ArrayList<>();
     moves.stop();
     corrections.stop();
+    withdrawals.stop();
     replication.stop();
     failed.values().forEach(folder -> unclean.addAll(folder.stop()));
     return unclean;
@@ -162,6 +167,7 @@ final class HostedLogs implements MetadataListener {
 
   /** Serves a log that was opened for a partition of this node. */
   HostedReplica serve(PartitionLog log, long knownHighWatermark) {
+    withdrawals.forget(log.id());
     log.onFailure(failureListener);
     DataFolder folder = folders.containing(log);
     ReplicaContext context = requireNonNull(replicaContexts.get(folder), log.folder().path());
@@ -171,9 +177,20 @@ final class HostedLogs implements MetadataListener {
   }
 
   /** Makes an empty log in the place of one that was set aside. */
-  void makeAnew(LogId id, PartitionRegistration state) {
-    applyPartition(view.image(), id, state);
+  void makeAnew(LogId id, Uuid directoryId) {
+    partitions.await(new AssignedLog(id, directoryId, settings(id.topic())));
     newLogs.makeAwaited();
+  }
+
+  boolean isDamaged(LogId id) {
+    return damaged.isDamaged(id);
+  }
+
+  /** An offline replica is damaged: no waiting heals it, but a copy from its leader does. */
+  void onDamaged(LogId id) {
+    if (replication.hasOthers()) {
+      damaged.add(id);
+    }
   }
 
   /** Frees the space of a folder that has no partition's name any more. */
@@ -201,7 +218,7 @@ final class HostedLogs implements MetadataListener {
   /** The ids of those that do not answer. */
   List<Uuid> offlineFolderIds() {
     return folders.all().stream()
-        .filter(folder -> failedIn(folder).isFolderFailed())
+        .filter(folder -> failedIn(folder).isFolderFailed() || failedIn(folder).hasGivenUp())
         .map(DataFolder::directoryId)
         .toList();
   }
@@ -254,9 +271,11 @@ final class HostedLogs implements MetadataListener {
           partitions.await(one);
         } else {
           folder.added(one.id());
-          opener.add(one, folder);
+          opener.add(one, folder, roles.isReplicated(one.id()));
           corrections.found(one, folder);
         }
+      } catch (MissingLogDirectoryException e) {
+        onMissingDirectory(one, e);
       } catch (IOException e) {
         wentOffline(one.id(), e);
       }
@@ -275,6 +294,27 @@ final class HostedLogs implements MetadataListener {
           damaged.repair();
           done.run();
         });
+  }
+
+  /**
+   * Formatting a new directory says that the old one is gone; merely omitting it may be a mistake.
+   */
+  private void onMissingDirectory(AssignedLog assigned, MissingLogDirectoryException why) {
+    LogId id = assigned.id();
+    if (!replication.hasOthers() || folders.isAnyLeftOut()) {
+      wentOffline(id, why);
+    } else if (folders.isAnyNew() && withdrawals.isWithdrawn(id)) {
+      LOG.warn(
+          "The log directory of {} was replaced; {}",
+          id,
+          roles.isReplicated(id)
+              ? "it is copied from its leader"
+              : "it has no other replica and restarts empty");
+      partitions.await(new AssignedLog(id, DirectoryId.UNASSIGNED, assigned.settings()));
+    } else {
+      wentOffline(id, why);
+      damaged.addDetached(id);
+    }
   }
 
   private static boolean isNew(DataFolder folder, LogId id) {
@@ -296,6 +336,15 @@ final class HostedLogs implements MetadataListener {
   private void onOpened(
       AssignedLog assigned, @Nullable PartitionLog log, @Nullable Throwable failure) {
     if (log != null) {
+      try {
+        if (replication.hasOthers()) {
+          withdrawals.admit(log);
+        }
+      } catch (IOException e) {
+        LogCloser.closeUnneeded(log);
+        wentOffline(assigned.id(), e);
+        return;
+      }
       DataFolder folder = folders.containing(log);
       HostedReplica unused = serve(log, folder.knownHighWatermark(assigned.id()));
       return;
@@ -312,11 +361,12 @@ final class HostedLogs implements MetadataListener {
     LOG.error(
         "{} cannot be opened and stays offline, other partitions serve: {}", id, why.getMessage());
     partitions.addOffline(id, String.valueOf(why.getMessage()));
+    withdrawals.onOffline(id);
     DataFolder folder = folders.holding(id);
     if (folder != null && !(why instanceof CorruptLog)) {
       failedIn(folder).openingFailed(id);
-    } else if (why instanceof CorruptLog && !open && replication.hasOthers()) {
-      damaged.add(id);
+    } else if (why instanceof CorruptLog) {
+      onDamaged(id);
     }
   }
 
@@ -428,16 +478,13 @@ final class HostedLogs implements MetadataListener {
       leave(id);
       return;
     }
+    withdrawals.onPartitionChanged(id);
     if (partitions.isOffline(id)) {
       return;
     }
     HostedReplica replica = partitions.replica(id.topicId(), id.partition());
     if (replica != null) {
-      boolean led = replica.leader() != null;
       roles.apply(replica);
-      if (!led && replica.leader() != null && replica.log().failure() != null) {
-        failureListener.onFailed(replica.log()); // it cannot lead: others may have to at once
-      }
     } else {
       LogSettings settings = topicConfigs.of(image, id.topic()).log();
       partitions.await(new AssignedLog(id, roles.directory(state), settings));
@@ -499,6 +546,7 @@ final class HostedLogs implements MetadataListener {
 
   /** Files in a folder that is not here are found as strays when it is back. */
   private void forgetAndDelete(LogId id, long delayMs) {
+    withdrawals.forget(id);
     DataFolder folder = folders.holding(id);
     if (folder != null) {
       boolean later = moves.deferDeletion(id, home -> deleteLate(home, id, delayMs));

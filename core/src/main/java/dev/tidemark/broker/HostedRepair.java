@@ -58,8 +58,8 @@ final class HostedRepair implements FailedPartitions.Port {
   }
 
   @Override
-  public boolean isLedInPlaceOfOthers(LogId id) {
-    return logs.roles().isLedInPlaceOfOthers(id);
+  public void onDamaged(LogId id) {
+    logs.onDamaged(id);
   }
 
   @Override

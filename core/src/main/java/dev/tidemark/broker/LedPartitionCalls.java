@@ -2,6 +2,9 @@ package dev.tidemark.broker;
 
 import dev.tidemark.log.LogId;
 import dev.tidemark.metadata.Reply;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -13,11 +16,14 @@ interface LedPartitionCalls {
   void renew(LogId partition, Reply<Integer> reply);
 
   /**
-   * Asks to count this broker's replica neither as in sync nor as eligible, since it has lost
-   * records. The metadata tell whether that was done; without other brokers there is nothing to do.
+   * Asks to take replicas of this broker out of ISR and ELR. The metadata show whether that was
+   * done; without other brokers there is nothing to do.
+   *
+   * @param fetchedEpochs by replica, the last leader epoch in which it had a role; -1 for none
+   * @param whenAnswered gets the replicas that stay because no other could lead
    */
-  default void withdraw(LogId partition, Runnable whenAnswered) {
-    whenAnswered.run();
+  default void withdraw(Map<LogId, Integer> fetchedEpochs, Consumer<List<LogId>> whenAnswered) {
+    whenAnswered.accept(List.of());
   }
 
   /** Notes the data folder that the partition lies in from now on. */

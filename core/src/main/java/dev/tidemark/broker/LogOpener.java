@@ -4,6 +4,7 @@ import dev.tidemark.env.Clock;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.CorruptLog;
+import dev.tidemark.log.ExpectedEndMarker;
 import dev.tidemark.log.LogOpening;
 import dev.tidemark.log.LogSummary;
 import dev.tidemark.log.PartitionLog;
@@ -34,7 +35,11 @@ final class LogOpener {
   }
 
   private record Opening(
-      AssignedLog assigned, Directory directory, LogOpening opening, @Nullable LogSummary left) {}
+      AssignedLog assigned,
+      Directory directory,
+      LogOpening opening,
+      @Nullable LogSummary left,
+      long expectedEndOffset) {}
 
   private record Opened(
       AssignedLog assigned, @Nullable PartitionLog log, @Nullable Throwable failure) {}
@@ -44,12 +49,16 @@ final class LogOpener {
     this.listener = listener;
   }
 
-  /** Opens a log at once where that needs no files, else notes it. */
-  void add(AssignedLog assigned, DataFolder folder) {
+  /**
+   * Opens a log at once where that needs no files, else notes it.
+   *
+   * @param isReplicated other replicas may follow this one, so its files are always checked
+   */
+  void add(AssignedLog assigned, DataFolder folder, boolean isReplicated) {
     Directory directory = folder.directory().directory(assigned.id().folderName());
     KnownOffsets.Entry known = folder.known(assigned.id());
     LogSummary left = known == null ? null : known.summary();
-    if (left != null && folder.cleanStop() && folder.holds(assigned.id())) {
+    if (!isReplicated && left != null && folder.cleanStop() && folder.holds(assigned.id())) {
       tell(resume(assigned, directory, left, true, shard.inApplicationTime().clock()));
       return;
     }
@@ -60,8 +69,16 @@ final class LogOpener {
                 folder.cleanStop(),
                 Math.max(known.recoveryPoint(), syncedEnd(left, folder)),
                 known.logStartOffset());
-    boolean survived = left != null && folder.isSameBoot() && folder.holds(assigned.id());
-    inBackground.add(new Opening(assigned, directory, opening, survived ? left : null));
+    boolean survived =
+        left != null && (folder.isSameBoot() || folder.cleanStop()) && folder.holds(assigned.id());
+    LogSummary summary = survived ? left : null;
+    long expectedEnd =
+        Math.max(
+            folder.knownHighWatermark(assigned.id()), summary == null ? 0 : summary.logEndOffset());
+    inBackground.add(
+        isReplicated
+            ? new Opening(assigned, directory, opening.markingDamage(), summary, expectedEnd)
+            : new Opening(assigned, directory, opening, summary, 0));
   }
 
   /** After a clean stop all of it was synced; that its folder is gone must not pass for new. */
@@ -108,16 +125,29 @@ final class LogOpener {
     try {
       LogSummary left = opening.left();
       if (left != null && left.isStillTrue(opening.directory())) {
-        Opened resumed = resume(assigned, opening.directory(), left, false, clock);
+        Opened resumed =
+            resume(assigned, opening.directory(), left, opening.opening().cleanStop(), clock);
         if (resumed.log() != null) {
           syncIfAsked(resumed.log());
         }
         return resumed;
       }
-      return new Opened(
-          assigned, openChecked(assigned, opening.directory(), opening.opening(), clock), null);
+      PartitionLog log = openChecked(assigned, opening.directory(), opening.opening(), clock);
+      markIfShort(log, opening.expectedEndOffset());
+      return new Opened(assigned, log, null);
     } catch (IOException | RuntimeException e) {
       return new Opened(assigned, null, e);
+    }
+  }
+
+  private static void markIfShort(PartitionLog log, long expectedEndOffset) throws IOException {
+    if (log.logEndOffset() < expectedEndOffset) {
+      try {
+        ExpectedEndMarker.raise(log.folder(), expectedEndOffset);
+      } catch (IOException e) {
+        LogCloser.closeUnneeded(log);
+        throw e;
+      }
     }
   }
 
@@ -142,7 +172,7 @@ final class LogOpener {
       long end = log.logEndOffset();
       log.close(false);
       throw new CorruptLog(
-          "%s ends at offset %d though it was synced up to %d: files are missing; restore them from a copy, or delete and create the topic again"
+          "%s ends at offset %d though it was synced up to %d: files are missing; if no other replica has the records, restore them from a copy"
               .formatted(directory.path(), end, opening.recoveryPoint()));
     }
     syncIfAsked(log);

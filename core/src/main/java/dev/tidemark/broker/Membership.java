@@ -9,12 +9,14 @@ import dev.tidemark.broker.control.LifeSettings;
 import dev.tidemark.broker.control.RoutedChannel;
 import dev.tidemark.broker.request.IncrementalAlterConfigsHandler.Alterer;
 import dev.tidemark.broker.request.TopicCreator;
+import dev.tidemark.broker.settings.HonouredSettings;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Shard;
 import dev.tidemark.metadata.BrokerIncarnation;
 import dev.tidemark.metadata.ControllerCalls;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.Reply;
+import dev.tidemark.metadata.TopicConfigs;
 import dev.tidemark.protocol.PeerConnection;
 import dev.tidemark.transaction.ProducerIds;
 import org.apache.kafka.common.message.AllocateProducerIdsRequestData;
@@ -44,6 +46,9 @@ final class Membership implements ControllerAccess {
   private final LeaderLease lease;
   private final BrokerLife life;
   private final PlannedHandovers handovers;
+  private final MetadataView view;
+  private final Shard data;
+  private final long isolationTimeoutMs;
 
   /**
    * @param calls the controller in this process
@@ -64,6 +69,9 @@ final class Membership implements ControllerAccess {
     ClusterSettings cluster = settings.cluster();
     this.nodeId = settings.nodeId();
     this.known = known;
+    this.view = view;
+    this.data = data;
+    this.isolationTimeoutMs = settings.get(HonouredSettings.TIDEMARK_LEADER_ISOLATION_TIMEOUT_MS);
     this.calls = calls;
     this.quorumHere = quorumHere;
     String name = "broker-" + nodeId;
@@ -104,6 +112,31 @@ final class Membership implements ControllerAccess {
 
   BrokerLife life() {
     return life;
+  }
+
+  /**
+   * Starts what keeps the controller informed of which replicas here can lead.
+   *
+   * @return the part that is to run once the logs are open
+   */
+  Runnable watchReplicas(
+      HostedLogs logs,
+      Partitions partitions,
+      TopicConfigs configs,
+      LedPartitionCalls partitionCalls) {
+    BrokerEpochWriter epochWriter =
+        new BrokerEpochWriter(data.timers(), logs, partitions, view, life::brokerEpoch);
+    epochWriter.onRegistered();
+    view.addListener(epochWriter);
+    return () -> {
+      epochWriter.refresh();
+      ReplicaReporter reporter =
+          new ReplicaReporter(logs, partitions, view.image(), () -> data.execute(life::beatNow));
+      view.addListener(reporter);
+      life.replicaReports(reporter::reports);
+      new IsolatedLeaders(data, partitions, view, configs, partitionCalls, isolationTimeoutMs)
+          .schedule();
+    };
   }
 
   /** For requests of replicas: AlterPartition, AssignReplicasToDirs. */

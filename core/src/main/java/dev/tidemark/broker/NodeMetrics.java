@@ -95,6 +95,10 @@ public final class NodeMetrics {
     gauge(visitor, "kafka_server_replicamanager_underminisrpartitioncount", counts.underMinIsr);
     gauge(visitor, "kafka_server_replicamanager_atminisrpartitioncount", counts.atMinIsr);
     gauge(visitor, "kafka_server_replicamanager_offlinereplicacount", offline);
+    visitor.counter(
+        "tidemark_replica_truncations_below_high_watermark_total",
+        NO_LABELS,
+        partitions.traffic().truncationsBelowHighWatermark());
   }
 
   private void visitCluster(MetricVisitor visitor) {

@@ -59,10 +59,10 @@ final class ReplicaRoles {
     return state.directory(nodeId);
   }
 
-  /** Whether this broker is to lead, and another replica could: one in the ISR or the ELR. */
-  boolean isLedInPlaceOfOthers(LogId id) {
+  /** Whether the partition has more than one replica. */
+  boolean isReplicated(LogId id) {
     PartitionRegistration state = state(id);
-    return state != null && state.leader == nodeId && state.isr.length + state.elr.length > 1;
+    return state != null && state.replicas.length > 1;
   }
 
   /** Whether this broker is to lead. */
@@ -104,8 +104,13 @@ final class ReplicaRoles {
     List<Integer> replicas = list(state.replicas);
     List<Integer> isr =
         Arrays.equals(state.isr, state.replicas) ? replicas : list(state.isr); // as nearly always
+    // A 0.1.0 controller counts adding replicas. The high watermark must not pass the ELR it keeps.
+    int minIsrCap =
+        Math.max(
+            replicas.size() - state.addingReplicas.length,
+            state.elr.length > 0 ? isr.size() + 1 : 1);
     return new CommittedPartition(
-        state.leader, state.leaderEpoch, state.partitionEpoch, replicas, isr);
+        state.leader, state.leaderEpoch, state.partitionEpoch, replicas, isr, minIsrCap);
   }
 
   /** One list for the many partitions that have no other replica. */

@@ -34,6 +34,14 @@ public interface Directory {
   /** When a file was last written, wall clock, milliseconds. */
   long lastModifiedMs(String name) throws IOException;
 
+  /**
+   * A value that stays the same across reboots while a file is left alone, and differs for a copy
+   * of it. Empty where the file system cannot tell.
+   */
+  default String fileIdentity(String name) throws IOException {
+    return "";
+  }
+
   /** A whole small file. */
   byte[] readAll(String name) throws IOException;
 

@@ -63,8 +63,10 @@ public enum Probe {
   CONTROLLED_STOP,
   /** An eligible replica outside the ISR is elected. */
   ELECTED_FROM_ELIGIBLE,
-  /** With nobody in sync or eligible, the last leader is elected. */
-  ELECTED_LAST_KNOWN,
+  /** With nobody in sync or eligible, the replica with the best log is elected. */
+  ELECTED_BY_LOG_COMPARISON,
+  /** A log that opened too short stays offline until it has left ISR and ELR. */
+  INCOMPLETE_REPLICA_HELD_BACK,
   /** A partition has no leader until the old one has surely stopped. */
   OLD_LEADER_AWAITED,
   /** A node stops to be the active controller. */

@@ -11,13 +11,33 @@ package dev.tidemark.log;
  * @param afterFailure true when a sync may have failed, in this run or at the end of the one
  *     before: that may have left pages that count as synced though the disk has not got them, so
  *     all from the recovery point on is written once more
+ * @param marksDamage true to leave an {@link ExpectedEndMarker} before a complete but invalid batch
+ *     is truncated: unlike a partial one, it may have been acknowledged
  */
 public record LogOpening(
     boolean cleanStop,
     long recoveryPoint,
     long logStartOffset,
     boolean appendsSynced,
-    boolean afterFailure) {
+    boolean afterFailure,
+    boolean marksDamage) {
+
+  /** For a log that leaves no marker. */
+  public LogOpening(
+      boolean cleanStop,
+      long recoveryPoint,
+      long logStartOffset,
+      boolean appendsSynced,
+      boolean afterFailure) {
+    this(cleanStop, recoveryPoint, logStartOffset, appendsSynced, afterFailure, false);
+  }
+
+  /** The same for a log that other replicas may have to follow. */
+  public LogOpening markingDamage() {
+    return new LogOpening(
+        cleanStop, recoveryPoint, logStartOffset, appendsSynced, afterFailure, true);
+  }
+
   /** For a log whose appends are synced now and then. */
   public LogOpening(boolean cleanStop, long recoveryPoint, long logStartOffset) {
     this(cleanStop, recoveryPoint, logStartOffset, false, false);

@@ -210,6 +210,7 @@ final class LogRecovery {
         next = scanner.header().lastOffset() + 1;
       }
     }
+    boolean isCompleteBatch = fault != null;
     fault = fault == null ? scanner.fault() : fault;
     if (index == state.segments.count() - 1 || !synced) {
       state.logEndOffset = next;
@@ -224,6 +225,9 @@ final class LogRecovery {
     if (synced || next < opening.recoveryPoint()) {
       requireUnsynced(segment, position, fault);
       throw damaged(segment, position, fault);
+    }
+    if (isCompleteBatch && opening.marksDamage()) {
+      ExpectedEndMarker.raise(state.folder, ExpectedEndMarker.UNKNOWN);
     }
     Probe.RECOVERY_CUTS_A_TAIL.reached();
     LOG.warn(

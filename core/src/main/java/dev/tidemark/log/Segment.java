@@ -120,7 +120,7 @@ final class Segment {
     long bytes = folder.exists(name()) ? folder.size(name()) : 0;
     if (bytes != size) {
       throw new CorruptLog(
-          "%s has %d bytes, %d were there when the broker last ran: it was changed or lost meanwhile; restore it from a copy, or delete and create the topic again"
+          "%s has %d bytes, %d were there when the broker last ran: it was changed or lost meanwhile; if no other replica has the records, restore it from a copy"
               .formatted(path(), bytes, size));
     }
     unseen = false;

@@ -153,6 +153,15 @@ public final class TailCopy {
             keptBytes);
   }
 
+  /** Whether an earlier copy has kept all records that were taken in here. */
+  public boolean isContainedIn(RemovedTail earlier) {
+    return earlier.keptBytes() == earlier.bytes()
+        && firstOffset == earlier.firstOffset()
+        && firstEpoch == earlier.firstEpoch()
+        && lastOffset <= earlier.lastOffset()
+        && lastEpoch <= earlier.lastEpoch();
+  }
+
   /** Deletes what was copied so far: the log is not cut. Blocks. */
   public void abandon() throws IOException {
     folder.delete(unfinishedName());

@@ -211,8 +211,12 @@ final class BrokerLifecycle {
           new OnStopped());
     }
     for (int id : context.handovers().brokers()) {
+      BrokerRegistration broker = loop.image().cluster().broker(id);
       if (context.liveness().hasLeaseEnded(id, nowMs)) {
-        context.handovers().onStopped(id);
+        // Until the fencing has committed, a heartbeat can still renew the lease.
+        if (broker == null || broker.fenced()) {
+          context.handovers().onStopped(id);
+        }
       } else if (isStuck(id, nowMs)) {
         fenceStuck(id);
       }
@@ -395,7 +399,10 @@ final class BrokerLifecycle {
       }
       BrokerRegistration broker = loop.image().cluster().broker(request.brokerId());
       boolean isCurrent = broker != null && broker.epoch() == request.brokerEpoch();
-      if (isCurrent && wasFenced && broker.fenced() && request.wantFence()) {
+      // An older request may be a late copy from before the broker was unfenced.
+      boolean knowsFencing =
+          request.currentMetadataOffset() >= context.liveness().neededOffset(request.brokerId());
+      if (isCurrent && wasFenced && broker.fenced() && request.wantFence() && knowsFencing) {
         // It does not want to lead, so it has stopped to.
         noteStopped(request.brokerId());
       }

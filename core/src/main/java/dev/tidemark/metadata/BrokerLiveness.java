@@ -25,7 +25,7 @@ final class BrokerLiveness {
 
   private final long sessionMs;
   private final Map<Integer, Contact> contacts = new TreeMap<>();
-  private long activeSinceMs;
+  private long inheritedLeaseEndMs;
 
   BrokerLiveness(long sessionMs) {
     this.sessionMs = sessionMs;
@@ -38,10 +38,12 @@ final class BrokerLiveness {
   /** This node decides from now on. */
   void onActive(MetadataImage image, long nowMs) {
     contacts.clear();
-    activeSinceMs = nowMs;
+    inheritedLeaseEndMs = nowMs + sessionMs;
     for (BrokerRegistration broker : image.cluster().brokers().values()) {
       // Also one that is fenced: the controller before may have fenced it without proof.
-      Contact contact = new Contact(broker.epoch(), nowMs, nowMs + sessionMs);
+      long leaseEndMs = nowMs + Math.max(sessionMs, RegisteredSession.timeoutMs(broker));
+      inheritedLeaseEndMs = Math.max(inheritedLeaseEndMs, leaseEndMs);
+      Contact contact = new Contact(broker.epoch(), nowMs, leaseEndMs);
       contact.neededOffset = image.provenance().lastContainedOffset();
       contacts.put(broker.id(), contact);
     }
@@ -126,7 +128,12 @@ final class BrokerLiveness {
   /** Nothing was heard of the broker for a whole session. */
   boolean isSilent(int brokerId, long nowMs) {
     Contact contact = contacts.get(brokerId);
-    return contact == null || (!contact.isLocal && nowMs - contact.lastMs >= sessionMs);
+    return contact == null || (!contact.isLocal && nowMs >= silentFromMs(contact));
+  }
+
+  /** A lease from an earlier controller may outlast this one's session timeout. */
+  private long silentFromMs(Contact contact) {
+    return Math.max(contact.lastMs + sessionMs, contact.leaseEndMs);
   }
 
   /** The broker, registered or not, serves as no leader any more unless it is granted it anew. */
@@ -137,7 +144,7 @@ final class BrokerLiveness {
   /** From when on the broker serves as no leader, unless it is granted a lease until then. */
   long leaseEndMs(int brokerId) {
     Contact contact = contacts.get(brokerId);
-    return contact == null ? activeSinceMs + sessionMs : contact.leaseEndMs;
+    return contact == null ? inheritedLeaseEndMs : contact.leaseEndMs;
   }
 
   /** The unfenced brokers that are silent, in order. */
@@ -158,7 +165,7 @@ final class BrokerLiveness {
     for (Map.Entry<Integer, Contact> entry : contacts.entrySet()) {
       BrokerRegistration broker = image.cluster().broker(entry.getKey());
       if (broker != null && !broker.fenced() && !entry.getValue().isLocal) {
-        long silentMs = entry.getValue().lastMs + sessionMs;
+        long silentMs = silentFromMs(entry.getValue());
         next = next == null ? silentMs : Math.min(next, silentMs);
       }
     }

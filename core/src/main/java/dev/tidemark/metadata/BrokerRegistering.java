@@ -2,8 +2,11 @@ package dev.tidemark.metadata;
 
 import dev.tidemark.env.Probe;
 import dev.tidemark.protocol.KnownRegistrationField;
+import dev.tidemark.protocol.SyncedTopicsField;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.apache.kafka.common.metadata.RegisterBrokerRecord;
 import org.apache.kafka.common.protocol.Errors;
@@ -17,7 +20,7 @@ import org.apache.kafka.metadata.BrokerRegistration;
  * <p>While the run before may be alive, a new one is refused, unless it runs on the same folder: a
  * folder is locked by one process, so the one before is dead. A run that does not follow an orderly
  * stop of the last one known may have lost what was not synced: it is taken out of the ISR and of
- * the eligible replicas (KIP-966).
+ * the eligible replicas (KIP-966), except for the topics that it synced before acknowledging.
  */
 final class BrokerRegistering {
   /**
@@ -131,7 +134,11 @@ final class BrokerRegistering {
   private boolean leavePartitions(boolean afterCleanStop) {
     if (!afterCleanStop) {
       Probe.UNCLEAN_STOP.reached();
-      return BrokerTransitions.stopUncleanly(draft, request.brokerId());
+      Set<Uuid> synced = SyncedTopicsField.get(request);
+      if (!BrokerTransitions.stopUncleanly(
+          draft, request.brokerId(), key -> !synced.contains(key.topicId()))) {
+        return false;
+      }
     }
     return isLocal || BrokerTransitions.leaveIsrs(draft, request.brokerId());
   }

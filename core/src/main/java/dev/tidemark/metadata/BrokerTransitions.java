@@ -1,7 +1,10 @@
 package dev.tidemark.metadata;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.metadata.BrokerRegistrationChangeRecord;
 import org.apache.kafka.common.metadata.UnregisterBrokerRecord;
@@ -76,10 +79,12 @@ final class BrokerTransitions {
     return true;
   }
 
-  /** What the broker had written may be gone; whether it leads is looked at again besides. */
-  static boolean stopUncleanly(MetadataDraft draft, int brokerId) {
+  /** Takes the broker out of ISR and ELR of the partitions in which it may have lost records. */
+  static boolean stopUncleanly(
+      MetadataDraft draft, int brokerId, Predicate<PartitionKey> isAffected) {
     for (PartitionKey key : draft.index().of(brokerId)) {
-      if (isLeaving(draft, key, brokerId) || draft.isEligible(key, brokerId)) {
+      if (isAffected.test(key)
+          && (isLeaving(draft, key, brokerId) || draft.isEligible(key, brokerId))) {
         if (draft.isFull()) {
           return false;
         }
@@ -92,7 +97,7 @@ final class BrokerTransitions {
   /** The broker is retired; what it holds is of no use any more. */
   static boolean unregister(MetadataDraft draft, BrokerRegistration broker) {
     draft.setBroker(broker.id(), null);
-    if (!stopUncleanly(draft, broker.id())) {
+    if (!stopUncleanly(draft, broker.id(), key -> true)) {
       return false;
     }
     draft.add(
@@ -101,23 +106,25 @@ final class BrokerTransitions {
     return true;
   }
 
-  /** Folders of the broker have failed, not all: the replicas there are in sync no more. */
+  /** All log directories have failed, so the broker serves nothing and may have lost records. */
+  static boolean loseAllDirectories(MetadataDraft draft, BrokerRegistration broker) {
+    draft.noteStopped(broker.id());
+    draft.setBroker(broker.id(), with(broker, Optional.of(true), Optional.empty()));
+    return stopUncleanly(draft, broker.id(), key -> true)
+        && (broker.fenced() || fence(draft, broker));
+  }
+
+  /** Some log directories have failed. Their replicas may have lost what was not synced. */
   static boolean loseDirectories(
       MetadataDraft draft, BrokerRegistration broker, List<Uuid> remaining) {
     BrokerRegistration after =
         broker.cloneWith(
             Optional.empty(), Optional.empty(), Optional.of(remaining), Optional.empty());
     draft.setBroker(broker.id(), after);
-    for (PartitionKey key : draft.index().of(broker.id())) {
-      PartitionRegistration state = draft.committed(key);
-      if (state != null
-          && !after.hasOnlineDir(state.directory(broker.id()))
-          && isLeaving(draft, key, broker.id())) {
-        if (draft.isFull()) {
-          return false;
-        }
-        draft.change(key).leaveIsr(broker.id());
-      }
+    Predicate<PartitionKey> isOffline =
+        key -> !after.hasOnlineDir(requireNonNull(draft.committed(key)).directory(broker.id()));
+    if (!stopUncleanly(draft, broker.id(), isOffline)) {
+      return false;
     }
     draft.add(change(broker).setLogDirs(remaining), DIRECTORIES_VERSION);
     return true;

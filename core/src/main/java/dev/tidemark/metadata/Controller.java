@@ -54,6 +54,7 @@ public final class Controller {
   private final ElectionContext context;
   private final BrokerLifecycle lifecycle;
   private final LeaderBalance balance;
+  private final ElectionAlarms alarms;
   private final TopicNames names = new TopicNames();
   private final TopicPlacement placement;
   private final TopicCreation topicCreation;
@@ -94,7 +95,9 @@ public final class Controller {
             new PartitionIndex(),
             new BrokerLiveness(brokerSettings.sessionTimeoutMs()),
             new LeadershipHandovers(),
-            new FloorChanges());
+            new FloorChanges(),
+            new ReplicaReports());
+    this.alarms = new ElectionAlarms(loop, context, control.timers());
     this.lifecycle =
         new BrokerLifecycle(
             loop, context, brokerSettings, probe, () -> log.state().logEndOffset(), control);
@@ -297,6 +300,11 @@ public final class Controller {
     return loop.image();
   }
 
+  /** Leaders that this controller elected from outside ISR and ELR. May be read on any thread. */
+  public long uncleanElections() {
+    return alarms.uncleanElections();
+  }
+
   /** Facts for DescribeQuorum. */
   public QuorumState quorumState() {
     return log.state();
@@ -324,6 +332,7 @@ public final class Controller {
         context.floors().onMetadataUpdate(delta, image);
         electionAnswers.onMetadataUpdate(delta);
         lifecycle.onCommitted(delta);
+        alarms.onCommitted(delta);
         balance.onCommitted();
       }
     }

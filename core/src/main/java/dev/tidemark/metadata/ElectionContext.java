@@ -6,7 +6,8 @@ record ElectionContext(
     PartitionIndex index,
     BrokerLiveness liveness,
     LeadershipHandovers handovers,
-    FloorChanges floors) {
+    FloorChanges floors,
+    ReplicaReports reports) {
 
   MetadataDraft draft(org.apache.kafka.image.MetadataImage image) {
     return new MetadataDraft(image, this);

@@ -68,6 +68,7 @@ final class HeartbeatDecision {
   Decision<Boolean> decide(MetadataImage image) {
     BrokerRegistration broker = registration(image, request.brokerId(), request.brokerEpoch());
     MetadataDraft draft = context.draft(image);
+    boolean hasReports = context.reports().onHeartbeat(request);
     context.handovers().onAcknowledged(broker.id(), request.currentMetadataOffset());
     if (!loseDirectories(draft, broker)) {
       return Decision.first(draft.records(), this::decide);
@@ -82,7 +83,7 @@ final class HeartbeatDecision {
       return recorded(draft);
     }
     context.liveness().onGrant(broker.id(), arrivedMs);
-    return broker.fenced() ? electRest(draft) : recorded(draft);
+    return broker.fenced() || hasReports ? electRest(draft) : recorded(draft);
   }
 
   private static Decision<Boolean> recorded(MetadataDraft draft) {
@@ -93,7 +94,7 @@ final class HeartbeatDecision {
   private Decision<Boolean> electRest(MetadataDraft draft) {
     boolean done = BrokerTransitions.electOn(draft, request.brokerId());
     return done
-        ? new Decision<>(draft.records(), true)
+        ? recorded(draft)
         : Decision.first(draft.records(), later -> electRest(context.draft(later)));
   }
 
@@ -152,7 +153,7 @@ final class HeartbeatDecision {
         broker.directoryDifference(remaining),
         broker.id());
     if (remaining.isEmpty()) {
-      return broker.fenced() || BrokerTransitions.fence(draft, broker);
+      return BrokerTransitions.loseAllDirectories(draft, broker);
     }
     return BrokerTransitions.loseDirectories(draft, broker, remaining);
   }

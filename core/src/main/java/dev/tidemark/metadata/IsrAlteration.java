@@ -93,8 +93,16 @@ final class IsrAlteration {
       throw outdated(key, state, asked);
     }
     checkIsr(key, state, isr, recovery);
-    checkFloorIsKnown(key);
-    checkEligible(key, proposed);
+    try {
+      checkFloorIsKnown(key);
+      checkEligible(key, proposed);
+    } catch (Refusal e) {
+      if (!isr(state).containsAll(isr)) {
+        // The leader stops waiting for the new member, so a late copy of the request must fail.
+        draft.change(key).bumpPartitionEpoch();
+      }
+      throw e;
+    }
     PartitionChange change = draft.change(key);
     change.setIsr(isr, recovery);
     if (change.leader() != leaderId) {
@@ -118,6 +126,10 @@ final class IsrAlteration {
     if (!change.withdraw(leaderId)) {
       throw new Refusal(
           Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE, "No other replica of %s may lead.".formatted(key));
+    }
+    if (asked.leaderEpoch() == state.leaderEpoch) {
+      // The replica has fetched in this epoch: the leader must forget how far it was.
+      change.renewEpoch();
     }
     return outcome(key, state, change);
   }

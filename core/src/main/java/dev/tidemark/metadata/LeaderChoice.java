@@ -7,7 +7,7 @@ import org.apache.kafka.metadata.LeaderConstants;
 
 /**
  * Who may lead a partition, the best first: an in-sync replica; an eligible one (KIP-966); with
- * both sets empty the last known leader, which may lack records; another replica only where that is
+ * both sets empty the one whose log covers all others; the best of those present only where that is
  * allowed.
  *
  * @param isUnclean acknowledged records may be lost with this leader
@@ -20,7 +20,7 @@ record LeaderChoice(int leader, boolean isUnclean) {
       List<Integer> replicas,
       List<Integer> isr,
       List<Integer> elr,
-      List<Integer> lastKnown,
+      LogComparison logs,
       boolean allowsUnclean,
       IntPredicate isActive) {
     for (int replica : replicas) {
@@ -35,15 +35,15 @@ record LeaderChoice(int leader, boolean isUnclean) {
       }
     }
     if (isr.isEmpty() && elr.isEmpty()) {
-      for (int replica : lastKnown) {
-        if (replicas.contains(replica) && isActive.test(replica)) {
-          Probe.ELECTED_LAST_KNOWN.reached();
+      for (int replica : logs.safeLeaders()) {
+        if (isActive.test(replica)) {
+          Probe.ELECTED_BY_LOG_COMPARISON.reached();
           return new LeaderChoice(replica, true);
         }
       }
     }
     if (allowsUnclean) {
-      for (int replica : replicas) {
+      for (int replica : logs.ranked()) {
         if (isActive.test(replica)) {
           return new LeaderChoice(replica, true);
         }

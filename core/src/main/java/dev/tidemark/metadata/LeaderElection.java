@@ -138,11 +138,18 @@ final class LeaderElection {
   }
 
   private static String whyNobody(PartitionChange change) {
+    if (change.replicas().stream().anyMatch(change::isActive)) {
+      return "no running broker has a usable log (%s). Start or repair one"
+          .formatted(change.logs().describe());
+    }
     return "none of the brokers %s, which have its replicas, is there. Start one of them"
         .formatted(change.replicas());
   }
 
   private static String whyNotPreferred(MetadataDraft draft, PartitionChange change) {
+    if (change.isr().isEmpty()) {
+      return ElectionAlarms.whyOffline(change);
+    }
     int preferred = change.replicas().get(0);
     if (change.isActive(preferred)) {
       return "broker %d, the preferred leader, is not in sync; in sync are %s. Elect again once it has caught up"

@@ -205,6 +205,12 @@ final class MetadataDraft {
     }
 
     @Override
+    public @Nullable ReplicaReport report(int brokerId) {
+      BrokerRegistration broker = broker(brokerId);
+      return broker == null ? null : context.reports().of(broker, key, existing(key).leaderEpoch);
+    }
+
+    @Override
     public boolean isHeld() {
       return context.handovers().isHeld(key, stopped);
     }

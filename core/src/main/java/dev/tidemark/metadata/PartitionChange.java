@@ -14,6 +14,7 @@ import org.apache.kafka.metadata.LeaderConstants;
 import org.apache.kafka.metadata.LeaderRecoveryState;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A partition's state on its way from what is committed to what a decision makes of it. Several
@@ -45,6 +46,9 @@ final class PartitionChange {
     boolean keepsEligible();
 
     boolean allowsUncleanElection();
+
+    /** What the broker has reported of its replica in the committed leader epoch, or null. */
+    @Nullable ReplicaReport report(int brokerId);
   }
 
   private final PartitionRegistration base;
@@ -59,6 +63,7 @@ final class PartitionChange {
   private int leader;
   private LeaderRecoveryState recovery;
   private boolean newEpoch;
+  private boolean newPartitionEpoch;
   private boolean steppedDown;
   private boolean unclean;
 
@@ -137,24 +142,25 @@ final class PartitionChange {
   }
 
   /**
-   * The replica has lost its records. False, and nothing is changed, if no other one could lead in
-   * its place: none is in sync or eligible, or is there where any may lead.
+   * The replica cannot serve, or has lost records. Returns false and changes nothing if it would be
+   * elected again at once.
    */
   boolean withdraw(int replica) {
     List<Integer> heirs = new ArrayList<>(isr);
     heirs.addAll(elr);
     if (facts.keepsEligible() && facts.allowsUncleanElection()) {
-      replicas.stream().filter(this::isActive).forEach(heirs::add);
+      LogComparison logs = logs();
+      replicas.stream().filter(one -> isActive(one) && !logs.isOffline(one)).forEach(heirs::add);
     }
     heirs.removeAll(List.of(replica));
-    if (heirs.isEmpty()) {
+    boolean comparesLogs =
+        facts.keepsEligible() && !facts.allowsUncleanElection() && replicas.size() > 1;
+    if (heirs.isEmpty() && !comparesLogs) {
       return false;
     }
     if (leader == replica) {
       loseLeader();
-    }
-    if (lastKnown.contains(replica)) {
-      lastKnown = List.of(heirs.get(0)); // the last resort must not be the one that has nothing
+      steppedDown = committedLeaderMayServe();
     }
     stopUncleanly(replica);
     return true;
@@ -200,6 +206,15 @@ final class PartitionChange {
     newEpoch = true;
   }
 
+  /** Invalidates all AlterPartition requests that name the committed partition epoch. */
+  void bumpPartitionEpoch() {
+    newPartitionEpoch = true;
+  }
+
+  LogComparison logs() {
+    return new LogComparison(replicas, lastKnown, facts::report);
+  }
+
   /** Elects a leader if there is none that may go on. */
   void electIfNeeded() {
     settle();
@@ -218,12 +233,12 @@ final class PartitionChange {
   }
 
   /**
-   * Elects any replica that is there, where none that may lead is; false if none is there. Where an
-   * old leader may still serve, nobody is elected yet.
+   * Elects the best replica that is there, where none that may lead is; false if none is there.
+   * Where an old leader may still serve, nobody is elected yet.
    */
   boolean electUncleanly() {
-    LeaderChoice choice = LeaderChoice.of(replicas, isr, elr, lastKnown, true, this::isActive);
-    if (hasLeader() || choice.leader() == NOBODY) {
+    LeaderChoice choice = LeaderChoice.of(replicas, isr, elr, logs(), true, this::isActive);
+    if (hasLeader() || choice.leader() == NOBODY || logs().isOffline(choice.leader())) {
       return false;
     }
     if (!facts.isHeld()) {
@@ -232,8 +247,9 @@ final class PartitionChange {
     return true;
   }
 
-  private int floor() {
-    return Math.min(facts.minInsyncReplicas(), replicas.size());
+  /** The effective min ISR. Replicas that are being added do not raise it. */
+  int floor() {
+    return Math.min(facts.minInsyncReplicas(), Math.max(1, replicas.size() - adding.size()));
   }
 
   private void replaceIsr(List<Integer> newIsr, List<Integer> lost) {
@@ -266,8 +282,7 @@ final class PartitionChange {
 
   private void elect() {
     LeaderChoice choice =
-        LeaderChoice.of(
-            replicas, isr, elr, lastKnown, facts.allowsUncleanElection(), this::isActive);
+        LeaderChoice.of(replicas, isr, elr, logs(), facts.allowsUncleanElection(), this::isActive);
     if (choice.leader() == base.leader || !committedLeaderMayServe()) {
       take(choice);
     }
@@ -329,9 +344,11 @@ final class PartitionChange {
         return;
       }
     }
-    newEpoch |= !removing.isEmpty();
+    int minIsrBefore = floor();
     replicas = targets;
     adding = List.of();
+    // An AlterPartition response carries no assignment: make the leader wait for the metadata.
+    newEpoch |= !removing.isEmpty() || floor() != minIsrBefore;
     removing = List.of();
     elr = both(elr, targets);
     replaceIsr(both(isr, targets), List.of());
@@ -362,7 +379,7 @@ final class PartitionChange {
       record.setLeaderRecoveryState(recovery.value());
       changed = true;
     }
-    return changed ? Optional.of(record) : Optional.empty();
+    return changed || newPartitionEpoch ? Optional.of(record) : Optional.empty();
   }
 
   private boolean diffReplicas(PartitionChangeRecord record) {

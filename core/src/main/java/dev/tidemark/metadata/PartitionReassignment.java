@@ -113,14 +113,8 @@ final class PartitionReassignment {
     }
     List<Integer> replicas = new ArrayList<>(target);
     replicas.addAll(removing);
-    List<Integer> leaders = possibleLeaders(state);
-    if (!leaders.isEmpty() && leaders.stream().noneMatch(replicas::contains)) {
-      throw new Refusal(
-          Errors.INVALID_REPLICA_ASSIGNMENT,
-          "%s would lose the last replicas that may lead it, %s: wait until one of %s is in sync."
-              .formatted(name, leaders, replicas));
-    }
     PartitionChange change = draft.change(key);
+    checkCopiesRemain(name, change, replicas);
     for (int added : adding) {
       if (!change.replicas().contains(added)) {
         change.setDirectory(added, placement.chooseFolder(draft.registered(added)));
@@ -129,12 +123,19 @@ final class PartitionReassignment {
     change.setReplicas(replicas, adding, removing);
   }
 
-  /** Those that are in sync, else eligible; else who led last. Without them nobody could lead. */
-  private static List<Integer> possibleLeaders(PartitionRegistration state) {
-    if (state.isr.length > 0) {
-      return Replicas.toList(state.isr);
+  /** A replica that was being added may hold committed records that too few others have. */
+  private static void checkCopiesRemain(
+      String name, PartitionChange partition, List<Integer> remaining) {
+    List<Integer> complete = new ArrayList<>(partition.isr());
+    complete.addAll(partition.elr());
+    List<Integer> dropped =
+        without(complete.isEmpty() ? partition.replicas() : complete, remaining);
+    if (!dropped.isEmpty() && complete.size() - dropped.size() < partition.floor()) {
+      throw new Refusal(
+          Errors.INVALID_REPLICA_ASSIGNMENT,
+          "Removing the replicas %s would leave %s with fewer complete copies than its min ISR of %d: wait until more of %s are in sync."
+              .formatted(dropped, name, partition.floor(), remaining));
     }
-    return Replicas.toList(state.elr.length > 0 ? state.elr : state.lastKnownElr);
   }
 
   private void checkTarget(String name, List<Integer> target, List<Integer> originals) {

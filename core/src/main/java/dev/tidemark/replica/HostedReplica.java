@@ -108,7 +108,8 @@ public final class HostedReplica {
     }
     boolean leads = committed.leaderId() == context.brokerId();
     if (leads && now instanceof PartitionLeader same && !same.isDraining()) {
-      same.onCommitted(committed);
+
+      same.onCommitted(committed, minInSyncReplicas);
       return same;
     }
     if (!leads && now instanceof PartitionFollower follower) {

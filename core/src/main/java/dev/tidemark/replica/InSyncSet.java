@@ -48,6 +48,7 @@ final class InSyncSet {
   private final Owner owner;
   private int leaderEpoch;
   private int partitionEpoch;
+  private int minIsrCap;
   private List<Integer> replicas = List.of();
   private List<Integer> committed = List.of();
   private ReplicaProgress[] followers = NO_FOLLOWERS;
@@ -91,6 +92,7 @@ final class InSyncSet {
   private void transitionToCommitted(CommittedPartition state, long nowMs) {
     partitionEpoch = state.partitionEpoch();
     replicas = state.replicas();
+    minIsrCap = state.minIsrCap();
     committed = realOnes(state.isr());
     proposed = null;
     proposalNumber++;
@@ -160,12 +162,12 @@ final class InSyncSet {
 
   /** True when fewer are in sync than min.insync.replicas asks for, of those there are at all. */
   boolean isBelowMinimum(int minInSyncReplicas) {
-    return committed.size() < Math.min(minInSyncReplicas, replicas.size());
+    return committed.size() < Math.min(minInSyncReplicas, minIsrCap);
   }
 
   /** True when exactly as many are in sync as min.insync.replicas asks for. */
   boolean isAtMinimum(int minInSyncReplicas) {
-    return committed.size() == Math.min(minInSyncReplicas, replicas.size());
+    return committed.size() == Math.min(minInSyncReplicas, minIsrCap);
   }
 
   /**

@@ -38,6 +38,10 @@ public record LostTail(int leaderEpoch, long atMs, RemovedTail removed, String f
         atMs);
   }
 
+  boolean hasCommittedRecords() {
+    return removed.recordsBelowHighWatermark() > 0;
+  }
+
   boolean hasSameRecords(LostTail other) {
     return removed.firstOffset() == other.removed.firstOffset()
         && removed.lastOffset() == other.removed.lastOffset()

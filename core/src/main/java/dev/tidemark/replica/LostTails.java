@@ -33,7 +33,8 @@ public final class LostTails {
   /**
    * Those in a partition's folder.
    *
-   * @param maxBytes all files with removed batches together are not larger: the oldest make room
+   * @param maxBytes all files with removed batches together are not larger: the oldest make room.
+   *     Tails with committed records are exempt: they are kept whole until an operator drops them
    */
   LostTails(LogId id, Directory folder, long maxBytes) {
     this.id = id;
@@ -64,7 +65,8 @@ public final class LostTails {
 
   /** A copy of what a truncation is about to remove, which {@link #keep} takes. Does not block. */
   TailCopy copyFrom(PartitionLog log, long offset, int leaderEpoch, long highWatermark) {
-    return new TailCopy(log, offset, leaderEpoch, highWatermark, maxBytes);
+    long limit = offset < highWatermark ? Long.MAX_VALUE : maxBytes;
+    return new TailCopy(log, offset, leaderEpoch, highWatermark, limit);
   }
 
   /**
@@ -73,6 +75,13 @@ public final class LostTails {
    * @return null when there was nothing to keep
    */
   @Nullable LostTail keep(TailCopy copy, int leaderEpoch, long nowMs) throws IOException {
+    // A crash just before the truncation lowers the high watermark, and with it this copy's limit.
+    for (LostTail earlier : all()) {
+      if (earlier.hasCommittedRecords() && copy.isContainedIn(earlier.removed())) {
+        copy.abandon();
+        return null;
+      }
+    }
     RemovedTail removed = copy.finish();
     if (removed == null) {
       return null;
@@ -90,23 +99,26 @@ public final class LostTails {
       all.remove(same);
       needless.add(same.file());
     }
-    makeRoom(all, tail.removed().keptBytes(), needless);
+    makeRoom(all, tail.hasCommittedRecords() ? 0 : tail.removed().keptBytes(), needless);
     all.add(tail);
     needless.remove(tail.file());
     write(folder, all, needless);
   }
 
   private void makeRoom(List<LostTail> all, long forBytes, List<String> needless) {
-    while (all.size() >= MAX_LISTED) {
-      needless.add(all.remove(0).file());
+    List<LostTail> evictable = new ArrayList<>(all);
+    evictable.removeIf(LostTail::hasCommittedRecords);
+    while (evictable.size() >= MAX_LISTED) {
+      LostTail oldest = evictable.remove(0);
+      all.remove(oldest);
+      needless.add(oldest.file());
     }
-    long kept = forBytes + all.stream().mapToLong(tail -> tail.removed().keptBytes()).sum();
-    for (int i = 0; i < all.size() && kept > maxBytes; i++) {
-      LostTail oldest = all.get(i);
-      if (oldest.removed().keptBytes() > 0) {
+    long kept = forBytes + evictable.stream().mapToLong(tail -> tail.removed().keptBytes()).sum();
+    for (LostTail oldest : evictable) {
+      if (kept > maxBytes && oldest.removed().keptBytes() > 0) {
         kept -= oldest.removed().keptBytes();
         needless.add(oldest.file());
-        all.set(i, oldest.withoutFile());
+        all.set(all.indexOf(oldest), oldest.withoutFile());
       }
     }
   }

@@ -346,9 +346,10 @@ public final class PartitionFollower extends PartitionReplica {
     Probe.FOLLOWER_TRUNCATES.reached();
     if (offset < highWatermark()) {
       Probe.FOLLOWER_TRUNCATES_BELOW_HIGH_WATERMARK.reached();
-      LOG.warn(
-          "[Partition {}] Truncating to {} below the high watermark {}: the leader of epoch {} does"
-              + " not have what was committed before",
+      countTruncationBelowHighWatermark();
+      LOG.error(
+          "[Partition {}] Truncating to {} below the high watermark {}: the leader of epoch {} lacks"
+              + " committed records. All of them are kept; see 'tidemark lost-tail list'",
           log().id(),
           offset,
           highWatermark(),

@@ -124,6 +124,14 @@ public final class PartitionLeader extends PartitionReplica {
     }
   }
 
+  /** Applies state and min ISR of one metadata image together; mixing two images is unsafe. */
+  void onCommitted(CommittedPartition committed, int minIsr) {
+    if (committed.partitionEpoch() > inSync.partitionEpoch()) {
+      minInSyncReplicas = minIsr;
+    }
+    onCommitted(committed);
+  }
+
   /** {@code min.insync.replicas} of the topic is another. */
   public void onMinInSyncReplicas(int newMinimum) {
     minInSyncReplicas = newMinimum;
@@ -581,6 +589,11 @@ public final class PartitionLeader extends PartitionReplica {
   public long followerEndOffset(int brokerId) {
     ReplicaProgress progress = inSync.progressOf(brokerId);
     return progress == null ? ReplicaProgress.UNKNOWN : progress.endOffset();
+  }
+
+  /** When a broker last fetched any partition here; monotonic, {@link Long#MIN_VALUE} for never. */
+  public long lastFetchMs(int brokerId) {
+    return context().contacts().lastFetchMs(brokerId);
   }
 
   /** What this leader's election cost; null when nothing was known of the leader before. */

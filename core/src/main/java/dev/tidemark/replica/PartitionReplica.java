@@ -82,6 +82,12 @@ public abstract sealed class PartitionReplica implements AutoCloseable
     }
   }
 
+  final void countTruncationBelowHighWatermark() {
+    if (traffic != null) {
+      traffic.truncatedBelowHighWatermark();
+    }
+  }
+
   final void countAppended(long messages, long bytes) {
     if (traffic != null) {
       traffic.appended(messages, bytes);

@@ -12,6 +12,7 @@ public final class Traffic {
   private long fetchRequests;
   private long failedProduceRequests;
   private long failedFetchRequests;
+  private long truncationsBelowHighWatermark;
 
   /**
    * Counts from zero.
@@ -78,5 +79,17 @@ public final class Traffic {
 
   public long failedFetchRequests() {
     return failedFetchRequests;
+  }
+
+  void truncatedBelowHighWatermark() {
+    truncationsBelowHighWatermark++;
+    if (whole != null) {
+      whole.truncatedBelowHighWatermark();
+    }
+  }
+
+  /** How often a leader told a follower here to truncate committed records. */
+  public long truncationsBelowHighWatermark() {
+    return truncationsBelowHighWatermark;
   }
 }

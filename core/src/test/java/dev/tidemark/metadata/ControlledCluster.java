@@ -1,5 +1,6 @@
 package dev.tidemark.metadata;
 
+import dev.tidemark.log.EpochStart;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -163,6 +164,20 @@ final class ControlledCluster {
   /** A heartbeat of a broker that has applied everything, and its answer. */
   BrokerHeartbeatResponseData beat(int id) {
     return answered(heartbeat(id));
+  }
+
+  /** A heartbeat that reports a log with so many records of epoch 0. */
+  void report(int id, String topic, long logEndOffset) {
+    ReplicaReport report =
+        new ReplicaReport(
+            topicId(topic),
+            0,
+            partition(topic).leaderEpoch,
+            ReplicaReport.Status.ONLINE,
+            logEndOffset,
+            0,
+            List.of(new EpochStart(0, 0)));
+    answered(ReplicaReportsField.put(heartbeat(id), List.of(report)));
   }
 
   BrokerHeartbeatResponseData answered(BrokerHeartbeatRequestData request) {

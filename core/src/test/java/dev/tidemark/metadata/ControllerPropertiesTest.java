@@ -62,7 +62,7 @@ class ControllerPropertiesTest {
       this.records = new ModelData(cluster, brokers, random);
       cluster.view.addListener(records);
       for (int id = 1; id <= BROKERS; id++) {
-        brokers.add(new ModelBroker(id, cluster, images));
+        brokers.add(new ModelBroker(id, cluster, images, records::reports));
       }
     }
 
@@ -356,8 +356,8 @@ class ControllerPropertiesTest {
             .partitions()
             .forEach(
                 (index, state) -> {
-                  int may = state.isr.length + state.elr.length + state.lastKnownElr.length;
-                  if (may > 0) {
+                  if (state.isr.length + state.elr.length > 0
+                      || !records.diverges(new PartitionKey(topic.id(), index), state)) {
                     assertThat(state.hasLeader())
                         .as("a leader of %s-%d: %s", topic.name(), index, state)
                         .isTrue();

@@ -139,6 +139,11 @@ class ElectionAgainstKafkasTest {
     }
 
     @Override
+    public ReplicaReport report(int brokerId) {
+      return null;
+    }
+
+    @Override
     public boolean isHeld() {
       return false;
     }

@@ -112,7 +112,7 @@ class EligibleLeadersTest {
   }
 
   @Test
-  void with_both_sets_empty_the_last_known_leader_is_waited_for_and_is_unclean() {
+  void with_both_sets_empty_all_logs_are_awaited_and_the_election_is_unclean() {
     stop(3);
     stop(2);
     stop(1);
@@ -122,10 +122,12 @@ class EligibleLeadersTest {
     assertThat(cluster.elr("t")).isEmpty();
     assertThat(lastKnown()).containsExactly(1);
 
-    cluster.beat(2);
+    cluster.report(1, "t", 7);
+    cluster.report(2, "t", 5);
     cluster.beat(3);
     assertThat(leader()).isEqualTo(ControlledCluster.NO_LEADER);
-    cluster.beat(1);
+    cluster.report(3, "t", 6);
+    assertThat(cluster.controller.uncleanElections()).isEqualTo(1);
 
     assertThat(leader()).isEqualTo(1);
     assertThat(cluster.isr("t")).containsExactly(1);
@@ -136,7 +138,7 @@ class EligibleLeadersTest {
 
   @Test
   void a_leader_that_recovered_says_so_with_its_next_isr() {
-    with_both_sets_empty_the_last_known_leader_is_waited_for_and_is_unclean();
+    with_both_sets_empty_all_logs_are_awaited_and_the_election_is_unclean();
 
     assertThat(cluster.setIsr("t", 1, 2)).isEqualTo(Errors.NONE);
 

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.NotControllerException;
+import org.apache.kafka.common.message.BrokerRegistrationRequestData.Listener;
 import org.apache.kafka.image.writer.ImageWriter;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,13 @@ public class FakeMetadataLog implements MetadataLog {
 
   void releaseOne() {
     held.remove(0).run();
+  }
+
+  void releaseAll() {
+    holding = false;
+    while (!held.isEmpty()) {
+      releaseOne();
+    }
   }
 
   void failNext() {

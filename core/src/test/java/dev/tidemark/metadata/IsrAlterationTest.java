@@ -209,4 +209,21 @@ class IsrAlterationTest {
 
     assertThat(cluster.setIsr("t", 1, 2)).isEqualTo(Errors.NONE);
   }
+
+  @Test
+  void aLateCopyOfARejectedExpansionCannotCommit() {
+    ControlledCluster three = ControlledCluster.of(3);
+    three.create("late", 1, 2, 3);
+    three.setIsr("late", 1, 2);
+    three.setConfig(ConfigResource.Type.TOPIC, "late", "min.insync.replicas", "1");
+    var expansion = three.proposal("late", 1, 2, 3);
+    assertThat(three.propose(1, "late", expansion).errorCode())
+        .isEqualTo(Errors.OPERATION_NOT_ATTEMPTED.code());
+
+    three.beat(1);
+    three.propose(1, "late", expansion);
+
+    assertThat(three.isr("late")).containsExactly(1, 2);
+    assertThat(three.setIsr("late", 1, 2, 3)).isEqualTo(Errors.NONE);
+  }
 }

@@ -15,7 +15,13 @@ class LeaderChoiceTest {
       List<Integer> lastKnown,
       boolean any,
       Integer... alive) {
-    return LeaderChoice.of(REPLICAS, isr, elr, lastKnown, any, Set.of(alive)::contains);
+    return LeaderChoice.of(
+        REPLICAS,
+        isr,
+        elr,
+        new LogComparison(REPLICAS, lastKnown, replica -> null),
+        any,
+        Set.of(alive)::contains);
   }
 
   @Test
@@ -31,9 +37,9 @@ class LeaderChoiceTest {
   }
 
   @Test
-  void the_last_known_leader_counts_only_when_nobody_is_in_sync_or_eligible() {
+  void having_led_last_makes_nobody_electable() {
     assertThat(choose(List.of(), List.of(), List.of(2), false, 2, 3))
-        .isEqualTo(new LeaderChoice(2, true));
+        .isEqualTo(LeaderChoice.NOBODY);
     assertThat(choose(List.of(), List.of(1), List.of(2), false, 2, 3))
         .isEqualTo(LeaderChoice.NOBODY);
     assertThat(choose(List.of(1), List.of(), List.of(2), false, 2, 3))

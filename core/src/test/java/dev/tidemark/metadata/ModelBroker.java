@@ -1,6 +1,7 @@
 package dev.tidemark.metadata;
 
 import java.util.List;
+import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
@@ -20,6 +21,7 @@ final class ModelBroker {
   private static final long NEVER = Long.MIN_VALUE / 2;
 
   final int id;
+  private final Function<ModelBroker, List<ReplicaReport>> reports;
   private final ControlledCluster cluster;
   private final List<MetadataImage> images;
   private int applied;
@@ -32,7 +34,12 @@ final class ModelBroker {
   private int run;
 
   /** {@code images} holds all that was ever published, in order. */
-  ModelBroker(int id, ControlledCluster cluster, List<MetadataImage> images) {
+  ModelBroker(
+      int id,
+      ControlledCluster cluster,
+      List<MetadataImage> images,
+      Function<ModelBroker, List<ReplicaReport>> reports) {
+    this.reports = reports;
     this.id = id;
     this.cluster = cluster;
     this.images = images;
@@ -121,6 +128,7 @@ final class ModelBroker {
             .setCurrentMetadataOffset(image().provenance().lastContainedOffset())
             .setWantFence(wantFence)
             .setWantShutDown(wantsShutDown);
+    ReplicaReportsField.put(request, reports.apply(this));
     int sentBy = run;
     cluster.controller.heartbeat(
         request,

@@ -1,6 +1,7 @@
 package dev.tidemark.metadata;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +63,38 @@ final class ModelData implements MetadataListener {
   private int floor(ModelBroker broker, PartitionKey key, PartitionRegistration state) {
     TopicImage topic = broker.image().topics().getTopic(key.topicId());
     int minIsr = policy.minInsyncReplicas(broker.image(), topic == null ? "" : topic.name());
-    return Math.min(minIsr, state.replicas.length);
+    return Math.min(minIsr, state.replicas.length - state.addingReplicas.length);
+  }
+
+  /** Reports as if no high watermark had been checkpointed. */
+  List<ReplicaReport> reports(ModelBroker broker) {
+    List<ReplicaReport> reports = new ArrayList<>();
+    for (TopicImage topic : broker.image().topics().topicsById().values()) {
+      topic
+          .partitions()
+          .forEach(
+              (index, state) -> {
+                if (!state.hasLeader()) {
+                  ModelReplica replica = replica(new PartitionKey(topic.id(), index), broker.id);
+                  reports.add(
+                      new ReplicaReport(
+                          topic.id(),
+                          index,
+                          state.leaderEpoch,
+                          ReplicaReport.Status.ONLINE,
+                          replica.log.size(),
+                          0,
+                          replica.epochs()));
+                }
+              });
+    }
+    return reports;
+  }
+
+  /** Whether no log has all the others as prefixes. */
+  boolean diverges(PartitionKey key, PartitionRegistration state) {
+    var logs = Arrays.stream(state.replicas).mapToObj(id -> replica(key, id).log).toList();
+    return logs.stream().noneMatch(one -> logs.stream().allMatch(one::containsAll));
   }
 
   /** Each broker does some of what it would do with a partition. */

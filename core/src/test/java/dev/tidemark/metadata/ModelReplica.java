@@ -1,11 +1,13 @@
 package dev.tidemark.metadata;
 
+import dev.tidemark.log.EpochStart;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * A replica's log, and what its broker knows while it leads: enough to tell which records are
@@ -92,5 +94,12 @@ final class ModelReplica {
     while (log.size() > endOffset) {
       log.remove(log.size() - 1);
     }
+  }
+
+  List<EpochStart> epochs() {
+    return IntStream.range(0, log.size())
+        .filter(i -> i == 0 || log.get(i - 1).leaderEpoch != log.get(i).leaderEpoch)
+        .mapToObj(i -> new EpochStart(log.get(i).leaderEpoch, i))
+        .toList();
   }
 }

@@ -207,7 +207,7 @@ class PartitionMovesTest {
     assertThat(cluster.partition("t").lastKnownElr).containsExactly(3);
 
     assertThat(cancel()).isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT);
-    cluster.beat(3);
+    List.of(1, 2, 3, 4).forEach(id -> cluster.report(id, "t", id == 3 ? 9 : 1));
     assertThat(cluster.partition("t").leader).isEqualTo(3);
     assertThat(cancel()).isEqualTo(Errors.NONE);
   }

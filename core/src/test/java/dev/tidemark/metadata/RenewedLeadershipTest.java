@@ -66,9 +66,19 @@ class RenewedLeadershipTest {
   }
 
   @Test
-  void the_last_one_that_may_lead_cannot_withdraw() {
+  void the_last_one_withdraws_and_the_best_log_leads() {
     cluster.create("t", 1, 2);
     assertThat(cluster.propose(2, "t", withdrawal()).errorCode()).isZero();
+    assertThat(cluster.propose(1, "t", withdrawal()).errorCode()).isZero();
+
+    cluster.report(1, "t", 1);
+    cluster.report(2, "t", 2);
+    assertThat(cluster.partition("t").leader).isEqualTo(2);
+  }
+
+  @Test
+  void a_single_replica_cannot_withdraw() {
+    cluster.create("t", 1);
 
     assertThat(cluster.propose(1, "t", withdrawal()).errorCode())
         .isEqualTo(Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE.code());

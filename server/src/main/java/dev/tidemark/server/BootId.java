@@ -1,8 +1,12 @@
 package dev.tidemark.server;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -11,7 +15,46 @@ final class BootId {
   private static final Logger LOG = LoggerFactory.getLogger(BootId.class);
   private static final Path FILE = Path.of("/proc/sys/kernel/random/boot_id");
 
+  private static final Path MOUNTS = Path.of("/proc/self/mountinfo");
+
   private BootId() {}
+
+  /**
+   * Extends a boot id by the mounts that hold the log directories: a volume that is detached and
+   * mounted again loses its page cache without a reboot.
+   */
+  static String withMounts(String bootId, List<String> logDirs) {
+    if (bootId.isEmpty() || !Files.exists(MOUNTS)) {
+      return bootId;
+    }
+    try {
+      List<String> mounts =
+          new String(Files.readAllBytes(MOUNTS), StandardCharsets.UTF_8).lines().toList();
+      Set<String> used = new TreeSet<>();
+      for (String logDir : logDirs) {
+        used.add(mountOf(Path.of(logDir).toRealPath(), mounts));
+      }
+      return bootId + "/" + Integer.toHexString(used.toString().hashCode());
+    } catch (IOException e) {
+      LOG.debug("The mounts of {} cannot be read", logDirs, e);
+      return "";
+    }
+  }
+
+  /** Mount id and device of the innermost mount above a path, from the lines of mountinfo. */
+  static String mountOf(Path path, List<String> mounts) {
+    String found = "";
+    int longest = 0;
+    for (String line : mounts) {
+      String[] fields = line.split(" ", -1);
+      String mountPoint = fields[4].equals("/") ? "/" : fields[4].translateEscapes() + "/";
+      if ((path + "/").startsWith(mountPoint) && mountPoint.length() >= longest) {
+        longest = mountPoint.length();
+        found = fields[0] + " " + fields[2];
+      }
+    }
+    return found;
+  }
 
   /** Empty where the system does not tell; a start after a crash takes longer then. */
   static String read() {

@@ -195,7 +195,7 @@ public final class BrokerProcess {
             embedding.controlShard(control),
             folders,
             this::onDiskFailure,
-            embedding.bootId(),
+            BootId.withMounts(embedding.bootId(), folders.stream().map(Directory::path).toList()),
             new NodeControls(new JdkLogLevels(), sockets.bounds()),
             sockets.dialers());
     sockets.bind(started);

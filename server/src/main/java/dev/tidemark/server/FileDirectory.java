@@ -1,6 +1,7 @@
 package dev.tidemark.server;
 
 import dev.tidemark.env.Directory;
+import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -115,6 +116,20 @@ public final class FileDirectory implements Directory {
     Path file = resolve(name);
     try {
       return Files.getLastModifiedTime(file).toMillis();
+    } catch (IOException e) {
+      throw FileFailure.of("examine", file, e);
+    }
+  }
+
+  @Override
+  public String fileIdentity(String name) throws IOException {
+    Path file = resolve(name);
+    if (!file.getFileSystem().supportedFileAttributeViews().contains("unix")) {
+      return "";
+    }
+    try {
+      // Inode numbers are reused at once, but no copying tool can preserve the change time.
+      return Files.getAttribute(file, "unix:ctime").toString();
     } catch (IOException e) {
       throw FileFailure.of("examine", file, e);
     }

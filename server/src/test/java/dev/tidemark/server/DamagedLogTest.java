@@ -129,12 +129,13 @@ class DamagedLogTest {
         .asString()
         .contains("00000000000000000000.log has ", "restore it from a copy")
         .doesNotContain("Free some space");
-    awaitLine("tides-0 stays offline until a restart: ");
+    awaitLine("tides-0 stays offline: ");
   }
 
   /** Bounded by the test's time-out. */
   private void awaitLine(String text) {
     while (lines.with(text).isEmpty()) {
+      assertThat(Thread.interrupted()).as("timed out waiting for: %s", text).isFalse();
       Thread.onSpinWait();
     }
   }

@@ -98,11 +98,20 @@ public final class ClusterNode {
         CLUSTER,
         id,
         voters,
-        new SeededRandomness(id).fork(machine.host()),
+        new SeededRandomness(id).fork(powerLosses == 0 ? host() : host() + " disk " + powerLosses),
         machine.clock());
   }
 
-  /** Its disk is lost; it is formatted as it was at first. To be called while it is down. */
+  /** Restores its disk from the last backup, without a reboot. To be called while it is down. */
+  public void restoreBackup() {
+    watch.beforeEmptied(this);
+    machine.disk().restore();
+  }
+
+  /**
+   * Replaces and formats its disk. A voter keeps its directory id; another node gets a new one. To
+   * be called while it is down.
+   */
   public void beginAnew() {
     watch.beforeEmptied(this);
     machine.disk().replace();

@@ -15,6 +15,22 @@ final class Inode {
   private final Image durable = new Image();
   private final List<Change> unsynced = new ArrayList<>();
 
+  private int generation;
+
+  /** How many times it was copied to get here. */
+  int generation() {
+    return generation;
+  }
+
+  /** A synced copy of what the process sees. */
+  Inode copy() {
+    Inode copy = new Inode();
+    copy.generation = generation + 1;
+    copy.write(ByteBuffer.wrap(content()), 0);
+    copy.sync();
+    return copy;
+  }
+
   int size() {
     return seen.size;
   }

@@ -1,6 +1,7 @@
 package dev.tidemark.sim;
 
 import dev.tidemark.env.Directory;
+import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -212,5 +213,10 @@ final class VirtualDirectory implements Directory {
     requireAlive();
     disk.faults().await(path());
     return Math.max(0, disk.faults().capacityBytes() - disk.usedBytes());
+  }
+
+  @Override
+  public String fileIdentity(String name) throws IOException {
+    return "copy " + file(name).generation();
   }
 }

@@ -1,8 +1,11 @@
 package dev.tidemark.sim;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.tidemark.env.Directory;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A disk in memory that lies as a real one may. What was not synced is seen at once, stays when the
@@ -14,6 +17,7 @@ public final class VirtualDisk {
   private final DiskFaults faults = new DiskFaults();
   private final VirtualFolder root = new VirtualFolder();
   private final SeededRandomness random;
+  private @Nullable VirtualFolder backup;
   private int life;
   private int openFiles;
   private int mostOpenFiles;
@@ -54,6 +58,21 @@ public final class VirtualDisk {
   public void replace() {
     processKill();
     root.clear();
+  }
+
+  /** Copies all files, replacing the previous backup. */
+  public void backUp() {
+    backup = new VirtualFolder().copyFrom(root);
+  }
+
+  public boolean hasBackup() {
+    return backup != null;
+  }
+
+  /** Replaces all files by those of the backup. */
+  void restore() {
+    processKill();
+    root.copyFrom(requireNonNull(backup, "there is no backup"));
   }
 
   /** How often folders whose path begins so were listed, asked or changed. */

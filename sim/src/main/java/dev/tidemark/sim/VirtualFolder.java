@@ -51,6 +51,20 @@ final class VirtualFolder {
     unsynced.clear();
   }
 
+  /** Replaces all entries by synced copies of those in {@code source}. */
+  VirtualFolder copyFrom(VirtualFolder source) {
+    clear();
+    source.entries.forEach(
+        (name, entry) ->
+            put(
+                name,
+                entry instanceof Inode file
+                    ? file.copy()
+                    : new VirtualFolder().copyFrom((VirtualFolder) entry)));
+    sync();
+    return this;
+  }
+
   void put(String name, Object entry) {
     change(map -> map.put(name, entry));
   }

@@ -233,7 +233,7 @@ final class DataPlane {
           new HostedLogs(
               id,
               data,
-              List.of(folder),
+              new DataFolderSet(List.of(folder), false),
               partitions,
               new TopicConfigs(id, settings.texts(), settings.producerIdExpirationMs()),
               view,

@@ -101,7 +101,7 @@ class ReplicatedBrokersTest {
 
   /** As the balancer does: the preferred replica is in sync until it has lagged for a while. */
   @Test
-  void aReplicaThatGetsTheLeadWhileItsDiskIsFullHandsOverEachTime() throws IOException {
+  void aReplicaWhoseDiskIsFullWithdrawsAsLeaderAndAsFollower() throws IOException {
     SimCluster cluster = new SimCluster(12, 3);
     cluster.create("t", ALL, "min.insync.replicas", "2");
     for (int time = 0; time < 2; time++) {
@@ -116,9 +116,7 @@ class ReplicatedBrokersTest {
       var written = cluster.produce(2, "t", 1, 1_000, "a");
       assertThat(cluster.answer(written)).isEqualTo(Errors.NONE);
       cluster.runForMs(200);
-      assertThat(cluster.isr("t")).contains(1);
-      cluster.elect("t");
-      cluster.await(() -> !cluster.isr("t").contains(1));
+      assertThat(cluster.isr("t")).doesNotContain(1);
       cluster.await(() -> cluster.leads(2, "t"));
       assertThat(cluster.produceAll(2, "t", "b")).isEqualTo(Errors.NONE);
       cluster.broker(1).faults().capacityBytes(Long.MAX_VALUE);

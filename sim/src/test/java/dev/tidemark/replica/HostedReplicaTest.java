@@ -2,6 +2,7 @@ package dev.tidemark.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.log.AppendOrigin;
 import dev.tidemark.log.LogOpening;
 import dev.tidemark.log.LogSettings;
 import dev.tidemark.log.PartitionLog;
@@ -10,6 +11,9 @@ import dev.tidemark.sim.VirtualDisk;
 import dev.tidemark.sim.VirtualTimers;
 import java.io.IOException;
 import java.util.List;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -91,5 +95,18 @@ class HostedReplicaTest {
     replica.stop();
     assertThat(replica.role()).isNull();
     assertThat(apply(OTHER, 2).highWatermark()).isZero();
+  }
+
+  @Test
+  void aSmallerIsrIsJudgedByTheMinIsrOfTheSameImage() throws Exception {
+    PartitionLeader leader = (PartitionLeader) apply(SELF, 1);
+    leader.append(
+        MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(1_000_000, new byte[1]))
+            .buffer(),
+        AppendOrigin.CLIENT);
+
+    replica.apply(new CommittedPartition(SELF, 1, 2, REPLICAS, List.of(SELF)), 2);
+
+    assertThat(leader.highWatermark()).isZero();
   }
 }

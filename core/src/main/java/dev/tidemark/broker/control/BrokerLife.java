@@ -6,6 +6,9 @@ import dev.tidemark.env.Timers;
 import dev.tidemark.metadata.BrokerIncarnation;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.metadata.RegisteredSession;
+import dev.tidemark.metadata.ReplicaReport;
+import dev.tidemark.metadata.ReplicaReportsField;
 import dev.tidemark.protocol.KnownRegistrationField;
 import dev.tidemark.protocol.PeerConnection;
 import dev.tidemark.protocol.SessionField;
@@ -76,6 +79,8 @@ public final class BrokerLife implements MetadataListener {
   private final Owner owner;
   private Supplier<List<Uuid>> offlineFolders = List::of;
   private LongSupplier maxAcknowledgedOffset = () -> Long.MAX_VALUE;
+  private Supplier<List<ReplicaReport>> replicaReports = List::of;
+  private History history = (previous, image, request) -> {};
   private State state = State.WAITING;
   private long brokerEpoch = -1;
   private boolean isLoaded;
@@ -89,6 +94,14 @@ public final class BrokerLife implements MetadataListener {
   private Timers.@Nullable Timer startLimit;
   private Timers.@Nullable Timer stopLimit;
   private Runnable whenGone = () -> {};
+
+  /** What the log directories hold of the previous incarnation. */
+  @FunctionalInterface
+  public interface History {
+    /** Adds to a registration request what has survived of {@code previous}. */
+    void describe(
+        BrokerRegistration previous, MetadataImage image, BrokerRegistrationRequestData request);
+  }
 
   /** Whom it tells how the start goes on. */
   public interface Owner {
@@ -146,6 +159,16 @@ public final class BrokerLife implements MetadataListener {
     maxAcknowledgedOffset = offset;
   }
 
+  /** Which replicas are reported with each heartbeat. */
+  public void replicaReports(Supplier<List<ReplicaReport>> reports) {
+    replicaReports = reports;
+  }
+
+  /** To be set before the start; without it the broker registers as after an unclean shutdown. */
+  public void history(History ofLogDirectories) {
+    history = ofLogDirectories;
+  }
+
   /** Registers as soon as this node knows metadata of the cluster. */
   public void start() {
     lastAnswerMs = clock.monotonicMs();
@@ -198,24 +221,15 @@ public final class BrokerLife implements MetadataListener {
     register();
   }
 
-  /** Nothing is lost of what the run before wrote, or of what this one wrote so far. */
-  private long previousEpoch() {
-    if (brokerEpoch >= 0) {
-      return brokerEpoch;
-    }
-    BrokerRegistration before = view.image().cluster().broker(incarnation.brokerId());
-    boolean isWhole =
-        incarnation.afterCleanStop()
-            && before != null
-            && incarnation.directoryIds().containsAll(before.directories());
-    return isWhole ? before.epoch() : -1;
-  }
-
   private void register() {
     BrokerRegistrationRequestData request =
-        incarnation.registration(settings.clusterId(), previousEpoch());
+        incarnation.registration(settings.clusterId(), brokerEpoch);
+    RegisteredSession.put(request, settings.sessionTimeoutMs());
     BrokerRegistration known = view.image().cluster().broker(id());
     KnownRegistrationField.put(request, known == null ? -1 : known.epoch());
+    if (known != null && brokerEpoch < 0) {
+      history.describe(known, view.image(), request);
+    }
     channel.send(
         ApiKeys.BROKER_REGISTRATION,
         request,
@@ -340,7 +354,7 @@ public final class BrokerLife implements MetadataListener {
     rhythm.onSent(sentMs);
     channel.send(
         ApiKeys.BROKER_HEARTBEAT,
-        heartbeat(),
+        ReplicaReportsField.put(heartbeat(), replicaReports.get()),
         Math.max(1, settings.sessionTimeoutMs() / 2),
         new PeerConnection.Answer() {
           @Override

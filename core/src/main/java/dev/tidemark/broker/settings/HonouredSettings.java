@@ -167,6 +167,8 @@ public final class HonouredSettings {
       add(Setting.ofLong("tidemark.replica.lag.max.offsets", Long.MAX_VALUE, 0));
   public static final Setting<Long> TIDEMARK_REPLICA_HW_LINGER_MS =
       add(Setting.ofLong("tidemark.replica.hw.linger.ms", 20L, 0));
+  public static final Setting<Long> TIDEMARK_LEADER_ISOLATION_TIMEOUT_MS =
+      add(Setting.ofLong("tidemark.leader.isolation.timeout.ms", 300_000L, 0));
   public static final Setting<Long> TIDEMARK_LOST_TAIL_MAX_BYTES =
       add(Setting.ofLong("tidemark.lost.tail.max.bytes", 10_485_760L, 0));
 

@@ -104,13 +104,13 @@ final class CommittedMetadata {
   }
 
   /**
-   * With nobody in sync or eligible the last leader leads again, and has to say so; whether it has
-   * all is another question. The same change may have taken the last ones out of the ELR.
+   * A replica from outside may lead only once ISR and ELR are empty; the same change may remove
+   * their last member. That its log has all committed records is {@code leader-completeness}.
    */
   private static boolean mayLead(PartitionRegistration before, PartitionRegistration now) {
     return contains(before.isr, now.leader)
         || contains(before.elr, now.leader)
-        || (contains(before.lastKnownElr, now.leader)
+        || (before.isr.length + before.elr.length <= 1
             && now.elr.length == 0
             && now.leaderRecoveryState == LeaderRecoveryState.RECOVERING);
   }

@@ -32,7 +32,7 @@ public enum Invariant {
    * What a follower cuts off stands in its list of lost tails, from the first offset to the last.
    */
   LOST_TAIL_EXACT,
-  /** Who is elected was in the ISR or ELR, or led last when both are empty. */
+  /** Who is elected was in the ISR or ELR, unless both are empty. */
   CLEAN_ELECTION,
   /** What a node finds after a crash is the beginning of what it had, in whole batches. */
   WHOLE_PREFIX,

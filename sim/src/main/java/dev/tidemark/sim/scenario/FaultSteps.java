@@ -8,6 +8,7 @@ import static dev.tidemark.sim.scenario.Slot.NUMBER;
 import static dev.tidemark.sim.scenario.Slot.PEERS;
 import static dev.tidemark.sim.scenario.Slot.UNIT;
 
+import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.sim.stage.ReplicaStage;
 import java.io.IOException;
 import java.util.List;
@@ -59,6 +60,14 @@ final class FaultSteps {
               "remove the replica of BROKER",
               (play, said) -> play.stage().remove(down(play, said))),
           Step.of(
+              "replace the disk of BROKER",
+              (play, said) -> play.stage().node(down(play, said)).beginAnew()),
+          Step.of(
+              "back up the disk of BROKER",
+              (play, said) ->
+                  play.stage().node(play.broker(said.number(BROKER))).machine().disk().backUp()),
+          Step.of("restore the disk of BROKER", FaultSteps::restore),
+          Step.of(
               "wait NUMBER UNIT",
               (play, said) ->
                   play.stage()
@@ -99,6 +108,15 @@ final class FaultSteps {
   /** What a write leaves that a crash has interrupted. */
   private static void tear(Play play, Phrase.Said said) throws IOException {
     play.stage().tear(down(play, said), said.one(NAME), said.number(NUMBER));
+  }
+
+  private static void restore(Play play, Phrase.Said said) {
+    ClusterNode node = play.stage().node(down(play, said));
+    if (!node.machine().disk().hasBackup()) {
+      throw new Mistake(
+          "there is no backup; write 'back up the disk of %d' first".formatted(node.id()));
+    }
+    node.restoreBackup();
   }
 
   private static int down(Play play, Phrase.Said said) {

@@ -1,0 +1,69 @@
+package dev.tidemark.metadata;
+
+import dev.tidemark.log.EpochStart;
+import java.util.List;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * What a broker reports of a replica that is offline or has no leader. Its log cannot change before
+ * the next leader epoch, so the report holds for as long as {@code leaderEpoch} does.
+ *
+ * @param highWatermark of a lost replica, the last one in its checkpoint
+ * @param epochs the last leader epochs that have records, ascending
+ */
+public record ReplicaReport(
+    Uuid topicId,
+    int partition,
+    int leaderEpoch,
+    Status status,
+    long logEndOffset,
+    long highWatermark,
+    List<EpochStart> epochs) {
+  /** Logs that diverge earlier than this many epochs ago are compared conservatively. */
+  private static final int MAX_EPOCHS = 16;
+
+  /** The order is part of the wire format. */
+  public enum Status {
+    /** The log is open. */
+    ONLINE,
+    /** The log is damaged or gone. */
+    LOST,
+    /** The log cannot be read now, but may be intact. */
+    UNAVAILABLE
+  }
+
+  public ReplicaReport {
+    epochs = List.copyOf(epochs.subList(Math.max(0, epochs.size() - MAX_EPOCHS), epochs.size()));
+  }
+
+  ReplicaReport asUnavailable() {
+    return new ReplicaReport(topicId, partition, leaderEpoch, Status.UNAVAILABLE, 0, 0, List.of());
+  }
+
+  boolean isOnline() {
+    return status == Status.ONLINE;
+  }
+
+  /** The leader epoch of the last batch; -1 without one. */
+  int lastEpoch() {
+    return epochs.isEmpty() ? -1 : epochs.get(epochs.size() - 1).epoch();
+  }
+
+  /** The offset up to which both logs have the same records; exclusive. */
+  long commonEndOffset(ReplicaReport other) {
+    for (int mine = epochs.size() - 1; mine >= 0; mine--) {
+      for (int theirs = 0; theirs < other.epochs.size(); theirs++) {
+        if (epochs.get(mine).epoch() == other.epochs.get(theirs).epoch()) {
+          return Math.min(startOffset(mine + 1), other.startOffset(theirs + 1));
+        }
+      }
+    }
+    // Without a common epoch the logs differ wherever both have records.
+    long overlapStart = Math.max(startOffset(0), other.startOffset(0));
+    return Math.min(overlapStart, Math.min(logEndOffset, other.logEndOffset));
+  }
+
+  private long startOffset(int index) {
+    return index < epochs.size() ? epochs.get(index).startOffset() : logEndOffset;
+  }
+}

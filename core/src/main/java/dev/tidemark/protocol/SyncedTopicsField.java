@@ -1,0 +1,42 @@
+package dev.tidemark.protocol;
+
+import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Set;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.BrokerRegistrationRequestData;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+
+/**
+ * The topics of which a broker lost nothing in an unclean shutdown, because it synced them before
+ * acknowledging. A tagged field of BrokerRegistration; it refers to the incarnation that {@link
+ * KnownRegistrationField} names.
+ */
+public final class SyncedTopicsField {
+  private static final int TAG = 10_011;
+  private static final int UUID_BYTES = 2 * Long.BYTES;
+
+  private SyncedTopicsField() {}
+
+  /** Adds the field to a request. */
+  public static void put(BrokerRegistrationRequestData request, Set<Uuid> topicIds) {
+    ByteBuffer out = ByteBuffer.allocate(topicIds.size() * UUID_BYTES);
+    topicIds.stream().sorted().forEach(new ByteBufferAccessor(out)::writeUuid);
+    request.unknownTaggedFields().add(new RawTaggedField(TAG, out.array()));
+    request.unknownTaggedFields().sort(Comparator.comparingInt(RawTaggedField::tag));
+  }
+
+  /** Empty if the request has no such field. */
+  public static Set<Uuid> get(BrokerRegistrationRequestData request) {
+    Set<Uuid> topicIds = new HashSet<>();
+    for (RawTaggedField field : request.unknownTaggedFields()) {
+      ByteBuffer in = ByteBuffer.wrap(field.data());
+      while (field.tag() == TAG && in.remaining() >= UUID_BYTES) {
+        topicIds.add(new Uuid(in.getLong(), in.getLong()));
+      }
+    }
+    return topicIds;
+  }
+}
