@@ -1,5 +1,7 @@
 package dev.tidemark.broker;
 
+import static dev.tidemark.broker.PartitionDirectoryNames.suffixed;
+
 import dev.tidemark.broker.folder.FolderIdentity;
 import dev.tidemark.env.Directory;
 import dev.tidemark.log.CorruptLog;
@@ -83,7 +85,11 @@ final class DataFolder {
     List<String> deleted = new ArrayList<>();
     List<String> lostTails = new ArrayList<>();
     for (String name : directory.list()) {
-      if (name.endsWith(DELETED_SUFFIX)) {
+      if (!PartitionDirectoryNames.isOurs(name)) {
+        if (name.indexOf('-') > 0 && directory.isDirectory(name)) {
+          LOG.warn("{}/{} is not a partition directory; it is left alone", directory.path(), name);
+        }
+      } else if (name.endsWith(DELETED_SUFFIX)) {
         deleted.add(name);
       } else if (name.endsWith(FUTURE_SUFFIX)) {
         copies.add(name);
@@ -91,7 +97,7 @@ final class DataFolder {
         strays.add(name);
       } else if (name.endsWith(LostTailFolder.SUFFIX)) {
         lostTails.add(name);
-      } else if (name.indexOf('-') > 0 && (known.hasFolder(name) || directory.isDirectory(name))) {
+      } else if (known.hasFolder(name) || directory.isDirectory(name)) {
         partitionFolders.add(name);
       }
     }
@@ -381,18 +387,12 @@ final class DataFolder {
     for (int i = 2; directory.exists(renamed); i++) {
       renamed = suffixed(name, topicId, "." + i + suffix); // it was here before, and was moved away
     }
+    if (!suffix.equals(DELETED_SUFFIX)) {
+      PartitionDirectoryNames.saveTopic(directory, name, renamed);
+    }
     directory.rename(name, renamed);
     partitionFolders.remove(name);
     return renamed;
-  }
-
-  private static String suffixed(String name, Uuid topicId, String suffix) {
-    return name + "." + idText(topicId) + suffix;
-  }
-
-  /** A topic id within a folder's name. */
-  static String idText(Uuid topicId) {
-    return topicId.toString().replace('-', '_');
   }
 
   /** Writes down what is known now: our own file, and Kafka's three for its tools. Blocks. */

@@ -38,9 +38,10 @@ record LostTailFolder(Directory parent, String name, String topic, int partition
     List<LostTailFolder> left = new ArrayList<>();
     for (String name : parent.list()) {
       Matcher words = LEFT.matcher(name);
-      if (words.matches()) {
+      if (words.matches() && PartitionDirectoryNames.isOurs(name)) {
         int partition = Integer.parseInt(words.group(2));
-        left.add(new LostTailFolder(parent, name, words.group(1), partition));
+        String topic = PartitionDirectoryNames.topic(parent, name, words.group(1));
+        left.add(new LostTailFolder(parent, name, topic, partition));
       }
     }
     return left;
@@ -48,7 +49,7 @@ record LostTailFolder(Directory parent, String name, String topic, int partition
 
   /** Deletes those that partitions of one of these topics have left. */
   static void deleteAllOf(List<Uuid> topicIds, Directory parent) throws IOException {
-    List<String> texts = topicIds.stream().map(DataFolder::idText).toList();
+    List<String> texts = topicIds.stream().map(PartitionDirectoryNames::idText).toList();
     for (String name : parent.list()) {
       if (name.endsWith(SUFFIX) && texts.stream().anyMatch(name::contains)) {
         parent.delete(name);
@@ -66,7 +67,9 @@ record LostTailFolder(Directory parent, String name, String topic, int partition
     } else if (parent.exists(name)) {
       Directory left = parent.directory(name);
       for (String file : left.list()) {
-        if (!TailCopy.isKept(file) && !file.equals(FoundTopicId.FILE)) {
+        if (!TailCopy.isKept(file)
+            && !file.equals(FoundTopicId.FILE)
+            && !file.equals(PartitionDirectoryNames.TOPIC_FILE)) {
           left.delete(file);
         }
       }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -99,7 +100,7 @@ final class StrayFolders {
     Uuid found = folder.topicIdIn(name);
     boolean stray =
         wanted == null
-            ? found != null
+            ? found != null && !isCopyByHand(image, idOf(name, found))
             : copy || (found != null && !found.equals(wanted.id().topicId()));
     String path = folder.directory().path() + "/" + name;
     if (!stray) {
@@ -127,6 +128,12 @@ final class StrayFolders {
     } catch (IOException e) {
       LOG.error("{} belongs to no partition of this folder and cannot be renamed", path, e);
     }
+  }
+
+  /** A known topic's id under another name, such as {@code orders-0-20240101}. */
+  private static boolean isCopyByHand(MetadataImage image, LogId found) {
+    TopicImage topic = image.topics().getTopic(found.topicId());
+    return topic != null && !topic.name().equals(found.topic());
   }
 
   private static LogId idOf(String folderName, Uuid topicId) {
