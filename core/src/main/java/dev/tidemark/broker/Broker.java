@@ -387,6 +387,7 @@ public final class Broker {
                     replication,
                     lease));
             started.start();
+            started.limitProducers(settings.heap());
             compacting.start();
             whenLoaded.run();
             whenOpen.run();

@@ -6,10 +6,13 @@ import dev.tidemark.env.Timers;
 import dev.tidemark.log.ActiveLogs;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.ProducerEviction;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,6 +27,7 @@ final class Maintenance {
   private static final Logger LOG = LoggerFactory.getLogger(Maintenance.class);
   private static final long FIRST_RETENTION_MS = 30_000;
   private static final long PRODUCER_EXPIRY_INTERVAL_MS = 600_000;
+  private static final long PRODUCER_COUNT_INTERVAL_MS = 1_000;
   private static final int SYNCS_AT_ONCE = 500;
   private static final long NEXT_SYNCS_MS = 1_000;
 
@@ -67,6 +71,23 @@ final class Maintenance {
     if (replication.hasOthers()) {
       shard.timers().schedule(replication.lagCheckIntervalMs(), this::checkInSync);
     }
+  }
+
+  /** From now on evicts producers whenever all logs together have more than the heap holds. */
+  void limitProducers(HeapBudget heap) {
+    if (stopped || heap.equals(HeapBudget.UNLIMITED)) {
+      return;
+    }
+    long[] count = {0};
+    if (active.openCount() > 0) { // otherwise nothing was appended lately
+      partitions.lookAtEachReplica(replica -> count[0] += replica.log().producers().count());
+    }
+    if (count[0] > heap.maxProducers()) {
+      List<PartitionLog> logs = new ArrayList<>();
+      partitions.lookAtEachReplica(replica -> logs.add(replica.log()));
+      ProducerEviction.run(logs, heap.maxProducers());
+    }
+    shard.timers().schedule(PRODUCER_COUNT_INTERVAL_MS, () -> limitProducers(heap));
   }
 
   /** How often a partition was looked at so far. */

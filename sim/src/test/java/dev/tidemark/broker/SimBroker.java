@@ -29,7 +29,11 @@ final class SimBroker {
   private final List<String> lastWords = new ArrayList<>();
 
   private SimBroker(
-      VirtualDisk disk, VirtualClock clock, List<String> folders, Map<String, String> properties) {
+      VirtualDisk disk,
+      VirtualClock clock,
+      List<String> folders,
+      Map<String, String> properties,
+      HeapBudget heap) {
     this.folders = folders;
     this.properties = properties;
     this.disk = disk;
@@ -42,7 +46,7 @@ final class SimBroker {
     all.put("node.id", "1");
     all.put("log.dirs", String.join(",", folders));
     all.put("log.segment.delete.delay.ms", "100");
-    BrokerSettings settings = BrokerSettings.parse(all);
+    BrokerSettings settings = BrokerSettings.parse(all, heap);
     this.broker =
         new Broker(
             settings,
@@ -99,7 +103,16 @@ final class SimBroker {
 
   private static SimBroker started(
       VirtualDisk disk, VirtualClock clock, List<String> folders, Map<String, String> properties) {
-    SimBroker started = new SimBroker(disk, clock, folders, properties);
+    return start(new SimBroker(disk, clock, folders, properties, HeapBudget.UNLIMITED));
+  }
+
+  /** The broker stops in order; a new one starts with this heap. */
+  SimBroker restartedWith(HeapBudget heap) {
+    stop();
+    return start(new SimBroker(disk, clock, folders, properties, heap));
+  }
+
+  private static SimBroker start(SimBroker started) {
     List<Throwable> ends = new ArrayList<>();
     boolean[] ready = {false};
     started.broker.start(
