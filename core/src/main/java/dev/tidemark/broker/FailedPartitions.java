@@ -2,6 +2,7 @@ package dev.tidemark.broker;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Shard;
+import dev.tidemark.env.Shortage;
 import dev.tidemark.env.Timers;
 import dev.tidemark.log.CorruptLog;
 import dev.tidemark.log.ExpectedEndMarker;
@@ -142,14 +143,17 @@ final class FailedPartitions {
 
   private void tell(PartitionLog log) {
     LogId id = log.id();
-    if (log.isDamaged()) {
+    if (Shortage.FILE_DESCRIPTORS.explains(log.failure())) {
+      LOG.error("{} takes no writes until it is reopened: {}", id, log.failure());
+    } else if (log.isDamaged()) {
       LOG.error(
           "{} takes no more writes: {}. Its files are checked now as after a crash",
           id,
           log.failure());
     } else {
       LOG.error(
-          "{} takes no more writes: {}. Reads go on. Free some space on the volume of {}, or repair"
+          "{} takes no more writes: {}. Reads go on. Free some space on the volume of {}, for"
+              + " example by lowering retention.ms or retention.bytes, or repair"
               + " it: the partition is then opened again without a restart",
           id,
           log.failure(),

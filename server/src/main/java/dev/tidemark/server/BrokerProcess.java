@@ -42,7 +42,7 @@ public final class BrokerProcess {
   private static final int BACKGROUND_THREADS = 4;
 
   /** A further folder that hangs keeps one thread for each kind of work on it, and no more. */
-  private static final int THREADS_OF_A_FURTHER_FOLDER = 7;
+  private static final int THREADS_OF_A_FURTHER_FOLDER = 8;
 
   /** Recovery after a kill may have to read a lot. */
   private static final long START_TIMEOUT_MS = 3_600_000;
@@ -184,6 +184,11 @@ public final class BrokerProcess {
     clusterId = FolderIdentity.read(folders.get(0)).map(FolderIdentity::clusterId).orElse("");
     if (embedding.equals(Embedding.NONE)) {
       NativeLibraries.chooseDirectory(folders);
+      for (Directory folder : folders) {
+        DiskReserve reserve = new DiskReserve(Path.of(folder.path()));
+        files.addReserve(reserve);
+        control.execute(() -> reserve.maintain(control));
+      }
     }
     openHttp();
     NodeNetwork sockets = new NodeNetwork(settings, data, control, embedding);

@@ -9,12 +9,13 @@ import java.nio.channels.FileChannel;
 /** A log file over a file channel; reads and writes are positional and keep no file pointer. */
 final class ChannelLogFile implements LogFile {
   private final OpenFile file;
-  private final FileChannel channel;
+
+  private final boolean holdsRecords;
   private volatile boolean closed;
 
   ChannelLogFile(OpenFile file) {
     this.file = file;
-    this.channel = file.channel();
+    this.holdsRecords = DiskReserve.holdsRecords(file.path());
   }
 
   @Override
@@ -24,22 +25,27 @@ final class ChannelLogFile implements LogFile {
 
   @Override
   public long size() throws IOException {
-    try {
-      return channel.size();
-    } catch (IOException e) {
-      throw FileFailure.of("measure", file.path(), e);
-    }
+    return file.use("measure", FileChannel::size);
   }
 
   @Override
   public void write(ByteBuffer source, long position) throws IOException {
-    try {
-      long at = position;
-      while (source.hasRemaining()) {
-        at += channel.write(source, at);
-      }
-    } catch (IOException e) {
-      throw FileFailure.of("write to", file.path(), e);
+    long start = position - source.position();
+    file.use(
+        "write to",
+        channel -> {
+          while (source.hasRemaining()) {
+            writeSome(channel, source, start + source.position());
+          }
+          return 0;
+        });
+  }
+
+  private void writeSome(FileChannel channel, ByteBuffer source, long position) throws IOException {
+    if (holdsRecords) {
+      channel.write(source, position);
+    } else {
+      file.files().retrying(file.path(), () -> channel.write(source, position));
     }
   }
 
@@ -49,39 +55,35 @@ final class ChannelLogFile implements LogFile {
   }
 
   static int readFully(OpenFile file, ByteBuffer target, long position) throws IOException {
-    int total = 0;
-    try {
-      while (target.hasRemaining()) {
-        int count = file.channel().read(target, position + total);
-        if (count < 0) {
-          break;
-        }
-        total += count;
-      }
-      return total;
-    } catch (IOException e) {
-      throw FileFailure.of("read", file.path(), e);
-    }
+    return (int)
+        file.use(
+            "read",
+            channel -> {
+              int total = 0;
+              while (target.hasRemaining()) {
+                int count = channel.read(target, position + total);
+                if (count < 0) {
+                  break;
+                }
+                total += count;
+              }
+              return total;
+            });
   }
 
   @Override
   public void truncate(long size) throws IOException {
-    try {
-      if (size < channel.size()) {
-        FileChannel unused = channel.truncate(size);
-      }
-    } catch (IOException e) {
-      throw FileFailure.of("truncate", file.path(), e);
-    }
+    file.use("truncate", channel -> channel.truncate(size).size());
   }
 
   @Override
   public void sync() throws IOException {
-    try {
-      file.sync();
-    } catch (IOException e) {
-      throw FileFailure.of("sync", file.path(), e);
-    }
+    file.use(
+        "sync",
+        channel -> {
+          file.files().sync(file.path(), channel);
+          return 0;
+        });
   }
 
   @Override

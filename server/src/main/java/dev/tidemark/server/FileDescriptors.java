@@ -17,11 +17,17 @@ final class FileDescriptors {
   private static final String LINE = "Max open files";
   private static final int KEPT_FOR_FILES = 512;
 
+  /** Jars, selectors, and files that are open only during one call. */
+  private static final int KEPT_FOR_THE_JVM = 128;
+
+  /** Read once: reading it takes a descriptor. */
+  private static final OptionalInt LIMIT = readLimit();
+
   private FileDescriptors() {}
 
   /** The connections there is room for, at most {@code asked}. */
   static int connections(int asked) {
-    OptionalInt limit = limit();
+    OptionalInt limit = LIMIT;
     if (limit.isEmpty()) {
       return asked;
     }
@@ -43,7 +49,19 @@ final class FileDescriptors {
 
   /** How many connections from other nodes a listener takes beside those of clients. */
   static int nodeConnections() {
-    return kept(limit().orElse(Integer.MAX_VALUE)) / 8;
+    return kept(LIMIT.orElse(Integer.MAX_VALUE)) / 8;
+  }
+
+  /** How many segments, indexes and other files of logs may hold a descriptor. */
+  static int logFiles() {
+    int kept = kept(LIMIT.orElse(Integer.MAX_VALUE));
+    return Math.max(kept / 4, kept - kept / 4 - KEPT_FOR_THE_JVM);
+  }
+
+  /** What to add to the message of a failure for lack of descriptors. */
+  static String remedy() {
+    return "; raise the limit of open files (ulimit -n%s)"
+        .formatted(LIMIT.isEmpty() ? "" : " is " + LIMIT.getAsInt());
   }
 
   /** Clients leave a quarter of the limit free: at least 512 descriptors, at most half. */
@@ -51,7 +69,7 @@ final class FileDescriptors {
     return Math.min(limit / 2, Math.max(limit / 4, KEPT_FOR_FILES));
   }
 
-  private static OptionalInt limit() {
+  private static OptionalInt readLimit() {
     try {
       for (String line : Files.readAllLines(LIMITS)) {
         if (line.startsWith(LINE)) {

@@ -3,6 +3,7 @@ package dev.tidemark.server;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -12,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
@@ -47,13 +47,19 @@ public final class FileDirectory implements Directory {
 
   @Override
   public List<String> list() throws IOException {
+    try {
+      return open.retrying(path, this::readNames);
+    } catch (IOException e) {
+      throw FileFailure.of("list", path, e);
+    }
+  }
+
+  private List<String> readNames() throws IOException {
     List<String> names = new ArrayList<>();
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(path)) {
       for (Path entry : entries) {
         names.add(entry.getFileName().toString());
       }
-    } catch (IOException e) {
-      throw FileFailure.of("list", path, e);
     }
     Collections.sort(names);
     return names;
@@ -77,7 +83,7 @@ public final class FileDirectory implements Directory {
   @Override
   public void create() throws IOException {
     try {
-      Files.createDirectories(path);
+      open.retrying(path, () -> Files.createDirectories(path));
     } catch (IOException e) {
       throw FileFailure.of("create the folder", path, e);
     }
@@ -87,15 +93,7 @@ public final class FileDirectory implements Directory {
   public LogFile open(String name, OpenMode mode) throws IOException {
     Path file = resolve(name);
     try {
-      FileChannel channel =
-          mode == OpenMode.READ
-              ? FileChannel.open(file, StandardOpenOption.READ)
-              : FileChannel.open(
-                  file,
-                  StandardOpenOption.READ,
-                  StandardOpenOption.WRITE,
-                  StandardOpenOption.CREATE);
-      return new ChannelLogFile(new OpenFile(file, channel, open));
+      return new ChannelLogFile(OpenFile.open(file, mode, open));
     } catch (IOException e) {
       throw FileFailure.of("open", file, e);
     }
@@ -139,7 +137,7 @@ public final class FileDirectory implements Directory {
   public byte[] readAll(String name) throws IOException {
     Path file = resolve(name);
     try {
-      return Files.readAllBytes(file);
+      return open.retrying(path, () -> Files.readAllBytes(file));
     } catch (IOException e) {
       throw FileFailure.of("read", file, e);
     }
@@ -151,19 +149,21 @@ public final class FileDirectory implements Directory {
     Path temporary = resolve(name + TEMPORARY_SUFFIX);
     try {
       try (FileChannel channel =
-          FileChannel.open(
+          open.retrying(
               temporary,
-              StandardOpenOption.WRITE,
-              StandardOpenOption.CREATE,
-              StandardOpenOption.TRUNCATE_EXISTING)) {
+              () ->
+                  FileChannel.open(
+                      temporary,
+                      StandardOpenOption.WRITE,
+                      StandardOpenOption.CREATE,
+                      StandardOpenOption.TRUNCATE_EXISTING))) {
         ByteBuffer source = ByteBuffer.wrap(content);
         while (source.hasRemaining()) {
-          channel.write(source);
+          open.retrying(temporary, () -> channel.write(source));
         }
         open.sync(temporary, channel);
       }
-      Files.move(
-          temporary, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      open.move(temporary, target);
     } catch (IOException e) {
       throw FileFailure.of("write", target, e);
     }
@@ -175,8 +175,7 @@ public final class FileDirectory implements Directory {
     Path source = resolve(from);
     Path target = resolve(to);
     try {
-      Files.move(
-          source, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      open.move(source, target);
     } catch (IOException e) {
       throw FileFailure.of("rename to " + target.getFileName(), source, e);
     }
@@ -184,7 +183,14 @@ public final class FileDirectory implements Directory {
 
   @Override
   public void delete(String name) throws IOException {
-    deleteAll(resolve(name));
+    Path victim = resolve(name);
+    open.keepOpen(victim);
+    open.retrying(
+        victim,
+        () -> {
+          deleteAll(victim);
+          return victim;
+        });
   }
 
   /** Deletes a file, or a folder with all it holds; without effect if there is none. */
@@ -203,7 +209,8 @@ public final class FileDirectory implements Directory {
   @Override
   public void syncFile(String name) throws IOException {
     Path file = resolve(name);
-    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+    try (FileChannel channel =
+        open.retrying(file, () -> FileChannel.open(file, StandardOpenOption.READ))) {
       open.sync(file, channel);
     } catch (NoSuchFileException e) {
       return; // nothing is left that could be lost
@@ -214,7 +221,8 @@ public final class FileDirectory implements Directory {
 
   @Override
   public void sync() throws IOException {
-    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+    try (FileChannel channel =
+        open.retrying(path, () -> FileChannel.open(path, StandardOpenOption.READ))) {
       open.sync(path, channel);
     } catch (IOException e) {
       throw FileFailure.of("sync the folder", path, e);
@@ -238,7 +246,11 @@ public final class FileDirectory implements Directory {
   @Override
   public long usableBytes() throws IOException {
     try {
-      return Files.getFileStore(path).getUsableSpace();
+      // File needs no descriptor, but reports a failure only as a size of 0.
+      File volume = path.toFile();
+      return volume.getTotalSpace() > 0
+          ? volume.getUsableSpace()
+          : Files.getFileStore(path).getUsableSpace();
     } catch (IOException e) {
       throw FileFailure.of("examine the volume of", path, e);
     }

@@ -1,5 +1,6 @@
 package dev.tidemark.server;
 
+import dev.tidemark.env.Shortage;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
@@ -19,7 +20,9 @@ public final class FileFailure extends IOException {
 
   /** What was tried on {@code path}, as it stands in "cannot … path". */
   public static FileFailure of(String action, Path path, IOException cause) {
-    return new FileFailure("cannot " + action + " " + path + ": " + reason(cause), cause);
+    String reason = reason(cause);
+    String remedy = Shortage.FILE_DESCRIPTORS.explains(reason) ? FileDescriptors.remedy() : "";
+    return new FileFailure("cannot " + action + " " + path + ": " + reason + remedy, cause);
   }
 
   private static String reason(IOException cause) {

@@ -166,7 +166,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
       if (part instanceof OutboundFrame.Bytes bytes) {
         channel.write(Unpooled.wrappedBuffer(bytes.buffer()), channel.voidPromise());
       } else if (part instanceof OutboundFrame.Slice slice) {
-        channel.write(new SliceRegion((ChannelSlice) slice.slice()), channel.voidPromise());
+        channel.write(SliceRegion.of((ChannelSlice) slice.slice()), channel.voidPromise());
       }
     }
   }

@@ -1,34 +1,184 @@
 package dev.tidemark.server;
 
+import dev.tidemark.env.Directory;
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * A file channel that stays open until its log file and all slices of it have let go. Any thread
- * may let go.
+ * A file that stays usable until its log file and all its slices have released it. It needs a
+ * descriptor only while pinned: in between the {@link DescriptorPool} may close it, and the next
+ * use reopens it. Thread-safe.
  */
 final class OpenFile {
-  private final Path path;
-  private final FileChannel channel;
-  private final OpenFiles open;
-  private final AtomicInteger users = new AtomicInteger(1);
+  private static final Logger LOG = LoggerFactory.getLogger(OpenFile.class);
+  private static final AtomicLong IDS = new AtomicLong();
 
-  /** {@code open} has it until the channel is closed. */
-  OpenFile(Path path, FileChannel channel, OpenFiles open) {
+  private final long id = IDS.incrementAndGet();
+  private final OpenFiles files;
+  private final Set<StandardOpenOption> options = EnumSet.of(StandardOpenOption.READ);
+  private final AtomicInteger users = new AtomicInteger(1);
+  private final ReentrantLock lock = new ReentrantLock();
+  private volatile Path path;
+  private @Nullable FileChannel channel;
+  private @Nullable Object inode;
+  private int pins;
+  private boolean usedLately;
+  private boolean closed;
+
+  private OpenFile(Path path, OpenFiles files) {
     this.path = path;
-    this.channel = channel;
-    this.open = open;
-    open.add(this);
+    this.files = files;
+  }
+
+  static OpenFile open(Path path, Directory.OpenMode mode, OpenFiles files) throws IOException {
+    OpenFile file = new OpenFile(path, files);
+    if (mode == Directory.OpenMode.READ_WRITE) {
+      file.options.addAll(List.of(StandardOpenOption.WRITE, StandardOpenOption.CREATE));
+    }
+    file.pin();
+    file.options.remove(StandardOpenOption.CREATE);
+    files.add(file);
+    if (!OpenFiles.isMetadata(path)) { // a node cannot outlive a failure to reopen those
+      file.unpin();
+    }
+    return file;
+  }
+
+  long id() {
+    return id;
   }
 
   Path path() {
     return path;
   }
 
-  FileChannel channel() {
-    return channel;
+  OpenFiles files() {
+    return files;
+  }
+
+  /** Held to keep the file from being reopened while its name changes. */
+  Lock lock() {
+    return lock;
+  }
+
+  /** An operation on the channel. */
+  @FunctionalInterface
+  interface Operation {
+    long on(FileChannel channel) throws IOException;
+  }
+
+  /** Runs an operation with the file pinned; {@code action} names it in a failure's message. */
+  long use(String action, Operation operation) throws IOException {
+    try {
+      FileChannel pinned = pin();
+      try {
+        return operation.on(pinned);
+      } finally {
+        unpin();
+      }
+    } catch (IOException e) {
+      throw FileFailure.of(action, path, e);
+    }
+  }
+
+  /** Returns a channel that stays open until {@link #unpin}. */
+  FileChannel pin() throws IOException {
+    lock.lock();
+    try {
+      if (closed) {
+        throw new ClosedChannelException();
+      }
+      FileChannel pinned = channel == null ? openChannel() : channel;
+      pins++;
+      usedLately = true;
+      return pinned;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  void unpin() {
+    lock.lock();
+    try {
+      pins--;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  boolean hasDescriptor() {
+    lock.lock();
+    try {
+      return channel != null;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private FileChannel openChannel() throws IOException {
+    if (inode != null && !inode.equals(readInode())) {
+      throw new IOException("another program has replaced it");
+    }
+    files.descriptors().makeRoom();
+    FileChannel opened = files.retrying(path, () -> FileChannel.open(path, options));
+    try {
+      inode = readInode();
+    } catch (IOException e) {
+      opened.close();
+      throw e;
+    }
+    channel = opened;
+    files.descriptors().add(this);
+    return opened;
+  }
+
+  private @Nullable Object readInode() throws IOException {
+    return Files.readAttributes(path, BasicFileAttributes.class).fileKey();
+  }
+
+  /** Closes the descriptor unless the file was used since the last call. Never waits. */
+  boolean evictIfIdle() {
+    if (!lock.tryLock()) {
+      return false;
+    }
+    try {
+      boolean idle = pins == 0 && !usedLately;
+      usedLately = false;
+      if (idle) {
+        closeChannel();
+      }
+      return idle;
+    } catch (IOException e) {
+      closed = true; // writes may be lost, so its log has to fail and recover
+      LOG.error("Cannot close {}: {}", path, e.getMessage());
+      return true;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Follows a rename; the caller holds the {@link #lock}. */
+  void movedTo(Path target) {
+    if (!closed) {
+      files.remove(this);
+      path = target;
+      files.add(this);
+    }
   }
 
   void retain() {
@@ -46,17 +196,26 @@ final class OpenFile {
     }
   }
 
-  void sync() throws IOException {
-    open.sync(path, channel);
-  }
-
   /** Closes the channel, whoever uses it. */
   void close() throws IOException {
-    open.remove(this);
+    lock.lock();
     try {
-      channel.close();
+      closed = true;
+      files.remove(this);
+      closeChannel();
     } catch (IOException e) {
       throw FileFailure.of("close", path, e);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void closeChannel() throws IOException {
+    FileChannel open = channel;
+    channel = null;
+    files.descriptors().remove(this);
+    if (open != null) {
+      open.close();
     }
   }
 }

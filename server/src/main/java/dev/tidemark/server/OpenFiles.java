@@ -1,27 +1,136 @@
 package dev.tidemark.server;
 
+import dev.tidemark.env.Shortage;
+import dev.tidemark.quorum.SingleVoterLog;
+import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The files that are open in a folder and those below, and how they are synced. */
 final class OpenFiles {
-  private final Set<OpenFile> files = ConcurrentHashMap.newKeySet();
+  private static final Logger LOG = LoggerFactory.getLogger(OpenFiles.class);
+  private static final int MAX_RETRIES = 32;
+  private static final char SEPARATOR = File.separatorChar;
+
+  /** By path and id, so that all files below a directory are adjacent. */
+  private final NavigableMap<String, OpenFile> files = new ConcurrentSkipListMap<>();
+
+  private final List<DiskReserve> reserves = new CopyOnWriteArrayList<>();
   private final Embedding embedding;
+  private final DescriptorPool descriptors;
 
   OpenFiles(Embedding embedding) {
+    this(embedding, DescriptorPool.OF_PROCESS);
+  }
+
+  OpenFiles(Embedding embedding, DescriptorPool descriptors) {
     this.embedding = embedding;
+    this.descriptors = descriptors;
+  }
+
+  DescriptorPool descriptors() {
+    return descriptors;
+  }
+
+  void addReserve(DiskReserve reserve) {
+    reserves.add(reserve);
   }
 
   void add(OpenFile file) {
-    files.add(file);
+    files.put(key(file), file);
   }
 
   void remove(OpenFile file) {
-    files.remove(file);
+    files.remove(key(file));
+  }
+
+  private static String key(OpenFile file) {
+    return file.path().toString() + SEPARATOR + file.id();
+  }
+
+  static boolean isMetadata(Path file) {
+    Path parent = file.getParent();
+    return parent != null && parent.endsWith(SingleVoterLog.LOG_ID.folderName());
+  }
+
+  /** A file system call that can be repeated after a failure. */
+  @FunctionalInterface
+  interface Call<T> {
+    T run() throws IOException;
+  }
+
+  /** Runs a call, and again as long as descriptors or disk space can be freed for it. */
+  <T> T retrying(Path path, Call<T> call) throws IOException {
+    for (int retries = 0; ; retries++) {
+      try {
+        return call.run();
+      } catch (IOException e) {
+        if (retries == MAX_RETRIES || !relieve(path, e, retries)) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private boolean relieve(Path path, IOException failure, int retries) {
+    if (Shortage.FILE_DESCRIPTORS.explains(failure.getMessage())) {
+      return descriptors.shed();
+    }
+    return Shortage.DISK_SPACE.explains(failure.getMessage())
+        && reserves.stream().anyMatch(reserve -> reserve.releaseFor(path, retries));
+  }
+
+  /** Renames a file or directory atomically; open files follow. */
+  void move(Path source, Path target) throws IOException {
+    keepOpen(target);
+    List<OpenFile> moved = below(source);
+    moved.forEach(file -> file.lock().lock());
+    try {
+      retrying(
+          target,
+          () ->
+              Files.move(
+                  source,
+                  target,
+                  StandardCopyOption.ATOMIC_MOVE,
+                  StandardCopyOption.REPLACE_EXISTING));
+      for (OpenFile file : moved) {
+        if (file.path().startsWith(source)) {
+          file.movedTo(target.resolve(source.relativize(file.path())));
+        }
+      }
+    } finally {
+      moved.forEach(file -> file.lock().unlock());
+    }
+  }
+
+  /** Pins the files that are about to lose their name, since they cannot be reopened afterwards. */
+  void keepOpen(Path doomed) {
+    for (OpenFile file : below(doomed)) {
+      try {
+        file.pin();
+      } catch (IOException e) {
+        LOG.debug("{} is closed already, or its next read will fail", file.path(), e);
+      }
+    }
+  }
+
+  /** In the order in which they are locked. */
+  private List<OpenFile> below(Path path) {
+    String prefix = path.toString() + SEPARATOR;
+    return files.subMap(prefix, prefix + Character.MAX_VALUE).values().stream()
+        .sorted(Comparator.comparingLong(OpenFile::id))
+        .toList();
   }
 
   void sync(Path path, FileChannel channel) throws IOException {
@@ -35,7 +144,7 @@ final class OpenFiles {
 
   /** Closes all, as the end of a process does: whoever still uses one fails. */
   void close() throws IOException {
-    for (OpenFile file : List.copyOf(files)) {
+    for (OpenFile file : List.copyOf(files.values())) {
       file.close();
     }
   }

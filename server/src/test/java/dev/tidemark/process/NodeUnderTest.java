@@ -61,6 +61,10 @@ public final class NodeUnderTest {
     return node;
   }
 
+  long pid() {
+    return running().pid();
+  }
+
   /** Chooses the distribution that formats and starts this node from now on. */
   public void install(Installation next) {
     installation = next;

@@ -156,7 +156,7 @@ class FramingTest {
         }
       }
       file.close();
-      assertThat(java.util.Objects.requireNonNull(open.get()).channel().isOpen())
+      assertThat(java.util.Objects.requireNonNull(open.get()).hasDescriptor())
           .as("closed with its last slice")
           .isFalse();
     }

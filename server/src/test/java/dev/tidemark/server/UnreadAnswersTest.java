@@ -130,7 +130,7 @@ class UnreadAnswersTest {
         assertThat(starved.getInputStream().read()).isEqualTo(-1);
         assertThat(echoOf(other)).hasSize(10);
       }
-      assertThat(slice.file().channel().isOpen()).as("the slice is still held").isFalse();
+      assertThat(slice.file().hasDescriptor()).as("the slice is still held").isFalse();
       assertThat(events).isEmpty();
     }
 

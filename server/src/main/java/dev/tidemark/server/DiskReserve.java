@@ -1,0 +1,102 @@
+package dev.tidemark.server;
+
+import dev.tidemark.broker.folder.FolderIdentity;
+import dev.tidemark.env.Shard;
+import java.io.File;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.concurrent.ThreadLocalRandom;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A file that holds back space in a log directory whose volume runs low. On a full volume it
+ * shrinks for every write but those of records, so that the node can still start, commit metadata
+ * and delete segments. Thread-safe.
+ */
+final class DiskReserve {
+  private static final Logger LOG = LoggerFactory.getLogger(DiskReserve.class);
+  private static final String FILE = "tidemark-reserve";
+  private static final long CHECK_INTERVAL_MS = 1_000;
+
+  /** More than a node writes between two checks. */
+  private static final long LOW_BYTES = 4L << 30;
+
+  private static final long MAX_BYTES = 64 << 20;
+  private static final int VOLUME_FRACTION = 16;
+  private static final int STEP_BYTES = 64 << 10;
+
+  /** Growing leaves enough for partitions to resume writing. */
+  private static final long LEFT_FREE_BYTES = 4 << 20;
+
+  private final Path directory;
+  private final Path file;
+
+  DiskReserve(Path directory) {
+    this.directory = directory;
+    this.file = directory.resolve(FILE);
+  }
+
+  /** Whether writes to this file must not draw on the reserve, which they would use up. */
+  static boolean holdsRecords(Path path) {
+    String name = String.valueOf(path.getFileName());
+    return (name.contains(".log") || name.contains(".losttail")) && !OpenFiles.isMetadata(path);
+  }
+
+  /** Grows the reserve as needed, in the background, until the shard stops. */
+  void maintain(Shard shard) {
+    shard
+        .background()
+        .run(
+            "reserve " + directory,
+            this::grow,
+            (done, failure) -> {
+              if (failure != null) {
+                LOG.debug("{} cannot grow", file, failure);
+              }
+              shard.timers().schedule(CHECK_INTERVAL_MS, () -> maintain(shard));
+            });
+  }
+
+  private Path grow() throws IOException {
+    File volume = directory.toFile();
+    long freeBytes = volume.getUsableSpace();
+    if (freeBytes < LOW_BYTES && Files.exists(directory.resolve(FolderIdentity.FILE))) {
+      long missingBytes =
+          Math.min(MAX_BYTES, volume.getTotalSpace() / VOLUME_FRACTION) - file.toFile().length();
+      for (long left = Math.min(missingBytes, freeBytes - LEFT_FREE_BYTES);
+          left > 0;
+          left -= STEP_BYTES) {
+        appendStep();
+      }
+    }
+    return file;
+  }
+
+  private synchronized void appendStep() throws IOException {
+    byte[] filler = new byte[STEP_BYTES];
+    ThreadLocalRandom.current().nextBytes(filler); // file systems may compress zeros away
+    Files.write(file, filler, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+  }
+
+  /**
+   * Frees space for a failed write to {@code path}, twice as much with each retry; false if it
+   * cannot.
+   */
+  boolean releaseFor(Path path, int retries) {
+    return path.startsWith(directory) && shrink((long) STEP_BYTES << retries);
+  }
+
+  private synchronized boolean shrink(long bytes) {
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      long size = channel.size();
+      channel.truncate(Math.max(0, size - bytes));
+      return size > 0;
+    } catch (IOException e) {
+      return false; // the caller reports the full disk
+    }
+  }
+}
