@@ -218,6 +218,7 @@
               <excludes>
                 <exclude>**/OtherLibrariesIT.java</exclude>
                 <exclude>**/RebalanceIT.java</exclude>
+                <exclude>**/ConcurrentResetIT.java</exclude>
               </excludes>
               <additionalClasspathElements>
                 <additionalClasspathElement>${project.build.directory}/libraries/kafka-clients-${kafka3.version}.jar</additionalClasspathElement>
@@ -247,6 +248,20 @@
             <configuration>
               <test>ClientsIT,HistoryIT,PartitionFaultsIT,RebalanceIT</test>
               <reuseForks>true</reuseForks>
+              <additionalClasspathElements>
+                <additionalClasspathElement>${project.build.directory}/libraries/kafka-clients-${kafka.version}.jar</additionalClasspathElement>
+              </additionalClasspathElements>
+            </configuration>
+          </execution>
+          <execution>
+            <id>in-parallel</id>
+            <goals><goal>integration-test</goal></goals>
+            <configuration>
+              <test>ConcurrentResetIT</test>
+              <systemPropertyVariables>
+                <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
+                <junit.jupiter.execution.parallel.config.dynamic.factor>2</junit.jupiter.execution.parallel.config.dynamic.factor>
+              </systemPropertyVariables>
               <additionalClasspathElements>
                 <additionalClasspathElement>${project.build.directory}/libraries/kafka-clients-${kafka.version}.jar</additionalClasspathElement>
               </additionalClasspathElements>

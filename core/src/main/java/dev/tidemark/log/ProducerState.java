@@ -1,6 +1,5 @@
 package dev.tidemark.log;
 
-
 import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.protocol.BatchRecords.EndMarker;
 import java.util.ArrayList;

@@ -2,10 +2,12 @@ package dev.tidemark.testkit;
 
 import dev.tidemark.testkit.spi.EngineNode;
 import dev.tidemark.testkit.spi.KnownPartition;
+import dev.tidemark.testkit.spi.WithContent;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** What the brokers that run know, put together. A frozen one tells nothing. */
@@ -68,6 +70,33 @@ final class ClusterView {
                 List.copyOf(replicas)));
   }
 
+  /** Whether a partition has a leader, and every replica on a running broker is in sync. */
+  boolean areRunningReplicasInSync(PartitionState state) {
+    return state.hasLeader()
+        && state.assigned().stream()
+            .filter(id -> nodes.broker(id).awake() != null)
+            .allMatch(state.inSync()::contains);
+  }
+
+  /** What a test that has timed out on a partition needs to know. */
+  String describe(String topic, int partition) throws IOException, InterruptedException {
+    List<Integer> down =
+        nodes.brokers().stream().filter(broker -> broker.awake() == null).map(Member::id).toList();
+    if (down.size() == nodes.brokers().size()) {
+      return "no broker is running";
+    }
+    Optional<PartitionState> state = partition(topic, partition);
+    if (state.isPresent()) {
+      return "its state is "
+          + state.get()
+          + (down.isEmpty() ? "" : "; brokers " + down + " are down or frozen");
+    }
+    int count = partitionCount(topic);
+    return count == 0
+        ? "no such topic; the topics are " + new TreeSet<>(nodes.any().topics())
+        : "no such partition; the topic has 0 to " + (count - 1);
+  }
+
   /** Who was elected as far as a broker knows, whether it still runs or not. */
   int electedLeader(String topic, int partition) throws IOException, InterruptedException {
     KnownPartition known = nodes.any().partition(topic, partition);
@@ -83,14 +112,15 @@ final class ClusterView {
   }
 
   /** The records of one replica below an offset. */
-  List<StoredRecord> records(EngineNode node, String topic, int partition, long endOffset)
+  List<WithContent<StoredRecord>> records(
+      EngineNode node, String topic, int partition, long endOffset)
       throws IOException, InterruptedException {
-    List<StoredRecord> all = new ArrayList<>();
+    List<WithContent<StoredRecord>> all = new ArrayList<>();
     long next = 0;
     while (next < endOffset) {
-      List<StoredRecord> some = node.records(topic, partition, next);
-      some.stream().filter(record -> record.offset() < endOffset).forEach(all::add);
-      next = some.isEmpty() ? endOffset : some.get(some.size() - 1).offset() + 1;
+      List<WithContent<StoredRecord>> some = node.records(topic, partition, next);
+      some.stream().filter(one -> one.record().offset() < endOffset).forEach(all::add);
+      next = some.isEmpty() ? endOffset : some.get(some.size() - 1).record().offset() + 1;
     }
     return List.copyOf(all);
   }

@@ -5,6 +5,7 @@ import dev.tidemark.testkit.spi.Interception;
 import dev.tidemark.testkit.spi.LinkState;
 import dev.tidemark.testkit.spi.ReplicationHold;
 import dev.tidemark.testkit.spi.RequestFault;
+import dev.tidemark.testkit.spi.WithContent;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,7 +83,7 @@ final class Disruptions {
     return new Interception(
         List.copyOf(faults),
         List.copyOf(holds),
-        histories.stream().<Consumer<Write>>map(history -> history::add).toList());
+        histories.stream().<Consumer<WithContent<Write>>>map(history -> history::add).toList());
   }
 
   /** How well {@code one} and {@code other} hear each other, whoever calls. */
@@ -112,6 +113,18 @@ final class Disruptions {
     aheadMs += ms;
     for (Member broker : nodes.brokers()) {
       tellTime(broker);
+    }
+  }
+
+  /** Undoes {@link #advance}. All brokers must be running. */
+  void resetTime() {
+    aheadMs = 0;
+    toldMs.clear();
+    for (Member broker : nodes.brokers()) {
+      EngineNode node = broker.node();
+      if (node != null) {
+        node.resetTime();
+      }
     }
   }
 

@@ -1,14 +1,13 @@
 package dev.tidemark.testkit;
 
+import dev.tidemark.testkit.spi.WithContent;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What brokers have answered producers, record by record, from {@link
@@ -22,21 +21,24 @@ public final class History implements AutoCloseable {
   private final TidemarkCluster cluster;
   private final Disruptions disruptions;
   private final List<Write> writes = new ArrayList<>();
+
+  /** By identity: writes of different bytes can decode to the same text. */
+  private final IdentityHashMap<Write, RecordContent> contents = new IdentityHashMap<>();
+
   private boolean hasOverflowed;
 
   private record Partition(String topic, int index) {}
-
-  private record Content(@Nullable String key, @Nullable String value) {}
 
   History(TidemarkCluster cluster, Disruptions disruptions) {
     this.cluster = cluster;
     this.disruptions = disruptions;
   }
 
-  synchronized void add(Write write) {
+  synchronized void add(WithContent<Write> write) {
     hasOverflowed = writes.size() == MAX_WRITES;
     if (!hasOverflowed) {
-      writes.add(write);
+      writes.add(write.record());
+      contents.put(write.record(), write.content());
     }
   }
 
@@ -70,9 +72,9 @@ public final class History implements AutoCloseable {
     byPartition()
         .forEach(
             (partition, told) -> {
-              Map<Long, Content> found = readable(partition);
+              Map<Long, RecordContent> found = readable(partition);
               told.stream()
-                  .filter(write -> !content(write).equals(found.get(write.offset())))
+                  .filter(write -> !contentOf(write).equals(found.get(write.offset())))
                   .forEach(gone::add);
             });
     return List.copyOf(gone);
@@ -87,10 +89,16 @@ public final class History implements AutoCloseable {
     byPartition()
         .forEach(
             (partition, told) -> {
-              Map<Long, Content> found = readable(partition);
-              told.forEach(write -> found.remove(write.offset(), content(write)));
-              Set<Content> others = new HashSet<>(found.values());
-              told.stream().filter(write -> others.contains(content(write))).forEach(repeated::add);
+              Map<Long, RecordContent> found = readable(partition);
+              told.forEach(write -> found.remove(write.offset(), contentOf(write)));
+              // An application's retry may carry other headers, such as a new trace id.
+              Set<RecordContent> others =
+                  found.values().stream()
+                      .map(RecordContent::withoutHeaders)
+                      .collect(Collectors.toSet());
+              told.stream()
+                  .filter(write -> others.contains(contentOf(write).withoutHeaders()))
+                  .forEach(repeated::add);
             });
     return List.copyOf(repeated);
   }
@@ -105,18 +113,24 @@ public final class History implements AutoCloseable {
   }
 
   /** A new leader has records that it does not yet know to be committed; they are not gone. */
-  private Map<Long, Content> readable(Partition partition) {
+  private Map<Long, RecordContent> readable(Partition partition) {
     PartitionState state =
         cluster.await(partition.topic, partition.index, PartitionState::isCommitted);
-    Map<Long, Content> found = new HashMap<>();
-    for (StoredRecord record : cluster.records(partition.topic, partition.index, state.leader())) {
-      found.put(record.offset(), new Content(record.key(), record.value()));
-    }
-    return found;
+    return cluster.contents(partition.topic, partition.index, state.leader());
   }
 
-  private static Content content(Write write) {
-    return new Content(write.key(), write.value());
+  /**
+   * The bytes and headers that a write carried, by which {@link #gone} compares it.
+   *
+   * @throws IllegalArgumentException if this history did not return the write
+   */
+  public synchronized RecordContent contentOf(Write write) {
+    RecordContent content = contents.get(write);
+    if (content == null) {
+      throw new IllegalArgumentException(
+          write + " is not from this history; take it from writes()");
+    }
+    return content;
   }
 
   /** Records no further requests. */

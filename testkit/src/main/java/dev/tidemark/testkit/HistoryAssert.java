@@ -14,6 +14,9 @@ public final class HistoryAssert {
    * Every acknowledged record is readable exactly once: none is {@linkplain History#gone gone},
    * none {@linkplain History#repeated repeated}. A history without an acknowledgement shows
    * nothing, so it fails.
+   *
+   * <p>A record that the application sends twice, and that is acknowledged twice, is two writes and
+   * passes. {@link ClusterAssert#hasEachOnce} finds such duplicates.
    */
   public HistoryAssert hasEachAcknowledgedOnce() {
     if (history.acknowledged().isEmpty()) {

@@ -2,6 +2,7 @@ package dev.tidemark.testkit;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -14,6 +15,12 @@ final class Patience {
 
   /** Returns the first answer that meets the condition; {@code what} names it in the failure. */
   static <T> T await(Supplier<T> question, Predicate<T> condition, String what) {
+    return await(question, condition, what, seen -> "last saw " + seen);
+  }
+
+  /** The same; {@code explain} turns the last answer into the reason for a timeout. */
+  static <T> T await(
+      Supplier<T> question, Predicate<T> condition, String what, Function<T, String> explain) {
     long giveUpNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
     while (true) {
       T seen = question.get();
@@ -22,8 +29,8 @@ final class Patience {
       }
       if (System.nanoTime() - giveUpNs > 0) {
         throw new AssertionError(
-            "%s did not come to what was waited for within %d s; at last: %s"
-                .formatted(what, SECONDS, seen));
+            "Timed out after %d s waiting for %s: %s"
+                .formatted(SECONDS, what, explain.apply(seen)));
       }
       LockSupport.parkNanos(PAUSE_NS);
     }

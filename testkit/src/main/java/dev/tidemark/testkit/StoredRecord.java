@@ -3,7 +3,8 @@ package dev.tidemark.testkit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record in the log of a replica.
+ * A record in the log of a replica. {@link TidemarkCluster#contents} has its exact bytes and
+ * headers.
  *
  * @param batchOffset the offset of the first record of its batch
  * @param leaderEpoch the epoch of the leader that took it

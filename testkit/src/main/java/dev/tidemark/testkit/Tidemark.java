@@ -58,7 +58,10 @@ public @interface Tidemark {
     /** Before the first test of a class; for a cluster that classes share. */
     EACH_CLASS,
 
-    /** Before each test and what is done before each. What was made before all is gone, too. */
+    /**
+     * Before each test and what is done before each. What was made before all is gone, too.
+     * Concurrent tests that share the cluster take turns.
+     */
     EACH_TEST
   }
 

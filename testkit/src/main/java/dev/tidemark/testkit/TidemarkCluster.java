@@ -2,11 +2,14 @@ package dev.tidemark.testkit;
 
 import dev.tidemark.testkit.spi.EngineNode;
 import dev.tidemark.testkit.spi.RequestFault;
+import dev.tidemark.testkit.spi.WithContent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -56,10 +59,10 @@ public final class TidemarkCluster implements AutoCloseable {
 
   /**
    * Makes the cluster as it was after its start, so that the next test finds nothing of the last
-   * one: what was held goes on, brokers that had ended run again; topics, groups, transactions and
-   * lost tails are gone, and the topics of the start are there anew. Settings that were changed
-   * meanwhile stay so. Clients of before should be closed: a consumer that still polls may bring
-   * its group back.
+   * one: what was held goes on, brokers that had ended run again; topics, groups and lost tails are
+   * gone, and the topics of the start are there anew. The brokers' {@link #time} is the real time
+   * again. Settings that were changed meanwhile stay so. Clients of before should be closed: a
+   * consumer that still polls may bring its group back.
    */
   public void reset() {
     run(
@@ -82,6 +85,7 @@ public final class TidemarkCluster implements AutoCloseable {
               "the topics of broker " + broker.id());
       run(() -> node(broker.id()).dropLostTails());
     }
+    run(disruptions::resetTime);
     createTopicsOfStart();
   }
 
@@ -95,11 +99,14 @@ public final class TidemarkCluster implements AutoCloseable {
     }
   }
 
-  /** Creates a topic; returns when it has leaders and all replicas are in sync. */
+  /**
+   * Creates a topic; returns when it has leaders and the replicas on running brokers are in sync.
+   */
   public void createTopic(String name, int partitions, int replicas, Map<String, String> configs) {
     run(() -> nodes.any().createTopic(name, partitions, replicas, configs));
     for (int partition = 0; partition < partitions; partition++) {
-      PartitionState unused = await(name, partition, PartitionState::isWhole);
+      PartitionState unused =
+          await(name, partition, state -> call(() -> view.areRunningReplicasInSync(state)));
     }
   }
 
@@ -128,8 +135,13 @@ public final class TidemarkCluster implements AutoCloseable {
     return Patience.await(
             () -> call(() -> view.partition(topic, partition)),
             state -> state.filter(condition).isPresent(),
-            topic + "-" + partition)
+            topic + "-" + partition,
+            state -> describe(topic, partition))
         .orElseThrow();
+  }
+
+  String describe(String topic, int partition) {
+    return call(() -> view.describe(topic, partition));
   }
 
   /** Waits until a partition has a leader; returns its broker. */
@@ -163,6 +175,18 @@ public final class TidemarkCluster implements AutoCloseable {
    * transactions leave behind.
    */
   public List<StoredRecord> records(String topic, int partition, int broker) {
+    return read(topic, partition, broker).stream().map(WithContent::record).toList();
+  }
+
+  /** The bytes and headers of the same {@link #records}, by offset. */
+  public SortedMap<Long, RecordContent> contents(String topic, int partition, int broker) {
+    SortedMap<Long, RecordContent> contents = new TreeMap<>();
+    read(topic, partition, broker)
+        .forEach(one -> contents.put(one.record().offset(), one.content()));
+    return contents;
+  }
+
+  private List<WithContent<StoredRecord>> read(String topic, int partition, int broker) {
     long end = state(topic, partition).replica(broker).logEndOffset();
     return call(() -> view.records(node(broker), topic, partition, end));
   }
@@ -171,7 +195,9 @@ public final class TidemarkCluster implements AutoCloseable {
   List<StoredRecord> committedRecords(String topic, int partition) {
     PartitionState state = await(topic, partition, PartitionState::hasLeader);
     long end = state.replica(state.leader()).highWatermark();
-    return call(() -> view.records(node(state.leader()), topic, partition, end));
+    return call(() -> view.records(node(state.leader()), topic, partition, end)).stream()
+        .map(WithContent::record)
+        .toList();
   }
 
   int partitionCount(String topic) {

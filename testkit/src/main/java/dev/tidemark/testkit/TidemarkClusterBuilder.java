@@ -178,8 +178,10 @@ public final class TidemarkClusterBuilder {
       TidemarkCluster cluster = new TidemarkCluster(nodes, topicsOfStart());
       try {
         nodes.start(brokers, voters, port, racks, listeners);
-        if (brokers == 2) {
-          nodes.any().alterClusterConfig("min.insync.replicas", "1"); // else both had to be there
+        // With the default of 2, both of two brokers would have to be up for each write.
+        String minIsr = settings.getOrDefault("min.insync.replicas", brokers == 2 ? "1" : "");
+        if (!minIsr.isEmpty()) {
+          nodes.any().alterClusterConfig("min.insync.replicas", minIsr);
         }
         cluster.createTopicsOfStart();
         return cluster;

@@ -2,6 +2,8 @@ package dev.tidemark.testkit;
 
 import java.lang.reflect.AnnotatedElement;
 import java.util.List;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -47,7 +49,23 @@ final class TidemarkExtension implements ParameterResolver, BeforeAllCallback, B
 
   @Override
   public void beforeEach(ExtensionContext context) {
-    reset(place(context), Tidemark.Reset.EACH_TEST);
+    Place place = place(context);
+    if (place.asked.reset() == Tidemark.Reset.EACH_TEST) {
+      lockUntilTestEnds(place, context);
+    }
+    reset(place, Tidemark.Reset.EACH_TEST);
+  }
+
+  /**
+   * Concurrent tests would reset the cluster under each other, so they take turns. JUnit closes a
+   * test's store on the test's thread and in reverse order, so its clients are closed first.
+   */
+  private static void lockUntilTestEnds(Place place, ExtensionContext test) {
+    Lock lock =
+        place.store.getOrComputeIfAbsent(
+            new LockKey(place.wanted), key -> new ReentrantLock(), Lock.class);
+    test.getStore(CLUSTERS).put(HeldLock.class, new HeldLock(lock));
+    lock.lock();
   }
 
   private static void reset(Place place, Tidemark.Reset now) {
@@ -147,6 +165,15 @@ final class TidemarkExtension implements ParameterResolver, BeforeAllCallback, B
     @Override
     public void close() {
       cluster.close();
+    }
+  }
+
+  private record LockKey(Wanted wanted) {}
+
+  private record HeldLock(Lock lock) implements Store.CloseableResource, AutoCloseable {
+    @Override
+    public void close() {
+      lock.unlock();
     }
   }
 }

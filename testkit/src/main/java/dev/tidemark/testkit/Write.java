@@ -3,7 +3,8 @@ package dev.tidemark.testkit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record that a producer sent, and what it was answered.
+ * A record that a producer sent, and what it was answered. {@link History#contentOf} has its exact
+ * bytes and headers.
  *
  * @param brokerId who answered
  * @param acks what the producer asked for: 1, or -1 for all

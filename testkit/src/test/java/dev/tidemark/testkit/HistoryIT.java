@@ -4,8 +4,11 @@ import static dev.tidemark.testkit.TidemarkAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.IntegerSerializer;
 import org.junit.jupiter.api.Test;
 
 /** Runs with each version of the clients, whose requests differ. */
@@ -82,6 +85,53 @@ class HistoryIT {
   private static void send(TidemarkCluster cluster, String value) throws Exception {
     try (var producer = Clients.producer(cluster, Map.of("enable.idempotence", false))) {
       producer.send(new ProducerRecord<>("orders", value)).get();
+    }
+  }
+
+  @Test
+  void aLostBinaryValueIsToldFromOneThatDecodesAlike(TidemarkCluster cluster) throws Exception {
+    History history = cluster.recordHistory();
+    sendNumber(cluster, 200);
+    cluster.losePower(1);
+    cluster.start(1);
+    sendNumber(cluster, 201);
+
+    assertThat(history.gone()).hasSize(1);
+    assertThat(history.contentOf(history.gone().get(0)).value()).containsExactly(0, 0, 0, 200);
+    assertThat(cluster.contents("orders", 0, 1))
+        .isEqualTo(
+            Map.of(
+                0L,
+                new RecordContent(
+                    null,
+                    new byte[] {0, 0, 0, (byte) 201},
+                    List.of(new RecordContent.Header("trace", new byte[] {-1})))));
+  }
+
+  @Test
+  void binaryValuesThatDecodeAlikeAreNoRepetition(TidemarkCluster cluster) throws Exception {
+    sendNumber(cluster, 200);
+    History history = cluster.recordHistory();
+    sendNumber(cluster, 201);
+
+    assertThat(history).hasEachAcknowledgedOnce();
+  }
+
+  @Test
+  void anEmptyListOfValuesProvesNothing(TidemarkCluster cluster) {
+    assertThatThrownBy(() -> assertThat(cluster).hasEachOnce("orders", List.of()))
+        .hasMessageContaining("no values");
+  }
+
+  private static void sendNumber(TidemarkCluster cluster, int value) throws Exception {
+    try (var producer =
+        new KafkaProducer<>(
+            Map.of("bootstrap.servers", cluster.bootstrapServers()),
+            new IntegerSerializer(),
+            new IntegerSerializer())) {
+      var record = new ProducerRecord<Integer, Integer>("orders", value);
+      record.headers().add("trace", new byte[] {-1});
+      producer.send(record).get();
     }
   }
 }

@@ -2,6 +2,7 @@ package dev.tidemark.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -53,6 +54,21 @@ class ResetIT {
     try (Consumer<String, String> consumer = member(servers)) {
       assertThat(consumer.committed(Set.of(ORDERS)).get(ORDERS)).isNull();
     }
+  }
+
+  @Test
+  void aResetUndoesAdvancedTime(TidemarkCluster cluster) throws Exception {
+    cluster.time().advance(Duration.ofDays(8));
+    cluster.reset();
+    try (var producer = Clients.producer(cluster, Map.of())) {
+      producer.send(new ProducerRecord<>("orders", "fresh")).get();
+    }
+    int leader = cluster.awaitLeader("orders", 0);
+
+    cluster.time().advance(Duration.ofMinutes(10));
+    assertThat(cluster.records("orders", 0, leader)).hasSize(1);
+    cluster.time().advance(Duration.ofDays(8));
+    assertThat(cluster.records("orders", 0, leader)).isEmpty();
   }
 
   private static void leaveALostTail(TidemarkCluster cluster, String servers) throws Exception {

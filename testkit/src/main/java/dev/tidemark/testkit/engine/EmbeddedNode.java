@@ -14,6 +14,7 @@ import dev.tidemark.testkit.spi.EngineNode;
 import dev.tidemark.testkit.spi.Interception;
 import dev.tidemark.testkit.spi.KnownPartition;
 import dev.tidemark.testkit.spi.LinkState;
+import dev.tidemark.testkit.spi.WithContent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
@@ -173,6 +174,11 @@ final class EmbeddedNode implements EngineNode {
   }
 
   @Override
+  public void resetTime() {
+    around.time().resetWallClock();
+  }
+
+  @Override
   public void advanceReplicaLag(long ms) throws IOException, InterruptedException {
     boolean unused =
         process.ask(
@@ -278,14 +284,14 @@ final class EmbeddedNode implements EngineNode {
   }
 
   @Override
-  public List<StoredRecord> records(String topic, int partition, long startOffset)
+  public List<WithContent<StoredRecord>> records(String topic, int partition, long startOffset)
       throws IOException, InterruptedException {
     return process.ask(
         insight -> {
           PartitionReplica replica = insight.replica(topic, partition);
           try {
             return replica == null
-                ? List.<StoredRecord>of()
+                ? List.<WithContent<StoredRecord>>of()
                 : StoredRecords.read(replica.log(), startOffset);
           } catch (IOException e) {
             throw new UncheckedIOException(e);

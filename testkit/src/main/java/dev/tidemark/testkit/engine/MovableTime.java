@@ -19,6 +19,7 @@ final class MovableTime implements Clock, Timers {
 
   private final Shard shard;
   private final AtomicLong aheadMs = new AtomicLong();
+  private final AtomicLong wallAheadMs = new AtomicLong();
   private final Set<Task> tasks = new LinkedHashSet<>();
 
   MovableTime(Shard shard) {
@@ -27,7 +28,7 @@ final class MovableTime implements Clock, Timers {
 
   @Override
   public long wallMs() {
-    return shard.clock().wallMs() + aheadMs.get();
+    return shard.clock().wallMs() + wallAheadMs.get();
   }
 
   @Override
@@ -52,6 +53,12 @@ final class MovableTime implements Clock, Timers {
   /** From any thread; timers follow with {@link #catchUp}. */
   void moveClock(long ms) {
     aheadMs.addAndGet(ms);
+    wallAheadMs.addAndGet(ms);
+  }
+
+  /** From any thread. The monotonic clock stays ahead, so timers keep their delays. */
+  void resetWallClock() {
+    wallAheadMs.set(0);
   }
 
   Shard shard() {

@@ -3,6 +3,7 @@ package dev.tidemark.testkit.engine;
 import dev.tidemark.env.OutboundFrame;
 import dev.tidemark.testkit.StoredRecord;
 import dev.tidemark.testkit.Write;
+import dev.tidemark.testkit.spi.WithContent;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,7 +22,7 @@ final class SentRecords {
   private final short acks;
   private final short version;
   private final TopicNames names;
-  private final Map<TopicPartition, List<StoredRecord>> records = new HashMap<>();
+  private final Map<TopicPartition, List<WithContent<StoredRecord>>> records = new HashMap<>();
 
   /** Copies them, for the request's bytes are given back. */
   SentRecords(ProduceRequest request, String clientId, TopicNames names) {
@@ -39,8 +40,8 @@ final class SentRecords {
     }
   }
 
-  private static List<StoredRecord> read(MemoryRecords sent) {
-    List<StoredRecord> found = new ArrayList<>();
+  private static List<WithContent<StoredRecord>> read(MemoryRecords sent) {
+    List<WithContent<StoredRecord>> found = new ArrayList<>();
     try {
       StoredRecords.add(found, sent, 0);
       return found;
@@ -50,28 +51,30 @@ final class SentRecords {
   }
 
   /** Each of them with what this answer says of it. */
-  List<Write> answered(int brokerId, OutboundFrame answer) {
+  List<WithContent<Write>> answered(int brokerId, OutboundFrame answer) {
     var response =
         (ProduceResponseData) Frames.response(ApiKeys.PRODUCE, version, Frames.body(answer));
-    List<Write> writes = new ArrayList<>();
+    List<WithContent<Write>> writes = new ArrayList<>();
     for (var topic : response.responses()) {
       String name = names.of(topic.name(), topic.topicId());
       for (var partition : topic.partitionResponses()) {
         Errors error = Errors.forCode(partition.errorCode());
         long offset = partition.baseOffset();
-        for (StoredRecord one :
+        for (WithContent<StoredRecord> one :
             records.getOrDefault(new TopicPartition(name, partition.index()), List.of())) {
           writes.add(
-              new Write(
-                  clientId,
-                  brokerId,
-                  acks,
-                  name,
-                  partition.index(),
-                  error == Errors.NONE ? offset++ : -1,
-                  error.name(),
-                  one.key(),
-                  one.value()));
+              new WithContent<>(
+                  new Write(
+                      clientId,
+                      brokerId,
+                      acks,
+                      name,
+                      partition.index(),
+                      error == Errors.NONE ? offset++ : -1,
+                      error.name(),
+                      one.record().key(),
+                      one.record().value()),
+                  one.content()));
         }
       }
     }

@@ -8,6 +8,7 @@ import dev.tidemark.testkit.Write;
 import dev.tidemark.testkit.spi.Interception;
 import dev.tidemark.testkit.spi.LinkState;
 import dev.tidemark.testkit.spi.RequestFault;
+import dev.tidemark.testkit.spi.WithContent;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -73,7 +74,7 @@ final class ServedRequests {
 
   /** The answer to these records leaves. */
   void record(SentRecords sent, OutboundFrame answer) {
-    List<Write> writes = sent.answered(brokerId, answer);
+    List<WithContent<Write>> writes = sent.answered(brokerId, answer);
     interception.histories().forEach(writes::forEach);
   }
 

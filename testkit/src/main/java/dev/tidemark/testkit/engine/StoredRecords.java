@@ -4,15 +4,19 @@ import dev.tidemark.env.FileSlice;
 import dev.tidemark.log.LogRead;
 import dev.tidemark.log.OffsetOutOfRange;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.testkit.RecordContent;
 import dev.tidemark.testkit.StoredRecord;
+import dev.tidemark.testkit.spi.WithContent;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /** Reads what a log holds, some batches at a time. */
@@ -22,10 +26,10 @@ final class StoredRecords {
   private StoredRecords() {}
 
   /** The records from an offset on; none at the end. */
-  static List<StoredRecord> read(PartitionLog log, long startOffset)
+  static List<WithContent<StoredRecord>> read(PartitionLog log, long startOffset)
       throws IOException, OffsetOutOfRange {
     long from = Math.max(startOffset, log.logStartOffset());
-    List<StoredRecord> found = new ArrayList<>();
+    List<WithContent<StoredRecord>> found = new ArrayList<>();
     while (found.isEmpty() && from < log.logEndOffset()) {
       LogRead read = log.read(from, MAX_BYTES, true, log.logEndOffset());
       FileSlice slice = read.slice();
@@ -44,7 +48,7 @@ final class StoredRecords {
     return found;
   }
 
-  static void add(List<StoredRecord> found, MemoryRecords records, long from) {
+  static void add(List<WithContent<StoredRecord>> found, MemoryRecords records, long from) {
     for (RecordBatch batch : records.batches()) {
       if (batch.isControlBatch()) {
         continue;
@@ -52,14 +56,16 @@ final class StoredRecords {
       for (Record one : batch) {
         if (one.offset() >= from) {
           found.add(
-              new StoredRecord(
-                  one.offset(),
-                  batch.baseOffset(),
-                  batch.partitionLeaderEpoch(),
-                  one.timestamp(),
-                  batch.producerId(),
-                  text(one.key()),
-                  text(one.value())));
+              new WithContent<>(
+                  new StoredRecord(
+                      one.offset(),
+                      batch.baseOffset(),
+                      batch.partitionLeaderEpoch(),
+                      one.timestamp(),
+                      batch.producerId(),
+                      text(one.key()),
+                      text(one.value())),
+                  content(one)));
         }
       }
     }
@@ -67,5 +73,14 @@ final class StoredRecords {
 
   private static @Nullable String text(@Nullable ByteBuffer bytes) {
     return bytes == null ? null : StandardCharsets.UTF_8.decode(bytes).toString();
+  }
+
+  private static RecordContent content(Record record) {
+    return new RecordContent(
+        Utils.toNullableArray(record.key()),
+        Utils.toNullableArray(record.value()),
+        Arrays.stream(record.headers())
+            .map(header -> new RecordContent.Header(header.key(), header.value()))
+            .toList());
   }
 }

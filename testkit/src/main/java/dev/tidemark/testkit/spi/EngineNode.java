@@ -62,6 +62,9 @@ public interface EngineNode {
   /** Puts the clock of applications forward, and does what has fallen due. */
   void advanceTime(long ms) throws IOException, InterruptedException;
 
+  /** Sets the wall clock of applications back to the real time. */
+  void resetTime();
+
   /** Puts the clock forward by which replicas lag, and looks at who is in sync. */
   void advanceReplicaLag(long ms) throws IOException, InterruptedException;
 
@@ -84,7 +87,7 @@ public interface EngineNode {
       throws IOException, InterruptedException;
 
   /** Some records of its replica, from that offset on; none at the end of the log. */
-  List<StoredRecord> records(String topic, int partition, long startOffset)
+  List<WithContent<StoredRecord>> records(String topic, int partition, long startOffset)
       throws IOException, InterruptedException;
 
   /** How much it was asked, by API and client, in the order in which they came. */

@@ -12,7 +12,9 @@ import java.util.function.Consumer;
  * @param histories hear of each write before its answer leaves, on the broker's thread
  */
 public record Interception(
-    List<RequestFault> faults, List<ReplicationHold> holds, List<Consumer<Write>> histories) {
+    List<RequestFault> faults,
+    List<ReplicationHold> holds,
+    List<Consumer<WithContent<Write>>> histories) {
   /** Nothing is. */
   public static final Interception NONE = new Interception(List.of(), List.of(), List.of());
 }

@@ -1,6 +1,5 @@
 package org.apache.kafka.coordinator.group;
 
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,0 +1,9 @@
+package dev.tidemark.testkit.spi;
+
+import dev.tidemark.testkit.RecordContent;
+
+/**
+ * A write or a stored record with its bytes. They travel beside it because a new component would
+ * break the constructors and record patterns of those public records.
+ */
+public record WithContent<T>(T record, RecordContent content) {}
