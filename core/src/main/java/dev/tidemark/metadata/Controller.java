@@ -49,6 +49,7 @@ import org.jspecify.annotations.Nullable;
 public final class Controller {
   private final MetadataLog log;
   private final MetadataView view;
+  private final ControllerSettings settings;
   private final Shard data;
   private final DecisionLoop loop;
   private final ElectionContext context;
@@ -84,6 +85,7 @@ public final class Controller {
       BrokerProbe probe) {
     this.log = log;
     this.view = view;
+    this.settings = settings;
     this.data = data;
     this.control = control;
     this.clock = control.clock();
@@ -138,7 +140,7 @@ public final class Controller {
       return;
     }
     loop.decide(
-        now -> new Decision<>(MetadataBootstrap.records(), true),
+        now -> new Decision<>(MetadataBootstrap.records(settings.properties()), true),
         new Reply<>() {
           @Override
           public void succeed(Boolean done) {}

@@ -108,10 +108,6 @@ public final class MetadataBootstrap {
     return records;
   }
 
-  static List<ApiMessageAndVersion> records() {
-    return records(Map.of());
-  }
-
   private static ApiMessageAndVersion feature(String name, short level) {
     return new ApiMessageAndVersion(
         new FeatureLevelRecord().setName(name).setFeatureLevel(level), (short) 0);

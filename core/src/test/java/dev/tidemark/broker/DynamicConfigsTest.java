@@ -265,4 +265,17 @@ class DynamicConfigsTest {
         plane.call(new CreateTopicsRequest.Builder(data).build(), CreateTopicsResponse.class);
     assertThat(answer.data().topics().find(name).errorCode()).isZero();
   }
+
+  @Test
+  void theFirstActiveControllerSeedsMinIsrFromItsFile() {
+    ControlPlane seeded = new ControlPlane(Map.of("min.insync.replicas", "1"));
+
+    assertThat(
+            seeded
+                .view
+                .image()
+                .configs()
+                .configMapForResource(new ConfigResource(ConfigResource.Type.BROKER, "")))
+        .containsEntry("min.insync.replicas", "1");
+  }
 }

@@ -55,11 +55,11 @@ class ControllerRoleTest {
 
   @Test
   void a_new_log_gets_its_first_records_from_the_first_controller() {
-    assertThat(cluster.log.batches.get(0).records()).isEqualTo(MetadataBootstrap.records());
+    assertThat(cluster.log.batches.get(0).records()).isEqualTo(MetadataBootstrap.records(Map.of()));
 
     cluster.failOver();
 
-    assertThat(cluster.log.batches.get(0).records()).isEqualTo(MetadataBootstrap.records());
+    assertThat(cluster.log.batches.get(0).records()).isEqualTo(MetadataBootstrap.records(Map.of()));
     assertThat(cluster.log.batches.stream().filter(batch -> batch.records().size() > 3)).hasSize(1);
   }
 
