@@ -141,6 +141,11 @@ public final class Broker {
     return partitions.find(topic, partition);
   }
 
+  /** Metrics of a node that is only a controller; to be asked on the control shard. */
+  public ControllerMetrics controllerMetrics() {
+    return controlSide.controllerMetrics();
+  }
+
   /** What it knows, for a simulator's checks. */
   public NodeInsight insight() {
     return new NodeInsight(partitions, view::image, controlSide::committed, this::metrics);
@@ -196,7 +201,9 @@ public final class Broker {
     control.execute(
         () -> {
           try {
-            startControl(advertised, advertisedController, outcome);
+            NodeOutcome reported = new NodeOutcome(outcome, whenItCannotGoOn);
+            startControl(advertised, advertisedController, reported);
+            controlSide.reportTo(reported);
           } catch (IOException | RuntimeException e) {
             data.execute(() -> outcome.onFailed(e));
           }

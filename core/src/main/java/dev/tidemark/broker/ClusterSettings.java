@@ -1,11 +1,17 @@
 package dev.tidemark.broker;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.tidemark.broker.settings.HonouredSettings;
 import dev.tidemark.broker.settings.HostPort;
+import dev.tidemark.broker.settings.StaticVoters;
 import dev.tidemark.metadata.BrokerControlSettings;
 import dev.tidemark.quorum.QuorumAddress;
 import dev.tidemark.quorum.QuorumTimeouts;
+import dev.tidemark.quorum.QuorumVoter;
+import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.Uuid;
 
 /** What server.properties says of a node's part in a cluster. Times are in milliseconds. */
 public final class ClusterSettings {
@@ -48,10 +54,27 @@ public final class ClusterSettings {
 
   /** Whom to ask first for the quorum; may be empty for its only voter. */
   public List<QuorumAddress> bootstrapServers() {
+    if (settings.get(HonouredSettings.CONTROLLER_QUORUM_BOOTSTRAP_SERVERS).isEmpty()) {
+      return staticVoters().stream().map(voter -> requireNonNull(voter.address())).toList();
+    }
     return settings.get(HonouredSettings.CONTROLLER_QUORUM_BOOTSTRAP_SERVERS).stream()
         .map(HostPort::parse)
         .map(server -> new QuorumAddress(server.host(), server.port()))
         .toList();
+  }
+
+  /** controller.quorum.voters, without directory ids; empty if it names no other node. */
+  public List<QuorumVoter> staticVoters() {
+    List<QuorumVoter> voters = new ArrayList<>();
+    StaticVoters.parse(settings.get(HonouredSettings.CONTROLLER_QUORUM_VOTERS))
+        .forEach(
+            (id, address) ->
+                voters.add(
+                    new QuorumVoter(
+                        id, Uuid.ZERO_UUID, new QuorumAddress(address.host(), address.port()))));
+    return voters.stream().allMatch(voter -> voter.nodeId() == settings.nodeId())
+        ? List.of()
+        : voters;
   }
 
   public QuorumTimeouts quorumTimeouts() {

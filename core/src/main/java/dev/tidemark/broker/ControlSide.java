@@ -28,12 +28,19 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What a node has on its control shard: the metadata log, the controller, which decides while this
  * node is active, and those who call it from other nodes.
  */
 final class ControlSide {
+  private static final Logger LOG = LoggerFactory.getLogger(ControlSide.class);
+
+  /** Longer than an election takes. */
+  private static final long ADDRESS_CHECK_MS = 5_000;
+
   /** How long the next leader has to take over before this node's log is closed. */
   private static final long RESIGN_MS = 200;
 
@@ -47,6 +54,7 @@ final class ControlSide {
   private final HandlerRegistry registry = new HandlerRegistry();
   private final RequestMetrics metrics;
   private final ClientMistakes mistakes;
+  private ActiveController active = ActiveController.NONE;
   private @Nullable MetadataLog log;
   private @Nullable Controller controller;
 
@@ -115,6 +123,28 @@ final class ControlSide {
     decider.start();
   }
 
+  /** Reports failures of the quorum; to be called in the event that opens the log. */
+  void reportTo(NodeOutcome outcome) {
+    if (log instanceof RaftMetadataLog raft) {
+      raft.onFatalError(why -> data.execute(() -> outcome.onFatalError(why)));
+      control.timers().schedule(ADDRESS_CHECK_MS, () -> checkAddresses(raft, outcome));
+    }
+  }
+
+  private void checkAddresses(RaftMetadataLog raft, NodeOutcome outcome) {
+    String mismatch = raft.addressMismatch();
+    data.execute(() -> outcome.explainFailureWith(mismatch));
+    if (mismatch != null) {
+      LOG.warn("No active controller has been reached. {}", mismatch);
+      control.timers().schedule(ADDRESS_CHECK_MS, () -> checkAddresses(raft, outcome));
+    }
+  }
+
+  /** To be used on the control shard, once open. */
+  ControllerMetrics controllerMetrics() {
+    return new ControllerMetrics(this::committed, () -> active);
+  }
+
   private QuorumSettings quorum(
       FolderIdentity identity, List<BrokerIncarnation.Listener> advertised) {
     QuorumAddress address =
@@ -130,7 +160,8 @@ final class ControlSide {
         cluster.bootstrapServers(),
         cluster.isController(),
         cluster.quorumTimeouts(),
-        settings.metadataSnapshots());
+        settings.metadataSnapshots(),
+        cluster.staticVoters());
   }
 
   private ControllerSettings controllerSettings() {
@@ -145,9 +176,10 @@ final class ControlSide {
   private void tellLeader(Leadership now) {
     MetadataLog current = log;
     QuorumAddress address = current == null ? null : current.leaderAddress();
-    ActiveController active =
+    ActiveController leader =
         new ActiveController(now.leaderId(), now.epoch(), now.isActive(), address);
-    data.execute(() -> known.set(active));
+    active = leader;
+    data.execute(() -> known.set(leader));
   }
 
   /** Answers what controllers and brokers of other nodes ask; on the control shard, once open. */

@@ -18,7 +18,10 @@ interface ControllerAccess {
    */
   RequestHandler deciding(RequestHandler local);
 
-  /** Who answers DescribeQuorum; {@code alone} does on a node that is a whole cluster. */
+  /**
+   * Who answers DescribeQuorum and voter changes; {@code alone} does on a node that is a whole
+   * cluster.
+   */
   RequestHandler quorum(RequestHandler alone);
 
   TopicCreator topicCreator();

@@ -176,6 +176,8 @@ final class Handlers {
         .add(
             ApiKeys.DESCRIBE_QUORUM,
             controller.quorum(new DescribeQuorumHandler(controller.here(), nodes, data.clock())))
+        .add(ApiKeys.ADD_RAFT_VOTER, controller.quorum(QuorumHandler::rejectVoterChange))
+        .add(ApiKeys.REMOVE_RAFT_VOTER, controller.quorum(QuorumHandler::rejectVoterChange))
         .add(ApiKeys.FIND_COORDINATOR, new FindCoordinatorHandler(nodes, creation, groups))
         .add(ApiKeys.INIT_PRODUCER_ID, new InitProducerIdHandler(producerIds));
   }

@@ -3,10 +3,10 @@ package dev.tidemark.broker;
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.metadata.BrokerProbe;
+import dev.tidemark.metadata.InterBrokerListener;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.metadata.BrokerRegistration;
-import org.jspecify.annotations.Nullable;
 
 /** Asks whether a process serves at a broker's inter-broker listener; on the control shard. */
 final class ListenerProbe implements BrokerProbe {
@@ -16,8 +16,7 @@ final class ListenerProbe implements BrokerProbe {
   private final String interBrokerListener;
 
   /**
-   * @param interBrokerListener empty on a node that is only a controller and was not told: any
-   *     listener of the broker is asked
+   * @param interBrokerListener empty on a node that is only a controller and has none configured
    */
   ListenerProbe(Dialer dialer, String interBrokerListener) {
     this.dialer = dialer;
@@ -26,20 +25,12 @@ final class ListenerProbe implements BrokerProbe {
 
   @Override
   public void probe(BrokerRegistration broker, Consumer<Outcome> whenDone) {
-    Node node = node(broker);
+    Node node = InterBrokerListener.of(broker, interBrokerListener);
     if (node == null) {
       whenDone.accept(Outcome.UNCLEAR);
     } else {
       dialer.connect(node.host(), node.port(), TIMEOUT_MS, new Asked(whenDone));
     }
-  }
-
-  private @Nullable Node node(BrokerRegistration broker) {
-    String name =
-        broker.listeners().containsKey(interBrokerListener)
-            ? interBrokerListener
-            : broker.listeners().keySet().stream().sorted().findFirst().orElse("");
-    return broker.node(name).orElse(null);
   }
 
   /** One attempt. */

@@ -10,10 +10,6 @@ import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.replica.Traffic;
 import java.util.List;
-import org.apache.kafka.image.MetadataImage;
-import org.apache.kafka.image.TopicImage;
-import org.apache.kafka.metadata.BrokerRegistration;
-import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,7 +55,7 @@ public final class NodeMetrics {
   public void visitNode(MetricVisitor visitor) {
     visitor.gauge("kafka_server_kafkaserver_brokerstate", NO_LABELS, RUNNING);
     visitReplicas(visitor);
-    visitCluster(visitor);
+    new ControllerMetrics(view::image, controller::now).visit(visitor);
     visitTraffic(visitor, NO_LABELS, partitions.traffic());
     requests.visit(visitor);
   }
@@ -99,33 +95,6 @@ public final class NodeMetrics {
         "tidemark_replica_truncations_below_high_watermark_total",
         NO_LABELS,
         partitions.traffic().truncationsBelowHighWatermark());
-  }
-
-  private void visitCluster(MetricVisitor visitor) {
-    MetadataImage image = view.image();
-    int all = 0;
-    int leaderless = 0;
-    for (TopicImage topic : image.topics().topicsByName().values()) {
-      for (PartitionRegistration partition : topic.partitions().values()) {
-        all++;
-        leaderless += partition.hasLeader() ? 0 : 1;
-      }
-    }
-    int fenced = 0;
-    for (BrokerRegistration broker : image.cluster().brokers().values()) {
-      fenced += broker.fenced() ? 1 : 0;
-    }
-    int active = image.cluster().brokers().size() - fenced;
-    gauge(
-        visitor,
-        "kafka_controller_kafkacontroller_activecontrollercount",
-        controller.now().isHere() ? 1 : 0);
-    gauge(visitor, "kafka_controller_kafkacontroller_activebrokercount", active);
-    gauge(visitor, "kafka_controller_kafkacontroller_fencedbrokercount", fenced);
-    int topics = image.topics().topicsByName().size();
-    gauge(visitor, "kafka_controller_kafkacontroller_globaltopiccount", topics);
-    gauge(visitor, "kafka_controller_kafkacontroller_globalpartitioncount", all);
-    gauge(visitor, "kafka_controller_kafkacontroller_offlinepartitionscount", leaderless);
   }
 
   private static void gauge(MetricVisitor visitor, String name, long value) {

@@ -1,6 +1,7 @@
 package dev.tidemark.broker;
 
 import dev.tidemark.quorum.RaftMetadataLog;
+import org.apache.kafka.common.errors.InvalidRequestException;
 
 /** What raft answers itself; on the control shard. */
 final class QuorumHandler implements RequestHandler {
@@ -20,5 +21,12 @@ final class QuorumHandler implements RequestHandler {
             request.answer(response);
           }
         });
+  }
+
+  /** AddRaftVoter and RemoveRaftVoter on a standalone node, which runs no raft. */
+  static void rejectVoterChange(Request request) {
+    request.fail(
+        new InvalidRequestException(
+            "This node has no controller listener, so it is the only voter; add one to listeners and controller.listener.names first."));
   }
 }

@@ -148,6 +148,7 @@ final class BrokerLifecycle {
       reply.fail(e.toApiException());
       return;
     }
+    probes.onHeartbeat(request.brokerId());
     context
         .liveness()
         .onHeartbeat(

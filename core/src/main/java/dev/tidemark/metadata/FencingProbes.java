@@ -22,7 +22,11 @@ final class FencingProbes {
   private final BrokerProbe probe;
   private final Timers timers;
   private final Listener listener;
-  private final Map<Integer, Long> running = new HashMap<>();
+  private final Map<Integer, Run> running = new HashMap<>();
+  private long runs;
+
+  /** The two attempts on one incarnation; the number tells them from cancelled ones. */
+  private record Run(BrokerRegistration broker, long number) {}
 
   /** Hears of what is proven. */
   @FunctionalInterface
@@ -38,20 +42,29 @@ final class FencingProbes {
 
   /** Begins to ask, unless this run of the broker is being asked already. */
   void begin(BrokerRegistration broker) {
-    Long asked = running.put(broker.id(), broker.epoch());
-    if (asked == null || asked != broker.epoch()) {
-      probe.probe(broker, outcome -> onFirst(broker, outcome));
+    Run before = running.get(broker.id());
+    if (before == null || before.broker().epoch() != broker.epoch()) {
+      Run run = new Run(broker, runs++);
+      running.put(broker.id(), run);
+      probe.probe(broker, outcome -> onFirst(run, outcome));
     }
   }
 
-  private void onFirst(BrokerRegistration broker, BrokerProbe.Outcome outcome) {
-    if (isRefused(broker, outcome)) {
-      timers.schedule(PAUSE_MS, () -> probe.probe(broker, again -> onSecond(broker, again)));
+  /** The broker is alive and may get a new lease, whatever its listener says. */
+  void onHeartbeat(int brokerId) {
+    running.remove(brokerId);
+  }
+
+  private void onFirst(Run run, BrokerProbe.Outcome outcome) {
+    BrokerRegistration broker = run.broker();
+    if (isRefused(run, outcome)) {
+      timers.schedule(PAUSE_MS, () -> probe.probe(broker, again -> onSecond(run, again)));
     }
   }
 
-  private void onSecond(BrokerRegistration broker, BrokerProbe.Outcome outcome) {
-    if (isRefused(broker, outcome)) {
+  private void onSecond(Run run, BrokerProbe.Outcome outcome) {
+    BrokerRegistration broker = run.broker();
+    if (isRefused(run, outcome)) {
       running.remove(broker.id());
       Probe.FENCED_BY_PROOF.reached();
       LOG.warn("Broker {} refuses connections: no process serves there", broker.id());
@@ -60,9 +73,9 @@ final class FencingProbes {
   }
 
   /** An answer about a run that is not asked about any more counts for nothing. */
-  private boolean isRefused(BrokerRegistration broker, BrokerProbe.Outcome outcome) {
-    Long asked = running.get(broker.id());
-    if (asked == null || asked != broker.epoch()) {
+  private boolean isRefused(Run run, BrokerProbe.Outcome outcome) {
+    BrokerRegistration broker = run.broker();
+    if (!run.equals(running.get(broker.id()))) {
       return false;
     }
     if (outcome != BrokerProbe.Outcome.REFUSED) {

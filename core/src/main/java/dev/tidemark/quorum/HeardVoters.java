@@ -11,9 +11,10 @@ import org.apache.kafka.raft.ControlRecord;
 /** Who votes, as the control records say that were committed or stand in a snapshot. */
 final class HeardVoters {
   private final ListenerName listenerName;
-  private List<QuorumVoter> voters = List.of();
+  private List<QuorumVoter> voters;
 
-  HeardVoters(ListenerName listenerName) {
+  HeardVoters(ListenerName listenerName, List<QuorumVoter> staticVoters) {
+    this.voters = staticVoters;
     this.listenerName = listenerName;
   }
 
@@ -39,7 +40,7 @@ final class HeardVoters {
     return List.copyOf(read);
   }
 
-  /** By id; empty as long as nothing was heard. */
+  /** By id; the static voters as long as nothing was heard. */
   List<QuorumVoter> voters() {
     return voters;
   }

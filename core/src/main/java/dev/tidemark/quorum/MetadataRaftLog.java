@@ -58,6 +58,7 @@ final class MetadataRaftLog implements RaftLog {
   private final MetadataSnapshots files;
   private final NavigableSet<SnapshotId> snapshots;
   private final UnsyncedNote note;
+  private final CommittedOffsetFile committed;
   private final BatchHeader header = new BatchHeader();
   private long highWatermark;
 
@@ -66,7 +67,9 @@ final class MetadataRaftLog implements RaftLog {
       PartitionLog log,
       MetadataSnapshots files,
       NavigableSet<SnapshotId> snapshots,
-      UnsyncedNote note) {
+      UnsyncedNote note,
+      CommittedOffsetFile committed) {
+    this.committed = committed;
     this.folder = folder;
     this.log = log;
     this.files = files;
@@ -76,7 +79,7 @@ final class MetadataRaftLog implements RaftLog {
   }
 
   /** What a log that failed knew of itself, for {@link #reopen}. */
-  record Remains(long recoveryPoint, long logStartOffset) {}
+  record Remains(long recoveryPoint, long logStartOffset, long committedOffset) {}
 
   /**
    * Opens the log in {@code folder}, or creates it. Blocks.
@@ -91,17 +94,18 @@ final class MetadataRaftLog implements RaftLog {
         unsyncedFrom.isPresent()
             ? LogOpening.afterFailure(unsyncedFrom.getAsLong(), 0)
             : CleanStopNote.opening(folder);
-    return open(folder, note, opening, clock);
+    return open(folder, note, opening, 0, clock);
   }
 
   /** Opens a log again that failed in this run. */
   static MetadataRaftLog reopen(Directory folder, Remains left, Clock clock) throws IOException {
     LogOpening opening = LogOpening.afterFailure(left.recoveryPoint(), left.logStartOffset());
-    return open(folder, new UnsyncedNote(folder), opening, clock);
+    return open(folder, new UnsyncedNote(folder), opening, left.committedOffset(), clock);
   }
 
   private static MetadataRaftLog open(
-      Directory folder, UnsyncedNote note, LogOpening opening, Clock clock) throws IOException {
+      Directory folder, UnsyncedNote note, LogOpening opening, long committedOffset, Clock clock)
+      throws IOException {
     PartitionLog log = PartitionLog.open(SingleVoterLog.LOG_ID, folder, settings(), opening, clock);
     try {
       log.flushAndWait(); // what a killed process had in the page cache counts from here on
@@ -116,7 +120,9 @@ final class MetadataRaftLog implements RaftLog {
             "%s begins at offset %d, and no snapshot there holds what was before: restore the folder from a copy"
                 .formatted(folder.path(), log.logStartOffset()));
       }
-      MetadataRaftLog opened = new MetadataRaftLog(folder, log, files, snapshots, note);
+      CommittedOffsetFile committed =
+          new CommittedOffsetFile(folder, committedOffset, log.logEndOffset());
+      MetadataRaftLog opened = new MetadataRaftLog(folder, log, files, snapshots, note, committed);
       if (opened.truncateToLatestSnapshot()) {
         LOG.info("{} goes on from {}", folder.path(), snapshots.last().fileName());
       }
@@ -136,7 +142,7 @@ final class MetadataRaftLog implements RaftLog {
   }
 
   Remains remains() {
-    return new Remains(log.recoveryPoint(), log.logStartOffset());
+    return new Remains(log.recoveryPoint(), log.logStartOffset(), committed.offset());
   }
 
   @Override
@@ -327,17 +333,23 @@ final class MetadataRaftLog implements RaftLog {
               .formatted(reached.offset(), folder.path(), log.logEndOffset()));
     }
     highWatermark = Math.max(reached.offset(), log.logStartOffset());
+    committed.advanceTo(highWatermark);
   }
 
   // --- truncation ---
 
+  private void requireKeepsCommitted(long newEndOffset) {
+    long committedOffset = Math.max(highWatermark, committed.offset());
+    if (newEndOffset < committedOffset) {
+      throw new QuorumConflictException(
+          "the quorum leader lacks committed metadata: it would truncate %s to offset %d, but all below %d is committed. Nothing was truncated. Stop the controllers that were reformatted or restored from a copy"
+              .formatted(folder.path(), newEndOffset, committedOffset));
+    }
+  }
+
   @Override
   public void truncateTo(long offset) {
-    if (offset < highWatermark) {
-      throw new IllegalArgumentException(
-          "%s is to be cut at offset %d, but all below %d is committed"
-              .formatted(folder.path(), offset, highWatermark));
-    }
+    requireKeepsCommitted(offset);
     Probe.QUORUM_TRUNCATES.reached();
     try {
       log.truncateTo(offset);
@@ -439,11 +451,16 @@ final class MetadataRaftLog implements RaftLog {
       throw new IllegalArgumentException(
           "A snapshot at %s contradicts the log: %s".formatted(id, valid));
     }
-    return createNewSnapshotUnchecked(id);
+    return newSnapshot(id);
   }
 
   @Override
   public Optional<RawSnapshotWriter> createNewSnapshotUnchecked(OffsetAndEpoch id) {
+    requireKeepsCommitted(id.offset()); // a leader's snapshot replaces the whole log
+    return newSnapshot(id);
+  }
+
+  private Optional<RawSnapshotWriter> newSnapshot(OffsetAndEpoch id) {
     SnapshotId wanted = SnapshotId.of(id);
     if (snapshots.contains(wanted)) {
       return Optional.empty();

@@ -6,6 +6,10 @@ import java.util.List;
 
 /** What the log of a voter begins with: a snapshot, Kafka's 0-0, that says who votes (KIP-853). */
 public final class QuorumBootstrap {
+  /** Ends messages about a controller that has been, or may be, formatted wrongly. */
+  public static final String SEE_RUNBOOK =
+      "see 'When a voter has lost its disk' in docs/operations.md";
+
   private static final SnapshotId ID = new SnapshotId(0, 0);
 
   private QuorumBootstrap() {}

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param bootstrapServers controller.quorum.bootstrap.servers: whom to ask first; may be empty for
  *     the only voter
  * @param canVote true for a controller, which may be made a voter
+ * @param staticVoters controller.quorum.voters: the voters until the log names them
  */
 public record QuorumSettings(
     int nodeId,
@@ -25,8 +26,33 @@ public record QuorumSettings(
     List<QuorumAddress> bootstrapServers,
     boolean canVote,
     QuorumTimeouts timeouts,
-    SnapshotSettings snapshots) {
+    SnapshotSettings snapshots,
+    List<QuorumVoter> staticVoters) {
   public QuorumSettings {
     bootstrapServers = List.copyOf(bootstrapServers);
+  }
+
+  /** Without static voters. */
+  public QuorumSettings(
+      int nodeId,
+      Uuid directoryId,
+      String clusterId,
+      String listenerName,
+      @Nullable QuorumAddress address,
+      List<QuorumAddress> bootstrapServers,
+      boolean canVote,
+      QuorumTimeouts timeouts,
+      SnapshotSettings snapshots) {
+    this(
+        nodeId,
+        directoryId,
+        clusterId,
+        listenerName,
+        address,
+        bootstrapServers,
+        canVote,
+        timeouts,
+        snapshots,
+        List.of());
   }
 }

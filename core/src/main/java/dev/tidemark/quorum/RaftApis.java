@@ -3,6 +3,7 @@ package dev.tidemark.quorum;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchSnapshotResponseData;
@@ -48,6 +49,10 @@ final class RaftApis {
           ApiKeys.UPDATE_RAFT_VOTER);
 
   private RaftApis() {}
+
+  static boolean isSent(ApiKeys api, short version) {
+    return Objects.equals(SENT.get(api), version);
+  }
 
   static short sentVersion(ApiKeys api) {
     Short version = SENT.get(api);

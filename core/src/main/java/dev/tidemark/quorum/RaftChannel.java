@@ -5,8 +5,11 @@ import dev.tidemark.env.Timers;
 import dev.tidemark.protocol.PeerConnection;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.network.ListenerName;
@@ -38,6 +41,8 @@ final class RaftChannel implements NetworkChannel {
   private final long timeoutMs;
   private final long retryMs;
   private final Map<String, PeerConnection> peers = new LinkedHashMap<>();
+  private final Set<Integer> destinations = new TreeSet<>();
+  private Predicate<ApiMessage> isDropped = response -> false;
   private int correlationId;
 
   RaftChannel(
@@ -56,6 +61,16 @@ final class RaftChannel implements NetworkChannel {
     this.retryMs = settings.timeouts().retryBackoffMs();
   }
 
+  /** Raft sees such responses as failed requests. */
+  void dropResponsesIf(Predicate<ApiMessage> condition) {
+    isDropped = condition;
+  }
+
+  /** The node ids that raft has sent requests to; negative for bootstrap servers. */
+  Set<Integer> destinations() {
+    return destinations;
+  }
+
   @Override
   public int newCorrelationId() {
     return correlationId++;
@@ -69,6 +84,7 @@ final class RaftChannel implements NetworkChannel {
   @Override
   public CompletionStage<RaftResponse.Inbound> send(RaftRequest.Outbound request) {
     CompletableFuture<RaftResponse.Inbound> answered = new CompletableFuture<>();
+    destinations.add(request.destination().id());
     outbox.request(request.destination().id(), () -> leave(request, answered));
     return answered;
   }
@@ -86,7 +102,9 @@ final class RaftChannel implements NetworkChannel {
               @Override
               public void onResponse(ApiMessage response) {
                 RaftApis.keep(response);
-                if (RaftApis.tellsNothingNew(response, knownLeader.get())) {
+                if (isDropped.test(response)) {
+                  end(RaftUtil.errorResponse(api, Errors.BROKER_NOT_AVAILABLE));
+                } else if (RaftApis.tellsNothingNew(response, knownLeader.get())) {
                   var unused = timers.schedule(retryMs, () -> end(response));
                 } else {
                   end(response);

@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.errors.NotControllerException;
+import org.apache.kafka.common.message.BrokerRegistrationRequestData.Listener;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -45,6 +46,7 @@ public final class RaftMetadataLog implements MetadataLog {
   private MetadataRaftLog.@Nullable Remains remains;
   private @Nullable Throwable failure;
   private Leadership leadership = Leadership.UNKNOWN;
+  private Consumer<String> fatalErrorHandler = LOG::error;
   private long toldEndOffset;
   private int lastEpoch;
   private long lastTimeMs;
@@ -89,6 +91,19 @@ public final class RaftMetadataLog implements MetadataLog {
       log.close(false);
       throw e;
     }
+  }
+
+  /** Sets who is told, in one line, that this node has left the quorum for good and must stop. */
+  public void onFatalError(Consumer<String> handler) {
+    fatalErrorHandler = handler;
+  }
+
+  /**
+   * Until a leader has been reached, how stored and configured voter addresses differ; else null.
+   */
+  public @Nullable String addressMismatch() {
+    RaftNode current = node;
+    return current == null || current.hasHighWatermark() ? null : current.addressMismatch();
   }
 
   /** What raft answers itself: requests of peers, and some of clients. */
@@ -236,11 +251,16 @@ public final class RaftMetadataLog implements MetadataLog {
               ? wrapped.getCause()
               : cause;
       remains = failed == null ? null : failed.remains();
-      LOG.error("The metadata log failed; it is opened again", cause);
+
       leadership = new Leadership(Leadership.NONE, leadership.epoch(), false);
       pending.failAll(failure);
       told().onLeaderChange(leadership);
-      reopenLater();
+      if (cause instanceof QuorumConflictException) {
+        fatalErrorHandler.accept(String.valueOf(cause.getMessage()));
+      } else {
+        LOG.error("The metadata log failed; it is opened again", cause);
+        reopenLater();
+      }
     }
   }
 

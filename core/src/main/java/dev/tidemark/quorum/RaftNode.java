@@ -9,15 +9,18 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.apache.kafka.common.errors.CorruptRecordException;
+import org.apache.kafka.common.errors.InvalidUpdateVersionException;
 import org.apache.kafka.common.feature.SupportedVersionRange;
 import org.apache.kafka.common.metrics.MetricConfig;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.internals.LogContext;
@@ -29,12 +32,16 @@ import org.apache.kafka.raft.LeaderAndEpoch;
 import org.apache.kafka.raft.RaftClient;
 import org.apache.kafka.raft.RaftRequest;
 import org.apache.kafka.raft.SeededRaftClient;
+import org.apache.kafka.raft.errors.NotLeaderException;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.common.Feature;
+import org.apache.kafka.server.common.KRaftVersion;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.apache.kafka.snapshot.SnapshotReader;
 import org.apache.kafka.snapshot.SnapshotWriter;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One life of a raft client on the control shard: from the opening of its log to its close, or to
@@ -43,6 +50,8 @@ import org.jspecify.annotations.Nullable;
  * returned, because only then is synced on what it rests.
  */
 final class RaftNode {
+  private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
+
   /** Polls in one turn; then the shard's other events get theirs. */
   private static final int MAX_POLLS = 64;
 
@@ -65,6 +74,8 @@ final class RaftNode {
   private final Metrics metrics;
   private final QuorumTime time;
   private final HeardVoters voters;
+  private final QuorumSettings settings;
+  private final StandaloneVoterGuard standalone;
   private Timers.@Nullable Timer timer;
   private @Nullable RuntimeException listenerFailure;
   private long requests;
@@ -96,7 +107,8 @@ final class RaftNode {
     this.hearer = hearer;
     this.log = log;
     this.listenerName = ListenerName.normalised(settings.listenerName());
-    this.voters = new HeardVoters(listenerName);
+    this.voters = new HeardVoters(listenerName, settings.staticVoters());
+    this.settings = settings;
     this.channel = new RaftChannel(dialer, shard.timers(), outbox, this::leaderAndEpoch, settings);
     this.time = new QuorumTime(shard.clock());
     this.metrics = new Metrics(new MetricConfig(), new ArrayList<>(), time);
@@ -122,12 +134,18 @@ final class RaftNode {
             settings.timeouts().fetchMaxWaitMs(),
             new LogContext("[quorum node " + settings.nodeId() + "] "),
             RaftSettings.config(settings.timeouts()));
+    this.standalone = new StandaloneVoterGuard(client, settings);
+    channel.dropResponsesIf(standalone::isForeign);
   }
 
   /** Takes part from now on; runs the first turn, in which a lone voter comes to lead. */
   void start(Directory folder) throws IOException {
     try {
-      client.initialize(Map.of(), new ElectionStateStore(folder), metrics, ignored -> {});
+      client.initialize(
+          RaftSettings.staticVoters(settings),
+          new ElectionStateStore(folder),
+          metrics,
+          ignored -> {});
     } catch (UncheckedIOException e) {
       throw e.getCause() == null ? new IOException(e) : e.getCause();
     } catch (CorruptRecordException e) {
@@ -251,10 +269,43 @@ final class RaftNode {
    * ends before.
    */
   void handle(short version, ApiMessage request, Consumer<ApiMessage> answer) {
+    QuorumConflictException conflict = standalone.conflictIn(request);
+    if (conflict != null) {
+      fail(conflict);
+      return;
+    }
     turnFollows = true;
     take(requests++, version, request, answer);
     turnFollows = false;
     turn();
+    if (request.apiKey() == ApiKeys.UPDATE_RAFT_VOTER.id) {
+      shard.execute(this::storeStaticVoters);
+    }
+  }
+
+  /**
+   * Writes the static voters to the log once each has reported its directory id. From then on an
+   * emptied disk cannot vote, and voters can be changed (KIP-853).
+   */
+  private void storeStaticVoters() {
+    LeaderAndEpoch now = client.leaderAndEpoch();
+    if (over || client.kraftVersion().isReconfigSupported() || !now.isLeader(settings.nodeId())) {
+      return;
+    }
+    try {
+      client.upgradeKRaftVersion(now.epoch(), KRaftVersion.KRAFT_VERSION_1, false);
+    } catch (InvalidUpdateVersionException | NotLeaderException e) {
+      LOG.info("The voter set stays static until every voter has joined: {}", e.getMessage());
+    }
+    turn();
+  }
+
+  /** See {@link RaftSettings#addressMismatch}. */
+  @Nullable String addressMismatch() {
+    Set<Integer> ids = new TreeSet<>(channel.destinations());
+    ids.add(settings.nodeId());
+    return RaftSettings.addressMismatch(
+        settings, ids.stream().flatMap(id -> client.voterNode(id, listenerName).stream()).toList());
   }
 
   private void take(long number, short version, ApiMessage request, Consumer<ApiMessage> answer) {
@@ -264,6 +315,7 @@ final class RaftNode {
             .whenComplete(
                 (response, failure) -> {
                   if (response != null) {
+                    standalone.sign(response.data(), version);
                     outbox.answer(number, () -> answer.accept(response.data()));
                   } else {
                     Errors error = Errors.forException(failure);
@@ -317,6 +369,10 @@ final class RaftNode {
 
   List<QuorumVoter> voters() {
     return voters.voters();
+  }
+
+  boolean hasHighWatermark() {
+    return client.highWatermark().isPresent();
   }
 
   long highWatermark() {

@@ -1,14 +1,22 @@
 package dev.tidemark.quorum;
 
+import static java.util.Objects.requireNonNull;
+
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.raft.Endpoints;
 import org.apache.kafka.raft.QuorumConfig;
+import org.jspecify.annotations.Nullable;
 
 /** What a node of the quorum is told, as Kafka's client wants it. */
 final class RaftSettings {
@@ -46,5 +54,32 @@ final class RaftSettings {
         ? Endpoints.empty()
         : Endpoints.fromInetSocketAddresses(
             Map.of(ListenerName.normalised(settings.listenerName()), address.unresolved()));
+  }
+
+  static Map<Integer, InetSocketAddress> staticVoters(QuorumSettings settings) {
+    Map<Integer, InetSocketAddress> voters = new TreeMap<>();
+    settings
+        .staticVoters()
+        .forEach(voter -> voters.put(voter.nodeId(), requireNonNull(voter.address()).unresolved()));
+    return voters;
+  }
+
+  /**
+   * Describes how the voters' stored addresses differ from the configured ones; null if they do
+   * not.
+   */
+  static @Nullable String addressMismatch(QuorumSettings settings, List<Node> stored) {
+    Set<String> configured = new TreeSet<>();
+    Stream.concat(settings.bootstrapServers().stream(), Stream.ofNullable(settings.address()))
+        .forEach(address -> configured.add(address.host() + ":" + address.port()));
+    if (stored.stream().allMatch(voter -> configured.contains(voter.host() + ":" + voter.port()))) {
+      return null;
+    }
+    return "Elections use the voter addresses in the metadata log, %s, but the configuration has %s. If the addresses were changed, restore the old ones and move one voter at a time: see 'Changing the voters' in docs/operations.md"
+        .formatted(
+            stored.stream()
+                .map(voter -> voter.id() + "@" + voter.host() + ":" + voter.port())
+                .collect(Collectors.joining(",")),
+            String.join(",", configured));
   }
 }

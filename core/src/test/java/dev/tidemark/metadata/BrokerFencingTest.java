@@ -100,6 +100,17 @@ class BrokerFencingTest {
   }
 
   @Test
+  void a_heartbeat_during_the_probe_voids_its_refusals() {
+    cluster.controller.onConnectionLost(1, cluster.epochs.get(1));
+    answerProbes(BrokerProbe.Outcome.REFUSED);
+    cluster.beat(1);
+    cluster.control.advance(FencingProbes.PAUSE_MS);
+    answerProbes(BrokerProbe.Outcome.REFUSED);
+
+    assertThat(cluster.broker(1).fenced()).isFalse();
+  }
+
+  @Test
   void a_listener_that_refuses_twice_fences_at_once() {
     cluster.create("t", 1, 2, 3);
 

@@ -32,7 +32,8 @@ final class FormatCommand implements Callable<Integer> {
   static final class FirstControllers {
     @Option(
         names = {"--standalone", "-s"},
-        description = "This controller is the first and votes alone; others may join.")
+        description =
+            "Starts a new cluster with this controller as its only voter; 'quorum add-voter' adds more. Never for a replaced disk.")
     boolean standalone;
 
     @Option(
@@ -45,7 +46,7 @@ final class FormatCommand implements Callable<Integer> {
 
     @Option(
         names = {"--no-initial-controllers", "-N"},
-        description = "This controller joins a quorum that is there.")
+        description = "This controller joins an existing cluster, also after a disk loss.")
     boolean noInitialControllers;
 
     FormatOptions options(@Nullable String clusterId) {

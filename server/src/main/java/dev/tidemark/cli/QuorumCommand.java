@@ -14,6 +14,7 @@ import picocli.CommandLine.Mixin;
 /** {@code tidemark quorum}. */
 @Command(
     name = "quorum",
+    subcommands = {QuorumAddVoterCommand.class, QuorumRemoveVoterCommand.class},
     description = "Prints who decides for the cluster, and how far each node has its metadata.")
 final class QuorumCommand extends AdminCommand {
   @Mixin OutputOptions output = new OutputOptions();
@@ -46,6 +47,18 @@ final class QuorumCommand extends AdminCommand {
     document.put("highWatermark", quorum.highWatermark());
     document.put("nodes", nodes);
     output.print(document, () -> printText(quorum, nodes));
+    quorum.voters().forEach(voter -> explainSecondDirectory(voter, quorum));
+  }
+
+  private static void explainSecondDirectory(ReplicaState voter, QuorumInfo quorum) {
+    for (ReplicaState observer : quorum.observers()) {
+      if (observer.replicaId() == voter.replicaId()
+          && observer.lastFetchTimestamp().orElse(0) > voter.lastFetchTimestamp().orElse(0)) {
+        System.err.printf(
+            "Node %d runs on a new directory and does not vote. Run 'tidemark quorum remove-voter %d', then 'tidemark quorum add-voter' on its machine.%n",
+            voter.replicaId(), voter.replicaId());
+      }
+    }
   }
 
   private static Map<String, @Nullable Object> document(
@@ -55,6 +68,7 @@ final class QuorumCommand extends AdminCommand {
     document.put("role", role);
     document.put("logEndOffset", node.logEndOffset());
     document.put("lag", node.logEndOffset() < 0 ? null : leaderEnd - node.logEndOffset());
+    document.put("directoryId", node.replicaDirectoryId().toString());
     return document;
   }
 
@@ -62,7 +76,7 @@ final class QuorumCommand extends AdminCommand {
     System.out.printf(
         "active controller %d  epoch %d  high watermark %d%n",
         quorum.leaderId(), quorum.leaderEpoch(), quorum.highWatermark());
-    TextTable table = new TextTable("NODE", "ROLE", "LOG-END-OFFSET", "LAG");
+    TextTable table = new TextTable("NODE", "ROLE", "LOG-END-OFFSET", "LAG", "DIRECTORY-ID");
     for (Map<String, @Nullable Object> one : nodes) {
       List<@Nullable Object> row = new ArrayList<>(one.values());
       table.add(row.toArray());

@@ -211,7 +211,7 @@ public final class BrokerProcess {
     if (settings.cluster().isBroker()) {
       probe.onServing(started.metrics(), sockets.listeners());
     } else {
-      probe.onServingController();
+      probe.onServingController(started.controllerMetrics());
     }
   }
 
@@ -266,6 +266,7 @@ public final class BrokerProcess {
       startOutcome.onFailed(new IOException(why));
     }
     LOG.error("The broker stops: {}", why);
+    probe.onFatalFailure(why);
     fatalFailure.countDown();
   }
 

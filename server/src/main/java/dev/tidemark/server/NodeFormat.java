@@ -9,6 +9,7 @@ import dev.tidemark.broker.settings.ListenerAddress;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Randomness;
 import dev.tidemark.quorum.QuorumAddress;
+import dev.tidemark.quorum.QuorumBootstrap;
 import dev.tidemark.quorum.QuorumVoter;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -18,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 /** Formats the data folders of one node: with which cluster, and with which voters. */
 final class NodeFormat {
   private static final String CHOICE =
-      "say who votes in the metadata log first: --standalone for this controller alone,"
-          + " --initial-controllers ID@HOST:PORT:DIRECTORY_ID,... for several, or"
-          + " --no-initial-controllers for one that joins later";
+      "say how this controller joins: --no-initial-controllers if the cluster exists (after a disk loss, "
+          + QuorumBootstrap.SEE_RUNBOOK
+          + "); for a new cluster, --initial-controllers ID@HOST:PORT:DIRECTORY_ID,... or --standalone";
 
   private final BrokerSettings settings;
   private final ClusterSettings cluster;
@@ -60,6 +61,13 @@ final class NodeFormat {
     if (id == null) {
       requireNewCluster(voters);
       id = DataFolders.newClusterId(randomness);
+    } else if (voters instanceof FirstVoters.Itself self
+        && DataFolders.areUnformatted(folders.subList(0, 1))) {
+      StandaloneFormatCheck.run(
+          id,
+          cluster.bootstrapServers().stream()
+              .filter(server -> !server.equals(self.address()))
+              .toList());
     }
     DataFolders.format(folders, id, settings.nodeId(), voters, randomness, SystemClock.INSTANCE);
     return new Formatted(id, List.copyOf(paths), already);
@@ -91,6 +99,10 @@ final class NodeFormat {
           "node %d has no controller listener, so it is a cluster of its own: name one in controller.listener.names and listeners"
               .formatted(settings.nodeId()));
     }
+    if (!cluster.staticVoters().isEmpty() && options.voters() != FormatOptions.Voters.NONE) {
+      throw new IllegalArgumentException(
+          "controller.quorum.voters already names the voters: leave --standalone and --initial-controllers out");
+    }
     return switch (options.voters()) {
       case STANDALONE -> itself();
       case LISTED -> listed();
@@ -102,18 +114,18 @@ final class NodeFormat {
     if (cluster.isAlone()) {
       return new FirstVoters.Alone(settings.texts());
     }
-    if (!cluster.isController()) {
+    if (!cluster.isController() || !cluster.staticVoters().isEmpty()) {
       return new FirstVoters.Unknown();
     }
     List<QuorumAddress> servers = cluster.bootstrapServers();
-    if (servers.isEmpty() || servers.equals(List.of(ownAddress()))) {
+    if (servers.isEmpty() || servers.equals(List.of(ownAddress(settings)))) {
       return itself();
     }
     throw new IllegalArgumentException(CHOICE);
   }
 
   private FirstVoters itself() {
-    return new FirstVoters.Itself(cluster.controllerListener(), ownAddress());
+    return new FirstVoters.Itself(cluster.controllerListener(), ownAddress(settings));
   }
 
   private FirstVoters listed() {
@@ -136,7 +148,7 @@ final class NodeFormat {
     }
   }
 
-  private QuorumAddress ownAddress() {
+  static QuorumAddress ownAddress(BrokerSettings settings) {
     ListenerAddress told = settings.allListeners().advertisedControllers().get(0);
     String host = told.host().isEmpty() ? HostName.ofThisMachine() : told.host();
     if (told.port() == 0) {

@@ -1,5 +1,6 @@
 package dev.tidemark.server;
 
+import dev.tidemark.broker.ControllerMetrics;
 import dev.tidemark.broker.NodeMetrics;
 import dev.tidemark.broker.metrics.MetricVisitor;
 import dev.tidemark.env.Shard;
@@ -21,6 +22,7 @@ final class ProcessProbe implements BrokerProbe {
   private final Shard serving;
   private final Duration answerTimeout;
   private volatile @Nullable NodeMetrics metrics;
+  private volatile @Nullable ControllerMetrics controllerOnly;
   private volatile List<NettyListener> listeners = List.of();
   private volatile @Nullable String notServing = "the broker starts";
   private volatile @Nullable String fatalFailure;
@@ -47,16 +49,16 @@ final class ProcessProbe implements BrokerProbe {
     notServing = null;
   }
 
-  /**
-   * Other nodes are served from now on; a node that is no broker has only the process to tell of.
-   */
-  void onServingController() {
+  /** A node that is only a controller serves other nodes from now on. */
+  void onServingController(ControllerMetrics ofController) {
+    controllerOnly = ofController;
     notServing = null;
   }
 
   void onStopping() {
     notServing = "the broker stops";
     metrics = null;
+    controllerOnly = null;
   }
 
   void onFatalFailure(String why) {
@@ -82,16 +84,33 @@ final class ProcessProbe implements BrokerProbe {
       return Optional.of(why);
     }
     Optional<String> dead = whyDead();
-    NodeMetrics ofBroker = metrics;
-    if (dead.isPresent() || ofBroker == null) {
+    if (dead.isPresent()) {
       return dead;
     }
-    Optional<String> told = ask(() -> Optional.ofNullable(ofBroker.whyNotServing()));
+    Optional<String> told = ask(() -> Optional.ofNullable(whyNotServing()));
     return told == null ? whyDead() : told;
+  }
+
+  private @Nullable String whyNotServing() {
+    NodeMetrics ofBroker = metrics;
+    if (ofBroker != null) {
+      return ofBroker.whyNotServing();
+    }
+    ControllerMetrics ofController = controllerOnly;
+    return ofController == null ? notServing : ofController.whyNotReady();
   }
 
   @Override
   public boolean collect(MetricVisitor text) throws InterruptedException {
+    ControllerMetrics ofController = controllerOnly;
+    if (ofController != null) {
+      return ask(
+              () -> {
+                ofController.visit(text);
+                return true;
+              })
+          != null;
+    }
     NodeMetrics ofBroker = metrics;
     if (ofBroker == null) {
       return true; // there is the process to tell of

@@ -294,7 +294,7 @@ class ClusterToolsIT {
             "--controller-directory-id",
             "AAAAAAAAAAAAAAAAAAAAAQ");
     assertThat(removed.exitCode()).isEqualTo(1);
-    assertThat(removed.out() + removed.err()).contains("REMOVE_RAFT_VOTER");
+    assertThat(removed.out() + removed.err()).contains("Cannot remove voter");
   }
 
   private Path reassignment(String topic, String replicas) throws Exception {

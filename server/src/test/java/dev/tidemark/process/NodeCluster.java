@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
@@ -72,6 +73,30 @@ public final class NodeCluster implements AutoCloseable {
       node.install(installation);
       node.format(clusterId, String.join(",", controllers));
     }
+    return startFormatted(nodes, network);
+  }
+
+  /** Starts nodes that find each other by controller.quorum.voters alone. */
+  static NodeCluster startWithStaticVoters(int count) throws Exception {
+    NodeNetwork network = new DirectNetwork(count);
+    String voters =
+        IntStream.rangeClosed(1, count)
+            .mapToObj(id -> id + "@" + network.controller(id))
+            .collect(Collectors.joining(","));
+    String config = "controller.quorum.bootstrap.servers=\ncontroller.quorum.voters=" + voters;
+    String clusterId = Uuid.randomUuid().toString();
+    List<NodeUnderTest> nodes = new ArrayList<>();
+    for (int id = 1; id <= count; id++) {
+      NodeUnderTest node =
+          new NodeUnderTest(id, Installation.get().newFolder("node-" + id), network, config);
+      node.formatWith(clusterId).requireSuccess();
+      nodes.add(node);
+    }
+    return startFormatted(nodes, network);
+  }
+
+  private static NodeCluster startFormatted(List<NodeUnderTest> nodes, NodeNetwork network)
+      throws Exception {
     NodeCluster cluster = new NodeCluster(nodes, network);
     try {
       for (NodeUnderTest node : nodes) {

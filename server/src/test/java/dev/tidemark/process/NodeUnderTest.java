@@ -94,6 +94,19 @@ public final class NodeUnderTest {
     Ran.of(command, "").requireSuccess();
   }
 
+  /** Runs {@code tidemark format}, which may fail. */
+  Ran formatWith(String clusterId, String... options) throws Exception {
+    ProcessBuilder command =
+        installation.command(
+            Map.of(), "format", "--config", config.toString(), "--cluster-id", clusterId);
+    command.command().addAll(List.of(options));
+    return Ran.of(command, "");
+  }
+
+  Path config() {
+    return config;
+  }
+
   /** Starts the process, which needs a while until it serves. */
   public void start() throws IOException {
     start(command -> {});

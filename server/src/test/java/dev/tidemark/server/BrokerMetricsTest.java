@@ -3,6 +3,7 @@ package dev.tidemark.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.tidemark.process.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -20,6 +21,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
@@ -138,7 +140,34 @@ class BrokerMetricsTest {
             new FormatOptions(null, FormatOptions.Voters.STANDALONE, ""));
     try {
       assertThat(get(controller, "/readyz").body()).isEqualTo("ok\n");
-      assertThat(get(controller, "/metrics").statusCode()).isEqualTo(200);
+      assertThat(get(controller, "/metrics").body())
+          .contains("kafka_controller_kafkacontroller_activecontrollercount 1");
+    } finally {
+      controller.stop();
+    }
+  }
+
+  @Test
+  void aControllerWithoutAQuorumIsNotReady() throws Exception {
+    List<Integer> ports = FreePorts.take(2);
+    BrokerProcess controller =
+        BrokerProcess.start(
+            Map.of(
+                "process.roles",
+                "controller",
+                "controller.listener.names",
+                "CONTROLLER",
+                "listeners",
+                "CONTROLLER://127.0.0.1:" + ports.get(0),
+                "controller.quorum.voters",
+                "1@127.0.0.1:%d,2@127.0.0.1:%d".formatted(ports.get(0), ports.get(1)),
+                "log.dirs",
+                folder.toString(),
+                "tidemark.http.listener",
+                "127.0.0.1:0"),
+            new FormatOptions(Uuid.randomUuid().toString(), FormatOptions.Voters.DEFAULT, ""));
+    try {
+      assertThat(get(controller, "/readyz").body()).contains("no active controller");
     } finally {
       controller.stop();
     }

@@ -2,6 +2,7 @@ package dev.tidemark.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.metadata.InterBrokerListener;
 import dev.tidemark.process.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.ReplicaState;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.metadata.BrokerRegistration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -84,5 +86,12 @@ class InterBrokerListenerTest {
   void onlyTheInterBrokerListenerOpensFollowerSessions() throws IOException {
     assertThat(fetchAsFollower(ports.get(1)).sessionId()).isPositive();
     assertThat(fetchAsFollower(broker.port()).sessionId()).isZero();
+  }
+
+  @Test
+  void theControllerProbesTheListenerThatTheBrokerRegistered() throws Exception {
+    BrokerRegistration registration = broker.ask(node -> node.applied().cluster().broker(2));
+
+    assertThat(InterBrokerListener.of(registration, "").port()).isEqualTo(ports.get(1));
   }
 }

@@ -4,6 +4,7 @@ import dev.tidemark.env.Clock;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
 import dev.tidemark.metadata.BrokerIncarnation;
+import dev.tidemark.metadata.InterBrokerListener;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.RegisteredSession;
@@ -225,6 +226,7 @@ public final class BrokerLife implements MetadataListener {
     BrokerRegistrationRequestData request =
         incarnation.registration(settings.clusterId(), brokerEpoch);
     RegisteredSession.put(request, settings.sessionTimeoutMs());
+    InterBrokerListener.put(request, settings.interBrokerListener());
     BrokerRegistration known = view.image().cluster().broker(id());
     KnownRegistrationField.put(request, known == null ? -1 : known.epoch());
     if (known != null && brokerEpoch < 0) {

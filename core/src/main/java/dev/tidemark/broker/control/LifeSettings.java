@@ -7,6 +7,11 @@ package dev.tidemark.broker.control;
  * @param sessionTimeoutMs broker.session.timeout.ms
  * @param heartbeatIntervalMs broker.heartbeat.interval.ms
  * @param registrationTimeoutMs initial.broker.registration.timeout.ms
+ * @param interBrokerListener where the controller may probe this broker
  */
 public record LifeSettings(
-    String clusterId, int sessionTimeoutMs, int heartbeatIntervalMs, int registrationTimeoutMs) {}
+    String clusterId,
+    int sessionTimeoutMs,
+    int heartbeatIntervalMs,
+    int registrationTimeoutMs,
+    String interBrokerListener) {}

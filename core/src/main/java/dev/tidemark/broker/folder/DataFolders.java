@@ -174,7 +174,7 @@ public final class DataFolders {
         return "; but if there were data in it, its disk is not mounted: mount it instead";
       }
     }
-    return "";
+    return "; for a controller of an existing cluster, " + QuorumBootstrap.SEE_RUNBOOK;
   }
 
   /**

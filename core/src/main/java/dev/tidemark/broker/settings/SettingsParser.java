@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
@@ -136,15 +137,24 @@ public final class SettingsParser {
   private void checkQuorum() {
     List<String> roles = orEmpty(value(HonouredSettings.PROCESS_ROLES));
     List<String> servers = orEmpty(value(HonouredSettings.CONTROLLER_QUORUM_BOOTSTRAP_SERVERS));
-    checkVoters(roles);
-    if (!roles.contains("controller") && servers.isEmpty()) {
+    Set<Integer> voters =
+        StaticVoters.parse(orEmpty(value(HonouredSettings.CONTROLLER_QUORUM_VOTERS))).keySet();
+    int nodeId = number(HonouredSettings.NODE_ID);
+    if (!roles.contains("controller") && voters.contains(nodeId)) {
+      throw InvalidSetting.of(
+          HonouredSettings.NODE_ID.name(),
+          String.valueOf(nodeId),
+          "a node that is only a broker must not have an id from controller.quorum.voters");
+    }
+    boolean namesOthers = !servers.isEmpty() || voters.stream().anyMatch(id -> id != nodeId);
+    if (!roles.contains("controller") && !namesOthers) {
       throw InvalidSetting.of(
           HonouredSettings.CONTROLLER_QUORUM_BOOTSTRAP_SERVERS.name(),
           "",
           "a node that is only a broker must be told where controllers are, as HOST:PORT,HOST:PORT");
     }
     List<String> names = orEmpty(value(HonouredSettings.CONTROLLER_LISTENER_NAMES));
-    boolean isOfCluster = !servers.isEmpty() || !names.isEmpty(); // else it would be one by itself
+    boolean isOfCluster = namesOthers || !names.isEmpty(); // else it would be one by itself
     if (roles.contains("controller") && isOfCluster && listeners.controllers().isEmpty()) {
       throw InvalidSetting.of(
           HonouredSettings.LISTENERS.name(),
@@ -159,22 +169,6 @@ public final class SettingsParser {
           HonouredSettings.BROKER_HEARTBEAT_INTERVAL_MS.name(),
           String.valueOf(intervalMs),
           "must be at most half of broker.session.timeout.ms, which is " + sessionMs);
-    }
-  }
-
-  /** Voters stand in the metadata log; a list in a file could contradict it. */
-  private void checkVoters(List<String> roles) {
-    List<String> voters = orEmpty(value(HonouredSettings.CONTROLLER_QUORUM_VOTERS));
-    Integer id = value(HonouredSettings.NODE_ID);
-    boolean isAlone =
-        roles.contains("controller") && voters.size() == 1 && voters.get(0).startsWith(id + "@");
-    if (!voters.isEmpty() && !isAlone) {
-      throw InvalidSetting.of(
-          HonouredSettings.CONTROLLER_QUORUM_VOTERS.name(),
-          String.join(",", voters),
-          "who votes stands in the metadata log, not in a file: list the controllers' HOST:PORT in"
-              + " controller.quorum.bootstrap.servers instead, and run 'tidemark format"
-              + " --initial-controllers' on each of them");
     }
   }
 

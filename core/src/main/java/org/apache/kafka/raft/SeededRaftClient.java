@@ -1,5 +1,6 @@
 package org.apache.kafka.raft;
 
+
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.Optional;
@@ -67,5 +68,15 @@ public final class SeededRaftClient {
   public static Optional<InetSocketAddress> leaderAddress(
       KafkaRaftClient<?> client, ListenerName listener) {
     return client.quorum().leaderEndpoints().address(listener);
+  }
+
+  /** Whether the client's newest voter set consists of itself. */
+  public static boolean isOnlyVoter(KafkaRaftClient<?> client) {
+    return client.quorum().isOnlyVoter();
+  }
+
+  /** Whether the client's newest voter set has this node with this directory. */
+  public static boolean isVoter(KafkaRaftClient<?> client, int nodeId, Uuid directoryId) {
+    return client.quorum().isVoter(ReplicaKey.of(nodeId, directoryId));
   }
 }

@@ -84,7 +84,7 @@ class BrokerLifeTest {
             Optional.empty(),
             List.of(new Uuid(7, 6 + incarnationId.getLeastSignificantBits())),
             true),
-        new LifeSettings(clusterId, ownSessionMs, 2_000, 60_000),
+        new LifeSettings(clusterId, ownSessionMs, 2_000, 60_000, "PLAINTEXT"),
         new RoutedChannel(known, calls, nobody, data, "broker"),
         known,
         lease,

@@ -8,7 +8,7 @@ class HeartbeatRhythmTest {
   private static final int INTERVAL_MS = 2_000;
 
   private final HeartbeatRhythm rhythm =
-      new HeartbeatRhythm(new LifeSettings("cluster", 9_000, INTERVAL_MS, 60_000));
+      new HeartbeatRhythm(new LifeSettings("cluster", 9_000, INTERVAL_MS, 60_000, "PLAINTEXT"));
 
   @Test
   void aBrokerWaitsForOthersThatWereAnsweredNow() {

@@ -51,7 +51,8 @@ class SharedHeartbeatsTest {
     known.set(new ActiveController(9, 1, true, null));
     ControllerCalls calls = new ControllerCalls(controller, control, data);
     for (int id = 1; id <= brokers; id++) {
-      lives.add(life(id, calls, new LifeSettings(CLUSTER, sessionMs, intervalMs, 60_000)));
+      lives.add(
+          life(id, calls, new LifeSettings(CLUSTER, sessionMs, intervalMs, 60_000, "PLAINTEXT")));
     }
     for (BrokerLife life : lives) {
       pass(intervalMs / (brokers - 1) + 50);

@@ -163,15 +163,14 @@ class BrokerSettingsTest {
   }
 
   @Test
-  void voters_in_the_file_are_refused_with_what_to_do_unless_it_is_this_node_alone() {
+  void static_voters_must_be_well_formed() {
     assertThat(
             BrokerSettings.parse(Map.of("controller.quorum.voters", "1@localhost:9093")).warnings())
         .isEmpty();
-    for (String voters : List.of("2@localhost:9093", "1@a:9093,2@b:9093")) {
+    for (String voters : List.of("localhost:9093", "1@a", "-1@a:9093", "1@a:9093,1@b:9093")) {
       assertThatThrownBy(() -> BrokerSettings.parse(Map.of("controller.quorum.voters", voters)))
           .isInstanceOf(InvalidSetting.class)
-          .hasMessageContaining("controller.quorum.bootstrap.servers")
-          .hasMessageContaining("--initial-controllers");
+          .hasMessageContaining("ID@HOST:PORT");
     }
   }
 

@@ -1,0 +1,71 @@
+package dev.tidemark.cli;
+
+import dev.tidemark.broker.folder.FolderRefused;
+import dev.tidemark.broker.settings.InvalidSetting;
+import dev.tidemark.server.LocalVoter;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.clients.admin.AddRaftVoterOptions;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.QuorumInfo;
+import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
+import org.apache.kafka.clients.admin.RaftVoterEndpoint;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code tidemark quorum add-voter}. */
+@Command(
+    name = "add-voter",
+    description =
+        "Makes the running controller that --config describes a voter. Run it on that controller's machine.")
+final class QuorumAddVoterCommand extends VoterChangeCommand {
+  @Mixin ConfigOptions options = new ConfigOptions();
+
+  @Override
+  void run(Admin admin) throws CommandFailure, InterruptedException {
+    LocalVoter local = readLocal();
+    int id = local.nodeId();
+    QuorumInfo quorum = await(admin.describeMetadataQuorum().quorumInfo());
+    for (ReplicaState voter : quorum.voters()) {
+      if (voter.replicaId() == id && voter.replicaDirectoryId().equals(local.directoryId())) {
+        System.out.println("Node " + id + " is a voter already.");
+        return;
+      }
+      if (voter.replicaId() == id) {
+        throw CommandFailure.failed(
+            "node %d is still a voter with directory %s; run 'tidemark quorum remove-voter %d' first"
+                .formatted(id, voter.replicaDirectoryId(), id));
+      }
+    }
+    if (quorum.observers().stream()
+        .noneMatch(
+            node ->
+                node.replicaDirectoryId().equals(local.directoryId())
+                    && isCaughtUp(node, quorum))) {
+      throw CommandFailure.failed(
+          "node %d has not caught up with this cluster; start it and wait until 'tidemark quorum' lists it with a lag of 0"
+              .formatted(id));
+    }
+    Set<RaftVoterEndpoint> endpoints =
+        Set.of(new RaftVoterEndpoint(local.listenerName(), local.host(), local.port()));
+    Void unused =
+        await(
+            admin
+                .addRaftVoter(
+                    id,
+                    local.directoryId(),
+                    endpoints,
+                    new AddRaftVoterOptions().setClusterId(Optional.of(local.clusterId())))
+                .all());
+    System.out.println("Added voter " + id + " with directory " + local.directoryId() + ".");
+  }
+
+  private LocalVoter readLocal() throws CommandFailure {
+    try {
+      return LocalVoter.read(ServerRun.settings(options.toServerOptions()));
+    } catch (InvalidSetting | FolderRefused | IllegalArgumentException | IOException e) {
+      throw CommandFailure.failed(FailureText.of(e));
+    }
+  }
+}

@@ -1,0 +1,37 @@
+package dev.tidemark.server;
+
+import dev.tidemark.broker.BrokerSettings;
+import dev.tidemark.broker.folder.DataFolders;
+import dev.tidemark.broker.folder.FolderIdentity;
+import dev.tidemark.env.Directory;
+import dev.tidemark.quorum.QuorumAddress;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.Uuid;
+
+/** A formatted controller on this machine, as a voter set would name it. */
+public record LocalVoter(
+    String clusterId, int nodeId, Uuid directoryId, String listenerName, String host, int port) {
+
+  /** Reads it from server.properties and the first log directory; the node may be running. */
+  public static LocalVoter read(Map<String, String> properties) throws IOException {
+    BrokerSettings settings = BrokerSettings.parse(properties);
+    if (settings.allListeners().controllers().isEmpty()) {
+      throw new IllegalArgumentException(
+          "node %d cannot vote: it needs the controller role and a controller listener"
+              .formatted(settings.nodeId()));
+    }
+    Directory directory = new FileDirectory(Path.of(settings.logDirs().get(0)));
+    FolderIdentity identity = DataFolders.load(List.of(directory), settings.nodeId()).get(0);
+    QuorumAddress address = NodeFormat.ownAddress(settings);
+    return new LocalVoter(
+        identity.clusterId(),
+        settings.nodeId(),
+        identity.directoryId(),
+        settings.cluster().controllerListener(),
+        address.host(),
+        address.port());
+  }
+}
