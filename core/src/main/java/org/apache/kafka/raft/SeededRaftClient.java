@@ -1,6 +1,5 @@
 package org.apache.kafka.raft;
 
-
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.Optional;
