@@ -134,7 +134,8 @@ public final class PartitionLeader extends PartitionReplica {
 
   /** {@code min.insync.replicas} of the topic is another. */
   public void onMinInSyncReplicas(int newMinimum) {
-    minInSyncReplicas = newMinimum;
+    // A draining leader keeps an outdated ISR, which a lower minimum must not make sufficient.
+    minInSyncReplicas = isDraining() ? Math.max(minInSyncReplicas, newMinimum) : newMinimum;
     onInSyncSetChanged();
   }
 

@@ -1,7 +1,6 @@
 package dev.tidemark.server;
 
 import dev.tidemark.env.Directory;
-import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
 import java.io.File;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package dev.tidemark.sim;
 
+import dev.tidemark.sim.check.Availability;
 import dev.tidemark.sim.check.ClusterChecks;
 import dev.tidemark.sim.check.GroupHistory;
 import dev.tidemark.sim.check.PartitionHistory;
@@ -7,6 +8,7 @@ import dev.tidemark.sim.check.ReplicaLog;
 import dev.tidemark.sim.check.StoredRecord;
 import dev.tidemark.sim.check.Violations;
 import dev.tidemark.sim.fault.FaultMix;
+import dev.tidemark.sim.fault.LastingFault;
 import dev.tidemark.sim.load.Workload;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,6 +19,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The end of a simulation, after the last fault has begun: all has to come back, each step within a
@@ -25,6 +28,9 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 final class Convergence {
   private static final long WITHIN_MS = 90_000;
   private static final long LOOK_MS = 50;
+
+  /** Longer than a session timeout, so that nothing from before a fault counts as service. */
+  private static final long TAKES_EFFECT_MS = 10_000;
 
   private final SimulatedCluster cluster;
   private final ClusterChecks checks;
@@ -40,12 +46,13 @@ final class Convergence {
   }
 
   /** False if something did not come back. */
-  boolean heals(FaultMix faults, GroupHistory group) {
+  boolean heals(FaultMix faults, String topic, GroupHistory group) {
     load.calmDown();
     boolean isWhole =
         reached(() -> "the end of the last fault: " + checks.notInSync(), faults::isOver)
             && reached(() -> "answers: " + load.waiting(), () -> load.waiting().isEmpty())
-            && reached(() -> "all nodes and full ISRs: " + checks.notInSync(), checks::isWhole);
+            && reached(() -> "all nodes and full ISRs: " + checks.notInSync(), checks::isWhole)
+            && survives(faults.beginLasting(), topic);
     int commits = group.commits();
     if (!isWhole || !reached(() -> "a commit of the group", () -> group.commits() > commits)) {
       return false;
@@ -56,6 +63,22 @@ final class Convergence {
         && reached(
             () -> "all replicas to know what is committed",
             () -> checks.isWhole() && checks.isKnownToBeCommitted());
+  }
+
+  private boolean survives(@Nullable LastingFault fault, String topic) {
+    if (fault == null) {
+      return true;
+    }
+    cluster.scheduler.runForMs(TAKES_EFFECT_MS);
+    Availability availability = new Availability(cluster, checks, topic, fault.suspects());
+    if (!reached(
+        () -> "service while " + fault.description() + ": " + availability.unavailable(),
+        () -> availability.unavailable().isEmpty())) {
+      return false;
+    }
+    fault.undo().run();
+    return reached(
+        () -> "full ISRs after the lasting fault: " + checks.notInSync(), checks::isWhole);
   }
 
   private boolean reached(Supplier<String> what, BooleanSupplier condition) {

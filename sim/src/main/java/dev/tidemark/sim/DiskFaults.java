@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** What a virtual disk is to do wrong. All counts are of changes: reads never count. */
@@ -51,7 +52,7 @@ public final class DiskFaults {
   private boolean failedSyncsDrop;
   private LongConsumer syncCost = bytes -> {};
   private Runnable accessCost = () -> {};
-  private @Nullable String failingPrefix;
+  private Predicate<String> failingPaths = path -> false;
   private @Nullable String hangingPrefix;
 
   /**
@@ -116,7 +117,11 @@ public final class DiskFaults {
    * All that lies in folders whose path begins so fails from now on, reads included; null for none.
    */
   public void failUnder(@Nullable String prefix) {
-    failingPrefix = prefix;
+    failWhere(path -> prefix != null && path.startsWith(prefix));
+  }
+
+  void failWhere(Predicate<String> paths) {
+    failingPaths = paths;
   }
 
   /**
@@ -136,7 +141,7 @@ public final class DiskFaults {
 
   /** Called before each use of a file or folder. */
   void use(String path) throws IOException {
-    if (failingPrefix != null && path.startsWith(failingPrefix)) {
+    if (failingPaths.test(path)) {
       throw new IOException(path + ": input/output error (the disk is gone)");
     }
   }

@@ -74,6 +74,12 @@ final class Inode {
     unsynced.clear();
   }
 
+  /** Drops the clean pages from the cache, among them those that a failed sync never wrote. */
+  void evict() {
+    seen = durable.copy();
+    unsynced.forEach(change -> change.applyTo(seen));
+  }
+
   boolean isSynced() {
     return unsynced.isEmpty();
   }

@@ -3,6 +3,7 @@ package dev.tidemark.sim;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,6 +120,11 @@ public final class SimNode {
                 scheduler.spend(NS_PER_US * draws.nextInt(maxUs));
               }
             });
+  }
+
+  /** Its process cannot use these paths, while checkers still can. */
+  public void denyAccess(Predicate<String> paths) {
+    disk.faults().failWhere(path -> working && paths.test(path));
   }
 
   /** Code of its process begins to run, or ends. */

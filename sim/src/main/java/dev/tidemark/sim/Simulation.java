@@ -110,6 +110,7 @@ public final class Simulation {
     this.group = new GroupHistory(violations);
     for (int i = 0; i < plan.layout.partitions(); i++) {
       histories.add(new PartitionHistory(i, violations::add));
+      checks.reportEpochs(TOPIC, i, histories.get(i));
     }
   }
 
@@ -175,6 +176,7 @@ public final class Simulation {
     SeededRandomness loose = cluster.randomness(ClusterChecks.LOOSE_TOPIC);
     PartitionHistory looseHistory =
         new PartitionHistory(0, one -> violations.add(ClusterChecks.LOOSE_TOPIC + ", " + one));
+    checks.reportEpochs(ClusterChecks.LOOSE_TOPIC, 0, looseHistory);
     boolean hasLoose = loose.chance(surroundings.syncs() ? 2 * PERCENT_LOOSE : PERCENT_LOOSE);
     if (hasLoose) {
       create(ClusterChecks.LOOSE_TOPIC, 1, looseConfigs(!surroundings.syncs() || loose.chance(50)));
@@ -182,7 +184,7 @@ public final class Simulation {
     }
     FaultMix faults = runFaults(load);
     Convergence end = new Convergence(cluster, checks, load, violations);
-    if (isBroken() || !end.heals(faults, group)) {
+    if (isBroken() || !end.heals(faults, TOPIC, group)) {
       return;
     }
     for (int i = 0; i < histories.size(); i++) {

@@ -60,6 +60,8 @@ record Surroundings(
         String.valueOf(sessionMs / HEARTBEATS_IN_A_SESSION),
         "offsets.topic.num.partitions",
         "1",
+        "tidemark.leader.isolation.timeout.ms",
+        "20000",
         "log.flush.interval.messages",
         syncs ? "1" : String.valueOf(Long.MAX_VALUE));
   }

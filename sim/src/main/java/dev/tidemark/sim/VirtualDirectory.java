@@ -1,7 +1,6 @@
 package dev.tidemark.sim;
 
 import dev.tidemark.env.Directory;
-import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -95,6 +94,7 @@ final class VirtualDirectory implements Directory {
   @Override
   public void create() throws IOException {
     requireAlive();
+    disk.onFolderOpened(path);
     VirtualFolder folder = root;
     for (String name : path.split("/", -1)) {
       if (!name.isEmpty()) {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.env.Directory;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,8 @@ public final class VirtualDisk {
   private final VirtualFolder root = new VirtualFolder();
   private final SeededRandomness random;
   private @Nullable VirtualFolder backup;
+  private final Map<String, Inode> dropped = new HashMap<>();
+  private @Nullable String evictingPrefix;
   private int life;
   private int openFiles;
   private int mostOpenFiles;
@@ -41,6 +44,7 @@ public final class VirtualDisk {
 
   /** The process ends; the kernel still writes everything. */
   public void processKill() {
+    dropped.clear();
     life++;
     openFiles = 0;
     slicesInUse = 0;
@@ -58,6 +62,32 @@ public final class VirtualDisk {
   public void replace() {
     processKill();
     root.clear();
+  }
+
+  /**
+   * Below this path, pages that a failed sync dropped are gone when the process reopens the log.
+   */
+  public void evictDroppedPagesUnder(String prefix) {
+    evictingPrefix = prefix;
+  }
+
+  void onPagesDropped(String path, Inode file) {
+    if (evictingPrefix != null && path.startsWith(evictingPrefix)) {
+      dropped.put(path, file);
+    }
+  }
+
+  void onFolderOpened(String folder) {
+    for (String path : List.copyOf(dropped.keySet())) {
+      if (path.startsWith(folder + "/")) {
+        requireNonNull(dropped.remove(path)).evict();
+      }
+    }
+  }
+
+  /** The kernel writes back its page cache. */
+  public void writeBack() {
+    root.syncAll();
   }
 
   /** Copies all files, replacing the previous backup. */

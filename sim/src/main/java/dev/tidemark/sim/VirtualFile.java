@@ -92,6 +92,7 @@ final class VirtualFile implements LogFile {
     } catch (IOException e) {
       if (disk.faults().failedSyncsDrop()) {
         inode.syncFailed();
+        disk.onPagesDropped(path, inode);
       }
       throw e;
     }

@@ -45,6 +45,11 @@ class SimulationTest {
   }
 
   @Test
+  void alsoWithVotersApart() {
+    var unused = holds(new Simulation.Plan(new Layout(3, true, 3, 200), 60), IS_LONG ? 100 : 5);
+  }
+
+  @Test
   void alsoWithFiveNodes() {
     var unused = holds(new Simulation.Plan(new Layout(5, false, 3, 200), 60), IS_LONG ? 20 : 2);
   }

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
@@ -41,6 +42,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
   private final CommittedMetadata metadata;
   private final Map<LogId, PartitionTruth> truths = new HashMap<>();
   private final Map<Integer, NodeTrack> nodes = new TreeMap<>();
+  private final Map<String, PartitionHistory> histories = new HashMap<>();
   private final RecoveredLogs recovered;
   private final Map<LogId, MatchingLogs> logs = new HashMap<>();
   private final MatchingLogs metadataLogs;
@@ -72,7 +74,9 @@ public final class ClusterChecks implements NodeWatch, Committed {
       mayServe = insight.mayServe();
       insight.forEachReplica(this::look);
       if (next < replicas.size()) {
-        replicas.subList(next, replicas.size()).clear();
+        List<ReplicaTrack> closed = replicas.subList(next, replicas.size());
+        closed.forEach(one -> recovered.onClosed(node.id(), one));
+        closed.clear();
       }
     }
 
@@ -104,6 +108,18 @@ public final class ClusterChecks implements NodeWatch, Committed {
 
   private PartitionTruth truth(LogId id) {
     return truths.computeIfAbsent(id, PartitionTruth::new);
+  }
+
+  /** From now on {@code history} hears where each leader epoch of the partition starts. */
+  public void reportEpochs(String topic, int partition, PartitionHistory history) {
+    histories.put(topic + "-" + partition, history);
+  }
+
+  void onEpochStart(LogId id, int nodeId, int leaderEpoch, long startOffset) {
+    PartitionHistory history = histories.get(id.folderName());
+    if (history != null) {
+      history.epochStarts(nodeId, leaderEpoch, startOffset);
+    }
   }
 
   private NodeTrack track(ClusterNode node) {
@@ -177,11 +193,6 @@ public final class ClusterChecks implements NodeWatch, Committed {
     recovered.onDiskLost(node.id(), id -> true);
     metadataLogs.forget(node.id());
     truths.keySet().forEach(id -> rememberTails(node, id));
-    try {
-      goneTails.addAll(LostRecords.openIn(node.folder()));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   /** Lost tails go with their replica. */
@@ -226,6 +237,10 @@ public final class ClusterChecks implements NodeWatch, Committed {
       metadataLogs.look(
           node.node, folder.directory(METADATA), insight.committed().offset() + 1, false);
     }
+  }
+
+  MetadataImage image() {
+    return metadata.newest();
   }
 
   /** What is not whole, for messages; empty if all is. */

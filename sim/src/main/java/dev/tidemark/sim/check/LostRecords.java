@@ -6,23 +6,20 @@ import dev.tidemark.replica.LostTail;
 import dev.tidemark.replica.LostTailEntry;
 import dev.tidemark.replica.LostTails;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
-import org.jspecify.annotations.Nullable;
 
 /** Where the records of a partition are told to have gone that only its leader had. */
 public final class LostRecords {
-  private static final String OPEN_LOSSES = "tidemark-open-losses";
 
   private final String topic;
   private final int partition;
   private final List<LostTailEntry> exact = new ArrayList<>();
   private final List<Range> other = new ArrayList<>();
 
-  /** Offsets that went otherwise; the end is exclusive. */
-  record Range(long startOffset, long endOffset, String how) {}
+  /** Records of one epoch that a fault or a move took from a broker; the end is exclusive. */
+  record Range(int broker, int leaderEpoch, long startOffset, long endOffset) {}
 
   public LostRecords(String topic, int partition) {
     this.topic = topic;
@@ -32,18 +29,6 @@ public final class LostRecords {
   /** Takes in what a node's data folder tells. */
   public void read(int nodeId, Directory dataFolder) throws IOException {
     exact.addAll(listed(new LogId(topic, partition, Uuid.ZERO_UUID), nodeId, dataFolder));
-    openIn(dataFolder).forEach(this::add);
-  }
-
-  /** What a node lists of elections that it won, and of which nobody knows what they cost. */
-  static List<LostTailEntry> openIn(Directory dataFolder) throws IOException {
-    if (!dataFolder.exists(OPEN_LOSSES)) {
-      return List.of();
-    }
-    return new String(dataFolder.readAll(OPEN_LOSSES), StandardCharsets.UTF_8)
-        .lines()
-        .map(line -> LostTailEntry.parse(line.substring(line.indexOf(' ') + 1)))
-        .toList();
   }
 
   /** The exact ones that a node's replica has, and those that earlier ones have left there. */
@@ -62,14 +47,8 @@ public final class LostRecords {
 
   /** What a node tells, or told before its folder was lost. */
   void add(LostTailEntry entry) {
-    if (!entry.topic().equals(topic) || entry.partition() != partition) {
-      return;
-    }
-    if (entry.state() == LostTailEntry.State.EXACT) {
+    if (entry.topic().equals(topic) && entry.partition() == partition) {
       exact.add(entry);
-    } else {
-      // It tells "at least so many".
-      other.add(new Range(entry.startOffset(), Long.MAX_VALUE, "lost with a leader that was not"));
     }
   }
 
@@ -77,19 +56,18 @@ public final class LostRecords {
     other.add(range);
   }
 
-  /** What tells that a record at this offset was lost; null if nothing does. */
-  @Nullable String whoTells(long offset) {
-    for (LostTailEntry one : exact) {
-      if (one.startOffset() <= offset && offset < one.endOffset()) {
-        return one.name();
-      }
-    }
-    for (Range one : other) {
-      if (one.startOffset <= offset && offset < one.endOffset) {
-        return one.how;
-      }
-    }
-    return null;
+  /**
+   * Whether the leader that acknowledged a record lists it in an exact lost tail, or had it
+   * destroyed. Unconfirmed entries and the losses of other brokers excuse nothing.
+   */
+  boolean accountsFor(int broker, int leaderEpoch, long offset) {
+    return exact.stream()
+            .filter(tail -> tail.ofBroker() == broker)
+            .filter(tail -> tail.firstEpoch() <= leaderEpoch && leaderEpoch <= tail.lastEpoch())
+            .anyMatch(tail -> tail.startOffset() <= offset && offset < tail.endOffset())
+        || other.stream()
+            .filter(range -> range.broker == broker && range.leaderEpoch == leaderEpoch)
+            .anyMatch(range -> range.startOffset <= offset && offset < range.endOffset);
   }
 
   /** The exact ones that hold what had once been committed. */

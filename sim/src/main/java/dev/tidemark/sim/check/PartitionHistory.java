@@ -8,7 +8,9 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -24,7 +26,8 @@ public final class PartitionHistory {
   private final int partition;
   private final Map<Long, String> acknowledged = new LinkedHashMap<>();
   private final Set<String> acknowledgedAgain = new LinkedHashSet<>();
-  private final Map<String, Long> byLeaderAlone = new LinkedHashMap<>();
+  private final Map<String, Appended> byLeaderAlone = new LinkedHashMap<>();
+  private final Map<Integer, NavigableMap<Long, Integer>> epochsByLeader = new HashMap<>();
   private final Map<Long, String> seen = new LinkedHashMap<>();
   private final Set<String> onceWriters = new HashSet<>();
   private final List<LeaderAnswer> answers = new ArrayList<>();
@@ -35,6 +38,8 @@ public final class PartitionHistory {
   private long deletableBelow;
   private long deletedBelow;
   private long startOffset;
+
+  private record Appended(int broker, int leaderEpoch, long offset) {}
 
   /** Of a partition of which nobody has been told anything yet. */
   public PartitionHistory(int partition) {
@@ -108,8 +113,19 @@ public final class PartitionHistory {
   }
 
   /** The leader alone has a record, as far as its writer was told (acks=1). */
-  public void acknowledgedByLeader(long offset, String key) {
-    byLeaderAlone.put(key, offset);
+  public void acknowledgedByLeader(int broker, long offset, String key) {
+    Map.Entry<Long, Integer> epoch = epochsOf(broker).floorEntry(offset);
+    byLeaderAlone.put(key, new Appended(broker, epoch == null ? -1 : epoch.getValue(), offset));
+  }
+
+  /** A Produce response names no epoch, so it is taken from what the broker was seen to do. */
+  void epochStarts(int broker, int leaderEpoch, long startOffset) {
+    epochsOf(broker).tailMap(startOffset).clear();
+    epochsOf(broker).put(startOffset, leaderEpoch);
+  }
+
+  private NavigableMap<Long, Integer> epochsOf(int broker) {
+    return epochsByLeader.computeIfAbsent(broker, any -> new TreeMap<>());
   }
 
   /** A reader was given a record. */
@@ -206,13 +222,14 @@ public final class PartitionHistory {
       next = record.offset() + 1;
     }
     byLeaderAlone.forEach(
-        (key, offset) -> {
+        (key, appended) -> {
+          long offset = appended.offset;
           if (offset >= startOffset
               && !key.equals(stored.get(offset))
-              && lost.whoTells(offset) == null) {
+              && !lost.accountsFor(appended.broker, appended.leaderEpoch, offset)) {
             violation(
-                "offset %d was acknowledged as %s and is gone, and no lost tail says so"
-                    .formatted(offset, key));
+                "offset %d was acknowledged as %s and is gone, and no lost tail says so (broker %d, epoch %d)"
+                    .formatted(offset, key, appended.broker, appended.leaderEpoch));
           }
         });
     return verify(records);

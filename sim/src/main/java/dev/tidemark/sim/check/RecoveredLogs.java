@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * kill, and after a loss of power a beginning of it that has at least what was synced.
  */
 final class RecoveredLogs {
-  private static final String REPLICA = "replica";
 
   private final Violations violations;
   private final Map<Place, Before> ended = new HashMap<>();
@@ -54,11 +53,15 @@ final class RecoveredLogs {
 
   /** The same for a log that is open. */
   void onEnd(ClusterNode node, ReplicaTrack replica, boolean losesPower) {
+    remember(node.id(), replica, losesPower);
+  }
+
+  private void remember(int nodeId, ReplicaTrack replica, boolean losesPower) {
     PartitionLog log = replica.log;
     List<BatchChain.Link> batches = batches(log);
     if (batches != null) {
       ended.put(
-          new Place(node.id(), log.id()),
+          new Place(nodeId, log.id()),
           new Before(
               batches,
               log.logStartOffset(),
@@ -72,13 +75,23 @@ final class RecoveredLogs {
   void onMovedAway(int nodeId, LogId id) {
     Before before = ended.remove(new Place(nodeId, id));
     if (before != null) {
-      noteLost(id, before.safeEndOffset, before, REPLICA, nodeId);
+      noteLost(id, before.safeEndOffset, before.batches, nodeId);
     }
   }
 
   /** The same for one whose log is open. */
   void onMovedAway(int nodeId, ReplicaTrack open) {
-    noteLost(open.log.id(), open.safeEndOffset(), open.log.logEndOffset(), REPLICA, nodeId);
+    List<BatchChain.Link> batches = batches(open.log);
+    if (batches != null) {
+      noteLost(open.log.id(), open.safeEndOffset(), batches, nodeId);
+    }
+  }
+
+  /** A running node has closed a log. If that had failed, it may reopen without unsynced pages. */
+  void onClosed(int nodeId, ReplicaTrack replica) {
+    if (replica.log.failure() != null) {
+      remember(nodeId, replica, true);
+    }
   }
 
   /** The disk of a node is lost, or {@code which} of its replicas. */
@@ -86,24 +99,18 @@ final class RecoveredLogs {
     for (Map.Entry<Place, Before> one : List.copyOf(ended.entrySet())) {
       Place place = one.getKey();
       if (place.nodeId == nodeId && which.test(place.id)) {
-        noteLost(place.id, one.getValue().safeEndOffset, one.getValue(), "disk", nodeId);
+        noteLost(place.id, one.getValue().safeEndOffset, one.getValue().batches, nodeId);
         ended.remove(place);
       }
     }
   }
 
-  private void noteLost(LogId id, long startOffset, Before before, String with, int nodeId) {
-    int count = before.batches.size();
-    long endOffset = count == 0 ? 0 : before.batches.get(count - 1).lastOffset() + 1;
-    noteLost(id, startOffset, endOffset, with, nodeId);
-  }
-
-  private void noteLost(LogId id, long startOffset, long endOffset, String with, int nodeId) {
-    if (startOffset < endOffset) {
+  private void noteLost(LogId id, long startOffset, List<BatchChain.Link> batches, int nodeId) {
+    for (BatchChain.Link batch : from(startOffset, batches)) {
       lost.computeIfAbsent(id, key -> new ArrayList<>())
           .add(
               new LostRecords.Range(
-                  startOffset, endOffset, "lost with the %s of node %d".formatted(with, nodeId)));
+                  nodeId, batch.leaderEpoch(), batch.baseOffset(), batch.lastOffset() + 1));
     }
   }
 
@@ -132,7 +139,7 @@ final class RecoveredLogs {
     boolean isPrefix = count <= had.size() && now.equals(had.subList(0, count));
     long end = log.logEndOffset();
     boolean isEnough = before.lostPower ? end >= before.syncedEndOffset : count == had.size();
-    noteLost(log.id(), end, before, "power", node.id());
+    noteLost(log.id(), end, before.batches, node.id());
     if (!isPrefix || !isEnough) {
       violations.add(
           Invariant.WHOLE_PREFIX,

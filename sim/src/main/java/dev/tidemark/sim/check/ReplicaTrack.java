@@ -122,6 +122,9 @@ final class ReplicaTrack {
           "%s on node %d in leader epoch %d: from %d to %d"
               .formatted(log.id(), nodeId, epoch, highWatermark, now));
     }
+    if (epoch != leaderEpoch) {
+      checks.onEpochStart(log.id(), nodeId, epoch, leads.epochStartOffset());
+    }
     leaderEpoch = epoch;
     highWatermark = now;
     checks.onHighWatermark(this, nodeId, now);

@@ -44,6 +44,7 @@ final class DiskTroubles {
       return;
     }
     faults.failedSyncsDrop(true);
+    node.machine().disk().evictDroppedPagesUnder(node.folder().path() + "/" + stage.topic);
     faults.failNext(
         FAILING.get(stage.randomness.nextInt(FAILING.size())),
         stage.randomness.nextInt(MAX_CHANGES_BETWEEN));

@@ -22,10 +22,16 @@ public enum FaultKind {
   POWER_LOSS_ALL(Lane.MACHINES),
   /** A node loses its data folder, and begins anew with an empty one. */
   EMPTY_DISK(Lane.MACHINES),
+  /** A node's disk is restored from a backup, taken while it ran or while it was stopped. */
+  RESTORED_DISK(Lane.MACHINES),
+  /** All machines lose power, and one comes back with an empty, restored or incomplete disk. */
+  OUTAGE_AND_DISK_LOSS(Lane.MACHINES),
   /** Bits of a replica's newest records flip while its machine is without power. */
   BIT_ROT(Lane.MACHINES),
   /** The folder of one replica is removed while its node is stopped. */
   LOST_REPLICA(Lane.MACHINES),
+  /** The newest segment of a replica is shortened while its node is stopped. */
+  SHORTENED_REPLICA(Lane.MACHINES),
   /** Syncs of a node take up to half a second, reads and writes up to some milliseconds. */
   SLOW_DISK(Lane.MACHINES),
   /** Some writes and syncs of a node fail. */
@@ -64,6 +70,11 @@ public enum FaultKind {
   REPEATED_REQUESTS(Lane.METADATA),
   /** The wall clock of a node jumps forward or back. */
   CLOCK_JUMP(Lane.MACHINES),
+  /**
+   * After all other faults a node, its replicas' files or a link stay away until the cluster works
+   * without them.
+   */
+  NEVER_RETURNS(Lane.LAST),
   /** Preferred leaders are elected. */
   ELECT(Lane.REQUESTS),
   /** Partitions are moved to other nodes, or their replicas are put in another order. */
@@ -78,7 +89,8 @@ public enum FaultKind {
     MACHINES(1),
     LINKS(1_001),
     REQUESTS(2_001),
-    METADATA(3_001);
+    METADATA(3_001),
+    LAST(4_001);
 
     /** Faults are numbered in the order in which they come, those of a lane from here on. */
     final int firstNumber;

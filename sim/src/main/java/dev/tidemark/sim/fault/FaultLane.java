@@ -141,10 +141,11 @@ final class FaultLane {
       case STOP -> processes.stop(one, durationMs);
       case POWER_LOSS -> processes.powerLoss(List.of(one), durationMs);
       case POWER_LOSS_ALL -> processes.powerLoss(nodes, durationMs);
-      case EMPTY_DISK -> {
-        withoutDisk = true;
-        processes.emptyDisk(one, committed);
-      }
+      case EMPTY_DISK -> losingDisk().replace(one);
+      case RESTORED_DISK -> losingDisk().restore(one, durationMs);
+      case OUTAGE_AND_DISK_LOSS -> losingDisk().outage(one, mix.syncs(), durationMs);
+      case SHORTENED_REPLICA -> damage.shorten(one, durationMs);
+      case NEVER_RETURNS -> throw new IllegalArgumentException(kind + " is not drawn in a lane");
       case BIT_ROT -> damage.rot(one, durationMs);
       case LOST_REPLICA -> damage.remove(one, durationMs);
       case FREEZE -> processes.freeze(one, durationMs);
@@ -170,6 +171,11 @@ final class FaultLane {
       case MIN_ISR -> ask(administration::alterMinIsr);
       case TOPICS -> ask(administration::changeTopics);
     }
+  }
+
+  private DiskLosses losingDisk() {
+    withoutDisk = true;
+    return new DiskLosses(stage, committed, this::pause);
   }
 
   private void ambush(int durationMs) {

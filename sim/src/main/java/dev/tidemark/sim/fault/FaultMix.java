@@ -8,6 +8,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Faults drawn from a seed, in four lanes beside each other: what befalls machines, what befalls
@@ -27,6 +28,7 @@ public final class FaultMix {
   private final Map<FaultKind.Lane, FaultLane> lanes = new EnumMap<>(FaultKind.Lane.class);
   private final Map<FaultKind, Integer> counts = new EnumMap<>(FaultKind.class);
   private final List<String> story = new ArrayList<>();
+  private @Nullable FaultStage lastStage;
 
   /**
    * Nothing happens before {@link #begin}.
@@ -58,7 +60,11 @@ public final class FaultMix {
           });
       FaultStage stage = new FaultStage(cluster, randomness.fork(lane.name()), topic, partitions);
 
-      lanes.put(lane, new FaultLane(this, stage, lane, drawn, committed));
+      if (lane != FaultKind.Lane.LAST) {
+        lanes.put(lane, new FaultLane(this, stage, lane, drawn, committed));
+      } else if (drawn.values().stream().anyMatch(shape -> shape.rate() > 0)) {
+        lastStage = stage;
+      }
     }
   }
 
@@ -92,6 +98,24 @@ public final class FaultMix {
     return counts;
   }
 
+  /**
+   * Begins the fault that does not end by itself, if the run has one. The cluster must be whole.
+   */
+  public @Nullable LastingFault beginLasting() {
+    int number = FaultKind.Lane.LAST.firstNumber;
+    FaultStage stage = lastStage;
+    if (stage == null || isLeftOut(number)) {
+      return null;
+    }
+    List<ClusterNode> brokers = stage.shuffled().stream().filter(ClusterNode::isBroker).toList();
+    note(number, FaultKind.NEVER_RETURNS, brokers);
+    return LastingFault.begin(stage, brokers, syncs);
+  }
+
+  boolean syncs() {
+    return syncs;
+  }
+
   boolean isLeftOut(int number) {
     return without.contains(number);
   }
@@ -102,8 +126,8 @@ public final class FaultMix {
     return switch (kind) {
       case POWER_LOSS, DISK_ERRORS -> syncs || committed.isWhole();
       case POWER_LOSS_ALL -> syncs;
-      case BIT_ROT, LOST_REPLICA -> committed.isWhole();
-      case EMPTY_DISK ->
+      case BIT_ROT, LOST_REPLICA, SHORTENED_REPLICA -> committed.isWhole();
+      case EMPTY_DISK, RESTORED_DISK, OUTAGE_AND_DISK_LOSS ->
           committed.isWhole()
               && isResting(FaultKind.Lane.LINKS)
               && isResting(FaultKind.Lane.METADATA);

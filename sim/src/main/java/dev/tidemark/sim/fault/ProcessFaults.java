@@ -7,7 +7,7 @@ import java.util.List;
 final class ProcessFaults {
   private static final int STOP_LIMIT_MS = 30_000;
   private static final int MAX_STARTING_MS = 500;
-  private static final int CAUGHT_UP_LIMIT_MS = 60_000;
+
   private static final int NEXT_LEADER_LIMIT_MS = 12_000;
   private static final int MAX_REIGN_MS = 300;
 
@@ -124,23 +124,6 @@ final class ProcessFaults {
         () -> {
           frozen.machine().wake();
           startAgain(List.of(killed));
-        });
-  }
-
-  /**
-   * As docs/operations.md has it for a voter without its disk: the others must have committed
-   * something without it before it begins anew, and nothing else may happen until it has all.
-   */
-  void emptyDisk(ClusterNode node, Committed committed) {
-    node.kill();
-    long endOffset = committed.newest();
-    stage.when(
-        () -> committed.everywhereBut(node) > endOffset,
-        CAUGHT_UP_LIMIT_MS,
-        () -> {
-          node.beginAnew();
-          node.start();
-          stage.when(() -> node.isReady() && committed.isWhole(), CAUGHT_UP_LIMIT_MS, over);
         });
   }
 }

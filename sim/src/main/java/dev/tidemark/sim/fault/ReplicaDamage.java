@@ -1,6 +1,7 @@
 package dev.tidemark.sim.fault;
 
 import dev.tidemark.env.Directory;
+import dev.tidemark.env.LogFile;
 import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.sim.ClusterNode;
 import java.io.IOException;
@@ -46,6 +47,21 @@ final class ReplicaDamage {
                   node.folder().delete(name);
                   node.folder().sync();
                 }));
+  }
+
+  void shorten(ClusterNode node, int durationMs) {
+    processes.stop(
+        node, durationMs, () -> harm(node, name -> shortenIn(node.folder().directory(name))));
+  }
+
+  private void shortenIn(Directory folder) throws IOException {
+    List<String> segments = folder.list().stream().filter(name -> name.endsWith(".log")).toList();
+    if (!segments.isEmpty()) {
+      try (LogFile file = folder.open(Collections.max(segments), Directory.OpenMode.READ_WRITE)) {
+        file.truncate(stage.randomness.nextInt(1 + (int) file.size()));
+        file.sync();
+      }
+    }
   }
 
   private void harm(ClusterNode node, Harm harm) {

@@ -88,7 +88,7 @@ public final class OnceWriter {
     long offset = Requests.producedAt(answer);
     if (offset >= 0) {
       PartitionHistory history = histories.get(partition);
-      history.acknowledgedByLeader(offset, key);
+      history.acknowledgedByLeader(leader, offset, key);
       if (acks == 1) {
         long unused = client.requireLease(leader, history);
       }

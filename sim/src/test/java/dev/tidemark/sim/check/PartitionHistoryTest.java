@@ -29,7 +29,8 @@ class PartitionHistoryTest {
   void aLogThatHasWhatWasToldIsFine() {
     history.acknowledged(0, "a-0");
     history.acknowledged(1, "a-1");
-    history.acknowledgedByLeader(2, "b-0");
+    history.epochStarts(1, 4, 0);
+    history.acknowledgedByLeader(1, 2, "b-0");
     readAll(log("a-0", "a-1", "b-0"));
 
     assertThat(history.verify(log("a-0", "a-1", "b-0"), NOTHING_LOST)).isEmpty();
@@ -95,9 +96,10 @@ class PartitionHistoryTest {
   void whatALeaderAloneHadMayBeLostOnlyIfSomethingSaysSo() {
     List<StoredRecord> records = log("a-0");
     readAll(records);
-    history.acknowledgedByLeader(1, "b-0");
+    history.epochStarts(1, 4, 0);
+    history.acknowledgedByLeader(1, 1, "b-0");
     LostRecords told = new LostRecords("t", 0);
-    told.add(new LostRecords.Range(1, 2, "with the power"));
+    told.add(new LostRecords.Range(1, 4, 1, 2));
 
     assertThat(history.verify(records, told)).isEmpty();
     assertThat(history.verify(records, NOTHING_LOST))
@@ -128,5 +130,20 @@ class PartitionHistoryTest {
     history.beginsAt(2);
 
     assertThat(history.verify(List.of())).singleElement().asString().contains("begins at 2");
+  }
+
+  @Test
+  void aLossOfAnotherBrokerOrEpochExcusesNothing() {
+    PartitionHistory own = new PartitionHistory(0);
+    own.epochStarts(1, 4, 0);
+    own.acknowledgedByLeader(1, 0, "b-0");
+    LostRecords others = new LostRecords("t", 0);
+    others.add(new LostRecords.Range(2, 4, 0, 9));
+    others.add(new LostRecords.Range(1, 3, 0, 9));
+
+    assertThat(own.verify(List.of(), others))
+        .singleElement()
+        .asString()
+        .contains("no lost tail says so");
   }
 }

@@ -12,11 +12,21 @@ public final class PlantedRun implements IntFunction<String> {
   /** The runs that {@code SimulationTest} finds clean without the bug. */
   private static final Simulation.Plan PLAN = new Simulation.Plan(Layout.USUAL, 60);
 
+  /** Only there does a replaced disk get a new directory id. */
+  private static final Simulation.Plan VOTERS_APART =
+      new Simulation.Plan(new Layout(3, true, 3, 200), 60);
+
+  private static final int VOTERS_APART_EVERY = 4;
+
   /** Runs the seeds from 1 to {@code last}; tells what came of them. */
   @Override
   public String apply(int last) {
     for (int seed = 1; seed <= last; seed++) {
       List<String> violations = new Simulation(seed, PLAN, null).run().violations();
+      if (violations.isEmpty() && seed % VOTERS_APART_EVERY == 0) {
+        violations =
+            new Simulation(seed / VOTERS_APART_EVERY, VOTERS_APART, null).run().violations();
+      }
       if (!violations.isEmpty()) {
         return CAUGHT + seed + ": " + violations.get(0).lines().findFirst().orElse("");
       }
