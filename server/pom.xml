@@ -138,7 +138,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <argLine>-Xmx512m</argLine>
+          <argLine>-Xmx1g</argLine>
           <excludedGroups>${tidemark.excludedTags}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>

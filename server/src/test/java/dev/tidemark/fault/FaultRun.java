@@ -130,16 +130,12 @@ final class FaultRun {
     assertThat(load.violations()).as("%s", this).isEmpty();
     assertThat(load.acknowledged()).as("%s", this).isNotEmpty();
     for (int partition = 0; partition < PARTITIONS; partition++) {
-      List<ReplicaFiles> replicas = new ArrayList<>();
-      for (NodeUnderTest node : cluster.nodes()) {
-        replicas.add(ReplicaFiles.read(node, TOPIC, partition));
-      }
-      for (ReplicaFiles replica : replicas) {
-        assertThat(replica.bytes().equals(replicas.get(0).bytes()))
+      ReplicaFiles first = ReplicaFiles.read(cluster.nodes().get(0), TOPIC, partition); for (NodeUnderTest node : cluster.nodes().subList(1, NODES)) { ReplicaFiles replica = ReplicaFiles.read(node, TOPIC, partition);
+        assertThat(replica.bytes().equals(first.bytes()))
             .as("%s: partition %d: node %d has what node 1 has", this, partition, replica.nodeId())
             .isTrue();
       }
-      checkRecords(partition, replicas.get(0).records(), load);
+      checkRecords(partition, first.records(), load);
     }
   }
 
