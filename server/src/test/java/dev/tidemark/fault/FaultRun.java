@@ -130,7 +130,9 @@ final class FaultRun {
     assertThat(load.violations()).as("%s", this).isEmpty();
     assertThat(load.acknowledged()).as("%s", this).isNotEmpty();
     for (int partition = 0; partition < PARTITIONS; partition++) {
-      ReplicaFiles first = ReplicaFiles.read(cluster.nodes().get(0), TOPIC, partition); for (NodeUnderTest node : cluster.nodes().subList(1, NODES)) { ReplicaFiles replica = ReplicaFiles.read(node, TOPIC, partition);
+      ReplicaFiles first = ReplicaFiles.read(cluster.nodes().get(0), TOPIC, partition);
+      for (NodeUnderTest node : cluster.nodes().subList(1, NODES)) {
+        ReplicaFiles replica = ReplicaFiles.read(node, TOPIC, partition);
         assertThat(replica.bytes().equals(first.bytes()))
             .as("%s: partition %d: node %d has what node 1 has", this, partition, replica.nodeId())
             .isTrue();
