@@ -160,10 +160,10 @@ public final class Broker {
   public NodeMetrics metrics() {
     return new NodeMetrics(
         partitions,
-        view,
         requestMetrics,
         requireNonNull(logs, "the broker has not started"),
-        controlSide.known());
+        new ControllerMetrics(
+            view::image, controlSide.known()::now, controlSide.controller()::uncleanElections));
   }
 
   /**

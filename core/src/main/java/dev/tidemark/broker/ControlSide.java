@@ -142,7 +142,7 @@ final class ControlSide {
 
   /** To be used on the control shard, once open. */
   ControllerMetrics controllerMetrics() {
-    return new ControllerMetrics(this::committed, () -> active);
+    return new ControllerMetrics(this::committed, () -> active, controller()::uncleanElections);
   }
 
   private QuorumSettings quorum(

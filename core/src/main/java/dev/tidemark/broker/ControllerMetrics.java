@@ -2,6 +2,7 @@ package dev.tidemark.broker;
 
 import dev.tidemark.broker.control.ActiveController;
 import dev.tidemark.broker.metrics.MetricVisitor;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
@@ -16,8 +17,13 @@ import org.jspecify.annotations.Nullable;
 public final class ControllerMetrics {
   private final Supplier<MetadataImage> metadata;
   private final Supplier<ActiveController> controller;
+  private final LongSupplier uncleanElections;
 
-  ControllerMetrics(Supplier<MetadataImage> metadata, Supplier<ActiveController> controller) {
+  ControllerMetrics(
+      Supplier<MetadataImage> metadata,
+      Supplier<ActiveController> controller,
+      LongSupplier uncleanElections) {
+    this.uncleanElections = uncleanElections;
     this.metadata = metadata;
     this.controller = controller;
   }
@@ -50,6 +56,10 @@ public final class ControllerMetrics {
     gauge(visitor, "globaltopiccount", topics);
     gauge(visitor, "globalpartitioncount", all);
     gauge(visitor, "offlinepartitionscount", leaderless);
+    visitor.counter(
+        "kafka_controller_controllerstats_uncleanleaderelections_total",
+        "",
+        uncleanElections.getAsLong());
   }
 
   private static void gauge(MetricVisitor visitor, String name, long value) {

@@ -1,10 +1,8 @@
 package dev.tidemark.broker;
 
-import dev.tidemark.broker.control.KnownController;
 import dev.tidemark.broker.metrics.MetricVisitor;
 import dev.tidemark.broker.metrics.RequestMetrics;
 import dev.tidemark.log.PartitionLog;
-import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
@@ -26,21 +24,20 @@ public final class NodeMetrics {
   private static final String NO_LABELS = "";
 
   private final Partitions partitions;
-  private final MetadataView view;
+
   private final RequestMetrics requests;
   private final HostedLogs logs;
-  private final KnownController controller;
+  private final ControllerMetrics controller;
 
   NodeMetrics(
       Partitions partitions,
-      MetadataView view,
       RequestMetrics requests,
       HostedLogs logs,
-      KnownController controller) {
+      ControllerMetrics controller) {
     this.logs = logs;
     this.controller = controller;
     this.partitions = partitions;
-    this.view = view;
+
     this.requests = requests;
   }
 
@@ -55,7 +52,7 @@ public final class NodeMetrics {
   public void visitNode(MetricVisitor visitor) {
     visitor.gauge("kafka_server_kafkaserver_brokerstate", NO_LABELS, RUNNING);
     visitReplicas(visitor);
-    new ControllerMetrics(view::image, controller::now).visit(visitor);
+    controller.visit(visitor);
     visitTraffic(visitor, NO_LABELS, partitions.traffic());
     requests.visit(visitor);
   }

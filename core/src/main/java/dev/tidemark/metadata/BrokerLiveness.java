@@ -25,6 +25,7 @@ final class BrokerLiveness {
 
   private final long sessionMs;
   private final Map<Integer, Contact> contacts = new TreeMap<>();
+  private final Map<Integer, Long> recoveringUntilMs = new TreeMap<>();
   private long inheritedLeaseEndMs;
 
   BrokerLiveness(long sessionMs) {
@@ -58,6 +59,7 @@ final class BrokerLiveness {
 
   /** A heartbeat has come, whatever its answer will be. */
   void onHeartbeat(int brokerId, long brokerEpoch, long metadataOffset, long nowMs) {
+    recoveringUntilMs.values().removeIf(untilMs -> nowMs >= untilMs);
     Contact contact = contacts.get(brokerId);
     if (contact != null && contact.epoch == brokerEpoch) {
       contact.lastMs = nowMs;
@@ -109,6 +111,16 @@ final class BrokerLiveness {
         && contact.answeredMs != NEVER
         && nowMs - contact.answeredMs >= sessionMs / HASTE_DIVISOR
         && nowMs - contact.grantedMs < BrokerControlSettings.leaseMs(sessionMs) / 2;
+  }
+
+  /** The broker has registered after a power loss, with topics that it synced. */
+  void onRecovering(int brokerId, long nowMs) {
+    recoveringUntilMs.put(brokerId, nowMs + sessionMs);
+  }
+
+  /** True for about one session timeout after {@link #onRecovering}. */
+  boolean isRecovering(int brokerId) {
+    return recoveringUntilMs.containsKey(brokerId);
   }
 
   boolean isLocal(int brokerId) {

@@ -61,6 +61,9 @@ final class BrokerRegistering {
       }
       checkDuplicate(context, existing, request, nowMs);
       checkIsLater(existing, request);
+      if (!SyncedTopicsField.get(request).isEmpty()) {
+        context.liveness().onRecovering(existing.id(), nowMs);
+      }
     }
     return decide(image, context, request, false, nextOffset);
   }

@@ -211,6 +211,12 @@ final class MetadataDraft {
     }
 
     @Override
+    public boolean isRecovering(int brokerId) {
+      BrokerRegistration broker = broker(brokerId);
+      return broker != null && broker.fenced() && context.liveness().isRecovering(brokerId);
+    }
+
+    @Override
     public boolean isHeld() {
       return context.handovers().isHeld(key, stopped);
     }

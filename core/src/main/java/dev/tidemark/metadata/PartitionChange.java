@@ -40,6 +40,9 @@ final class PartitionChange {
     /** An earlier leader of this partition may still serve, so that none may be elected yet. */
     boolean isHeld();
 
+    /** The broker has just returned from a power loss and is expected to be unfenced soon. */
+    boolean isRecovering(int brokerId);
+
     /** min.insync.replicas, not capped. */
     int minInsyncReplicas();
 
@@ -281,6 +284,9 @@ final class PartitionChange {
   }
 
   private void elect() {
+    if (isr.isEmpty() && both(lastKnown, elr).stream().anyMatch(facts::isRecovering)) {
+      return; // it may have synced acks=1 records that no other replica has
+    }
     LeaderChoice choice =
         LeaderChoice.of(replicas, isr, elr, logs(), facts.allowsUncleanElection(), this::isActive);
     if (choice.leader() == base.leader || !committedLeaderMayServe()) {

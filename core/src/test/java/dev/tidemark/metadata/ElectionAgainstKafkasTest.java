@@ -144,6 +144,11 @@ class ElectionAgainstKafkasTest {
     }
 
     @Override
+    public boolean isRecovering(int brokerId) {
+      return false;
+    }
+
+    @Override
     public boolean isHeld() {
       return false;
     }

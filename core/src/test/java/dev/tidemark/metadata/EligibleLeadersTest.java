@@ -2,7 +2,9 @@ package dev.tidemark.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.protocol.SyncedTopicsField;
 import java.util.List;
+import java.util.Set;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.ElectLeadersRequestData.TopicPartitions;
@@ -289,5 +291,22 @@ class EligibleLeadersTest {
     assertThat(leader()).isEqualTo(ControlledCluster.NO_LEADER);
     cluster.beat(1);
     assertThat(leader()).isEqualTo(1);
+  }
+
+  @Test
+  void a_last_leader_that_recovers_a_synced_topic_is_awaited_for_one_session() {
+    stop(3);
+    stop(2);
+    stop(1);
+    var request = cluster.registration(1);
+    SyncedTopicsField.put(request, Set.of(cluster.topicId("t")));
+    cluster.register(request).get();
+
+    cluster.join(2);
+    assertThat(leader()).isEqualTo(ControlledCluster.NO_LEADER);
+
+    cluster.pass(ControlledCluster.SESSION_MS, 2);
+    cluster.report(2, "t", 1);
+    assertThat(leader()).isEqualTo(2);
   }
 }

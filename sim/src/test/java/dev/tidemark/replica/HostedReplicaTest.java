@@ -100,13 +100,30 @@ class HostedReplicaTest {
   @Test
   void aSmallerIsrIsJudgedByTheMinIsrOfTheSameImage() throws Exception {
     PartitionLeader leader = (PartitionLeader) apply(SELF, 1);
-    leader.append(
-        MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(1_000_000, new byte[1]))
-            .buffer(),
-        AppendOrigin.CLIENT);
+    appendTo(leader);
 
     replica.apply(new CommittedPartition(SELF, 1, 2, REPLICAS, List.of(SELF)), 2);
 
     assertThat(leader.highWatermark()).isZero();
+  }
+
+  @Test
+  void aDrainingLeaderCommitsNothingUnderALoweredMinIsr() throws Exception {
+    PartitionLeader leader =
+        (PartitionLeader)
+            replica.apply(new CommittedPartition(SELF, 1, 1, REPLICAS, List.of(SELF)), 2);
+    appendTo(leader);
+    leader.drain().await(List.of(OTHER), () -> {});
+
+    leader.onMinInSyncReplicas(1);
+
+    assertThat(leader.highWatermark()).isZero();
+  }
+
+  private static void appendTo(PartitionLeader leader) throws Exception {
+    leader.append(
+        MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(1_000_000, new byte[1]))
+            .buffer(),
+        AppendOrigin.CLIENT);
   }
 }

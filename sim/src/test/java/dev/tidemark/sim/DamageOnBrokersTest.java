@@ -8,7 +8,9 @@ import dev.tidemark.sim.stage.ReplicaStage;
 import dev.tidemark.sim.stage.StagePlan;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** What is left of a replica that was copied anew. How it comes to that stands in the scenarios. */
@@ -56,5 +58,24 @@ class DamageOnBrokersTest {
     assertThat(stage.node(2).folder().readAll("tidemark-open-losses"))
         .asString()
         .contains(" GONE 1 ");
+  }
+
+  @Test
+  void truncatingCommittedRecordsRaisesAnAlarm() throws IOException {
+    ReplicaStage stage = new ReplicaStage(StagePlan.of(2, 1));
+    stage.stop(List.of(2));
+    produce(stage, 1, "a");
+    stage.stop(List.of(1));
+    stage.start(List.of(2));
+    var unused = stage.operator().elect(2, true);
+    stage.settle();
+    stage.start(List.of(1));
+    stage.awaitIsr(List.of(1, 2));
+
+    Map<String, Long> metrics = new HashMap<>();
+    stage.node(1).insight().metrics().visitNode(new NodeHealthTest.Gauges(metrics));
+    assertThat(metrics)
+        .containsEntry("tidemark_replica_truncations_below_high_watermark_total", 1L)
+        .containsKey("kafka_controller_controllerstats_uncleanleaderelections_total");
   }
 }

@@ -28,15 +28,17 @@ class NodeHealthTest {
     return gauges.get(ACTIVE);
   }
 
-  /** Notes gauges without labels. */
-  private record Gauges(Map<String, Long> values) implements MetricVisitor {
+  /** Notes gauges and counters without labels. */
+  record Gauges(Map<String, Long> values) implements MetricVisitor {
     @Override
     public void gauge(String name, String labels, long value) {
       values.put(name, value);
     }
 
     @Override
-    public void counter(String name, String labels, long value) {}
+    public void counter(String name, String labels, long value) {
+      values.put(name, value);
+    }
 
     @Override
     public void summary(
