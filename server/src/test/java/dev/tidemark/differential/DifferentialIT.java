@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * and stands with its reason in {@code src/test/differential/differences}, from where
  * docs/compatibility.md takes it. The whole report is in {@code target/differential.txt}.
  */
+@Tag("slow")
 class DifferentialIT {
   private static final long START_TIMEOUT_MS = 60_000;
 

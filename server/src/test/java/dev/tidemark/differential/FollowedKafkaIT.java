@@ -26,6 +26,7 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Our follower copies a topic of Apache Kafka's own broker: every byte of its log and the epochs
  * are the same in the end, also when the follower had records that the next leader has not.
  */
+@Tag("slow")
 class FollowedKafkaIT {
   private static final long START_TIMEOUT_MS = 60_000;
   private static final TopicPartition TOPIC = new TopicPartition("followed", 0);

@@ -12,9 +12,11 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** "When a replica is damaged" of docs/operations.md, on three processes. */
+@Tag("slow")
 class DamagedReplicaIT {
   private static final String TOPIC = "tides";
   private static final int RECORDS = 100;

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Runs of {@link FaultRun}: three of 30 s in the build, twenty of 60 s in the nightly profile. For
  * another seed: {@code -Dtidemark.faults.seed=N}.
  */
+@Tag("slow")
 class FaultRunsIT {
   private static final int RUNS = Integer.getInteger("tidemark.faults.runs", 3);
   private static final int SECONDS = Integer.getInteger("tidemark.faults.seconds", 30);

@@ -9,9 +9,11 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The commands that move replicas and take a broker out, as the runbook has them. */
+@Tag("slow")
 class BrokersOfAClusterIT {
   private static final int TIMEOUT_SECONDS = 60;
   private static final String TOPIC = "tides";

@@ -16,9 +16,11 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Real clients on a compacted topic; Kafka's own tool on what compaction leaves. */
+@Tag("slow")
 class CompactionIT {
   private static final int KEYS = 100;
   private static final int RECORDS = 30_000;

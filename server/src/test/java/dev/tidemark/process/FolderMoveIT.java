@@ -22,9 +22,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionReplica;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A partition moves between data folders under a real producer, asked by a real Admin. */
+@Tag("slow")
 class FolderMoveIT {
   private static final TopicPartition PARTITION = new TopicPartition("moving", 0);
   private static final Pattern PORT = Pattern.compile("PLAINTEXT://127.0.0.1:(\\d+)");

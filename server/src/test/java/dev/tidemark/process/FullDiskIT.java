@@ -20,9 +20,11 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A real full disk under a real broker. */
+@Tag("slow")
 class FullDiskIT {
   private static final int VOLUME_MEBIBYTES = 24;
   private static final long PAGE_BYTES = 4096;

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Kafka 4.4's own tools as an operator uses them. */
+@Tag("slow")
 class KafkaToolsIT {
   private static BrokerUnderTest broker;
 
