@@ -76,7 +76,10 @@
     <!-- How long the tests with random input run; the profile nightly raises all of it. -->
     <tidemark.rounds>1</tidemark.rounds>
     <tidemark.fuzz.frames>100000</tidemark.fuzz.frames>
-    <tidemark.excludedTags>nightly</tidemark.excludedTags>
+    <tidemark.includedTags/>
+    <tidemark.excludedTags>slow,nightly</tidemark.excludedTags>
+    <!-- Coverage slows the tests down; -Djacoco.skip=false writes the reports. -->
+    <jacoco.skip>true</jacoco.skip>
     <tidemark.faults.runs>3</tidemark.faults.runs>
     <tidemark.faults.seconds>30</tidemark.faults.seconds>
     <tidemark.test.timeout>10 m</tidemark.test.timeout>
@@ -227,6 +230,8 @@
           <configuration>
             <argLine>@{argLine} -Xmx1g ${surefire.extra}</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <groups>${tidemark.includedTags}</groups>
+            <excludedGroups>${tidemark.excludedTags}</excludedGroups>
             <systemPropertyVariables>
               <!-- Tests with random input multiply their number of seeds by this. -->
               <tidemark.rounds>${tidemark.rounds}</tidemark.rounds>
@@ -331,6 +336,14 @@
   </build>
 
   <profiles>
+    <!-- Only the tests that the default build leaves out. All are in server and its dependencies. -->
+    <profile>
+      <id>slow</id>
+      <properties>
+        <tidemark.includedTags>slow</tidemark.includedTags>
+        <tidemark.excludedTags>nightly</tidemark.excludedTags>
+      </properties>
+    </profile>
     <profile>
       <id>nightly</id>
       <properties>
@@ -341,8 +354,6 @@
         <tidemark.faults.seconds>60</tidemark.faults.seconds>
         <tidemark.test.timeout>120 m</tidemark.test.timeout>
         <tidemark.sim.forks>2</tidemark.sim.forks>
-        <!-- Coverage is that of the short runs; counting it would only slow the long ones. -->
-        <jacoco.skip>true</jacoco.skip>
       </properties>
     </profile>
   </profiles>

@@ -139,6 +139,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <argLine>-Xmx1g</argLine>
+          <groups>${tidemark.includedTags}</groups>
           <excludedGroups>${tidemark.excludedTags}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>

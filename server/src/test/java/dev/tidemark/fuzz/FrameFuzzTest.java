@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * and after the good beginning of a conversation. {@code -Dtidemark.fuzz.frames=N} and {@code
  * -Dtidemark.fuzz.seed=N} choose how many and which.
  */
+@Tag("slow")
 class FrameFuzzTest {
   private static final int FRAMES = Integer.getInteger("tidemark.fuzz.frames", 100_000);
   private static final long SEED = Long.getLong("tidemark.fuzz.seed", 20_261_129L);

@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * The script {@code bin/tidemark} in a checkout and a release whose JDK and Maven are stand-ins.
  */
+@Tag("slow")
 class LauncherIT {
   private static final String BUILDING = "building; the first time takes some minutes";
 

@@ -25,9 +25,11 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a killed leader had acknowledged with acks=1 alone is known, shown and dropped. */
+@Tag("slow")
 class LostTailIT {
   private static final int TIMEOUT_SECONDS = 60;
   static final String TOPIC = "tides";

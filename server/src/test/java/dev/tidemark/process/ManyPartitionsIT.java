@@ -18,12 +18,14 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Ten thousand partitions on one node. What is promised is measured alone on a machine (see
  * docs/performance.md); here bounds are several times as wide, since a build shares its machine.
  */
+@Tag("slow")
 class ManyPartitionsIT {
   private static final String TOPIC = "many";
   private static final int PARTITIONS = 10_000;

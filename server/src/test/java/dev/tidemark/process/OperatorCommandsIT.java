@@ -9,9 +9,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The commands that look after groups, settings and folders, as an operator types them. */
+@Tag("slow")
 class OperatorCommandsIT {
   private final Installation installation = Installation.get();
   private BrokerUnderTest broker;

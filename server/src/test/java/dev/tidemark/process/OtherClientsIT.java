@@ -10,12 +10,14 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Current librdkafka, kafka-python and KafkaJS, through the scripts in src/test/clients. */
+@Tag("slow")
 class OtherClientsIT {
   private static final Path TOOLS = Path.of("../.ci/tools").toAbsolutePath();
   private static final String LIBRDKAFKA = "with_librdkafka.py";

@@ -14,9 +14,11 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A power outage of three processes, after which one disk is dead. */
+@Tag("slow")
 class OutageIT {
   private static final int RECORDS = 1_000;
   private static final List<String> TOPICS = List.of("synced", "unsynced");

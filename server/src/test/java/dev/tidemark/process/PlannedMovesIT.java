@@ -19,9 +19,11 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Planned leader changes on real processes while a producer writes with acks=1. */
+@Tag("slow")
 class PlannedMovesIT {
   private static final String TOPIC = "moved";
   private static final int PARTITIONS = 6;

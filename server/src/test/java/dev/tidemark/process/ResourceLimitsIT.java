@@ -24,9 +24,11 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A real node that is short of file descriptors, heap, disk space or a temporary directory. */
+@Tag("slow")
 class ResourceLimitsIT {
   private static final String TOPIC = "t";
   private NodeUnderTest node;

@@ -14,10 +14,12 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kafka's tool for reassignments throttles a move, and raises the throttle while it runs. */
+@Tag("slow")
 class ThrottledMoveIT {
   private static final int RECORDS = 12;
   private static final int RECORD_BYTES = 500_000;

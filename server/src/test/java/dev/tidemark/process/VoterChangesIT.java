@@ -10,9 +10,11 @@ import java.util.List;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The voter runbooks of docs/operations.md, on a cluster set up with controller.quorum.voters. */
+@Tag("slow")
 class VoterChangesIT {
   private NodeCluster cluster;
 

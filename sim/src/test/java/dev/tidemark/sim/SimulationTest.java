@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs of {@link Simulation}: for other seeds {@code -Dtidemark.sim.seed=N}. */
@@ -31,6 +32,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void whatWasPromisedHoldsUnderAllFaults() {
     Batch batch = holds(USUAL, RUNS);
     assertThat(batch.faultKinds()).containsExactly(FaultKind.values());
@@ -40,6 +42,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void alsoWithVotersApartAndManyPartitions() {
     var unused = holds(new Simulation.Plan(new Layout(3, true, 30, 200), 60), IS_LONG ? 20 : 2);
   }
@@ -50,6 +53,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void alsoWithFiveNodes() {
     var unused = holds(new Simulation.Plan(new Layout(5, false, 3, 200), 60), IS_LONG ? 20 : 2);
   }

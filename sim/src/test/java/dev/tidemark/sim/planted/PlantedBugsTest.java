@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -21,6 +22,7 @@ import picocli.CommandLine;
  * {@code -Dtidemark.planted.seeds=200} gives each so many seeds; {@code
  * -Dtidemark.planted.only=REGEX} takes those whose name matches.
  */
+@Tag("slow")
 class PlantedBugsTest {
   private static final boolean IS_LONG = Long.getLong("tidemark.rounds", 1) > 1;
   private static final int SEEDS = Integer.getInteger("tidemark.planted.seeds", 200);
