@@ -96,7 +96,7 @@ final class ReplicaReporter implements MetadataListener {
               .max()
               .orElse(0);
       return new ReplicaReport(
-          id.topicId(), id.partition(), leaderEpoch, status, 0, highWatermark, List.of());
+          id.topicId(), id.partition(), leaderEpoch, status, 0, 0, highWatermark, List.of());
     }
     long endOffset = replica.log().logEndOffset();
     return new ReplicaReport(
@@ -104,6 +104,7 @@ final class ReplicaReporter implements MetadataListener {
         id.partition(),
         leaderEpoch,
         ReplicaReport.Status.ONLINE,
+        replica.log().logStartOffset(),
         endOffset,
         replica.highWatermark(),
         replica.log().epochStarts().stream().filter(one -> one.startOffset() < endOffset).toList());

@@ -43,7 +43,7 @@ final class LogComparison {
     if (replicas.size() == 1) {
       return replicas;
     }
-    return missing().isEmpty() ? replicas.stream().filter(this::coversAll).toList() : List.of();
+    return missing().isEmpty() ? ranked().stream().filter(this::coversAll).toList() : List.of();
   }
 
   /** All replicas, the best first, for an election that accepts a loss. */
@@ -51,6 +51,9 @@ final class LogComparison {
     Comparator<Integer> worstFirst =
         Comparator.<Integer, Boolean>comparing(replica -> !isOffline(replica))
             .thenComparing(this::coversAll)
+
+            // Of equal logs the one that has seen the last deletion, so that it is not undone.
+            .thenComparingLong(replica -> coversAll(replica) ? report(replica).logStartOffset() : 0)
             .thenComparing(
                 reports::get,
                 Comparator.nullsFirst(

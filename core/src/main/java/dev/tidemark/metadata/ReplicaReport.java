@@ -16,6 +16,7 @@ public record ReplicaReport(
     int partition,
     int leaderEpoch,
     Status status,
+    long logStartOffset,
     long logEndOffset,
     long highWatermark,
     List<EpochStart> epochs) {
@@ -37,7 +38,8 @@ public record ReplicaReport(
   }
 
   ReplicaReport asUnavailable() {
-    return new ReplicaReport(topicId, partition, leaderEpoch, Status.UNAVAILABLE, 0, 0, List.of());
+    return new ReplicaReport(
+        topicId, partition, leaderEpoch, Status.UNAVAILABLE, 0, 0, 0, List.of());
   }
 
   boolean isOnline() {

@@ -13,7 +13,7 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 /** Carries {@link ReplicaReport}s in a tagged field of a BrokerHeartbeat request. */
 public final class ReplicaReportsField {
   private static final int TAG = 10_010;
-  private static final int REPORT_BYTES = 4 * Long.BYTES + 2 * Integer.BYTES + 2;
+  private static final int REPORT_BYTES = 5 * Long.BYTES + 2 * Integer.BYTES + 2;
   private static final int EPOCH_BYTES = Integer.BYTES + Long.BYTES;
   private static final List<ReplicaReport.Status> STATUS_CODES =
       List.of(ReplicaReport.Status.values());
@@ -40,6 +40,7 @@ public final class ReplicaReportsField {
     out.writeInt(report.partition());
     out.writeInt(report.leaderEpoch());
     out.writeByte((byte) STATUS_CODES.indexOf(report.status()));
+    out.writeLong(report.logStartOffset());
     out.writeLong(report.logEndOffset());
     out.writeLong(report.highWatermark());
     out.writeByte((byte) report.epochs().size());
@@ -73,6 +74,7 @@ public final class ReplicaReportsField {
         in.readInt(),
         in.readInt(),
         STATUS_CODES.get(in.readByte()),
+        in.readLong(),
         in.readLong(),
         in.readLong(),
         readEpochs(in));

@@ -174,6 +174,7 @@ final class ControlledCluster {
             0,
             partition(topic).leaderEpoch,
             ReplicaReport.Status.ONLINE,
+            0,
             logEndOffset,
             0,
             List.of(new EpochStart(0, 0)));

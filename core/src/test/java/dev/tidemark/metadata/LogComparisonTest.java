@@ -27,6 +27,7 @@ class LogComparisonTest {
         0,
         LEADERLESS_EPOCH,
         ReplicaReport.Status.ONLINE,
+        0,
         epochs.length(),
         highWatermark,
         starts);
@@ -34,7 +35,14 @@ class LogComparisonTest {
 
   private static ReplicaReport lost(long highWatermark) {
     return new ReplicaReport(
-        Uuid.ONE_UUID, 0, LEADERLESS_EPOCH, ReplicaReport.Status.LOST, 0, highWatermark, List.of());
+        Uuid.ONE_UUID,
+        0,
+        LEADERLESS_EPOCH,
+        ReplicaReport.Status.LOST,
+        0,
+        0,
+        highWatermark,
+        List.of());
   }
 
   /** Broker 3 led last. */
@@ -94,7 +102,16 @@ class LogComparisonTest {
 
     request
         .unknownTaggedFields()
-        .replaceAll(field -> new RawTaggedField(field.tag(), Arrays.copyOf(field.data(), 50)));
+        .replaceAll(field -> new RawTaggedField(field.tag(), Arrays.copyOf(field.data(), 60)));
     assertThatThrownBy(() -> ReplicaReportsField.get(request)).isInstanceOf(Refusal.class);
+  }
+
+  @Test
+  void ofEqualLogsTheOneThatKnowsADeletionLeads() {
+    ReplicaReport emptied =
+        new ReplicaReport(
+            Uuid.ONE_UUID, 0, LEADERLESS_EPOCH, ReplicaReport.Status.ONLINE, 2, 2, 2, List.of());
+
+    assertThat(of(log("00", 2), emptied, lost(0)).safeLeaders()).containsExactly(2, 1);
   }
 }

@@ -82,6 +82,7 @@ final class ModelData implements MetadataListener {
                           index,
                           state.leaderEpoch,
                           ReplicaReport.Status.ONLINE,
+                          0,
                           replica.log.size(),
                           0,
                           replica.epochs()));
