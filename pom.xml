@@ -16,6 +16,8 @@
   </licenses>
 
   <modules>
+    <module>env</module>
+    <module>virtual</module>
     <module>core</module>
     <module>sim</module>
     <module>server</module>
@@ -96,6 +98,8 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
+      <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-env</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-virtual</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-sim</artifactId><version>${project.version}</version></dependency>

@@ -60,7 +60,7 @@
         <configuration>
           <includeScope>provided</includeScope>
           <excludeGroupIds>junit,org.hamcrest,org.junit.jupiter,org.junit.platform,org.opentest4j,org.apiguardian</excludeGroupIds>
-          <excludeArtifactIds>slf4j-api,slf4j-jdk14,jspecify,picocli,tidemark-sim</excludeArtifactIds>
+          <excludeArtifactIds>slf4j-api,slf4j-jdk14,jspecify,picocli,tidemark-sim,tidemark-virtual</excludeArtifactIds>
         </configuration>
         <executions>
           <execution>

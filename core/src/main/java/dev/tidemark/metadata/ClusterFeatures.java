@@ -16,7 +16,7 @@ public final class ClusterFeatures {
 
   /** Levels, both ends inclusive. */
   public record Range(short min, short max) {
-    boolean contains(short level) {
+    public boolean contains(short level) {
       return level >= min && level <= max;
     }
   }

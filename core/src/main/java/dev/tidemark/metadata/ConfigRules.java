@@ -27,7 +27,7 @@ public final class ConfigRules {
   private final Map<String, String> properties;
 
   /** {@code properties} is what server.properties sets. */
-  ConfigRules(Map<String, String> properties) {
+  public ConfigRules(Map<String, String> properties) {
     this.properties = new TreeMap<>(properties);
   }
 
@@ -37,7 +37,7 @@ public final class ConfigRules {
   }
 
   /** Checks what {@code resource} would have; {@code current} is what it has. */
-  void check(
+  public void check(
       MetadataImage image,
       ConfigResource resource,
       Map<String, String> current,
@@ -82,7 +82,7 @@ public final class ConfigRules {
   }
 
   /** Checks the values of a topic's own configs. */
-  static void checkTopicValues(Map<String, String> proposed) {
+  public static void checkTopicValues(Map<String, String> proposed) {
     try {
       LogConfig.validate(proposed);
     } catch (ConfigException | InvalidConfigurationException e) {
@@ -189,13 +189,13 @@ public final class ConfigRules {
   }
 
   /** True when values of the key are lists, to which one can append. */
-  boolean isList(ConfigResource.Type type, String key) {
+  public boolean isList(ConfigResource.Type type, String key) {
     ConfigKey definition = find(type, key);
     return definition != null && definition.type == ConfigDef.Type.LIST;
   }
 
   /** Kafka's default of the key, as text; empty if it has none. */
-  String defaultOf(ConfigResource.Type type, String key) {
+  public String defaultOf(ConfigResource.Type type, String key) {
     ConfigKey definition = find(type, key);
     if (definition == null || !definition.hasDefault()) {
       return "";
@@ -214,7 +214,7 @@ public final class ConfigRules {
   }
 
   /** The elements of a list value. */
-  static List<String> split(String value) {
+  public static List<String> split(String value) {
     List<String> parts = new ArrayList<>();
     for (String part : value.split(",", -1)) {
       if (!part.isBlank()) {

@@ -46,7 +46,7 @@ public final class MetadataBootstrap {
   }
 
   /** True for those of {@link #supportedFeatures} that are Kafka's, not our own. */
-  static boolean isKafkas(String feature) {
+  public static boolean isKafkas(String feature) {
     return FEATURES.stream().anyMatch(one -> one.featureName().equals(feature));
   }
 
@@ -87,7 +87,7 @@ public final class MetadataBootstrap {
    *
    * @param properties server.properties, which seeds the cluster's min ISR
    */
-  static List<ApiMessageAndVersion> records(Map<String, String> properties) {
+  public static List<ApiMessageAndVersion> records(Map<String, String> properties) {
     List<ApiMessageAndVersion> records = new ArrayList<>();
     records.add(
         feature(MetadataVersion.FEATURE_NAME, MetadataVersion.LATEST_PRODUCTION.featureLevel()));

@@ -42,7 +42,7 @@ public final class MetadataView {
   }
 
   /** On the data shard, before logs are opened; nobody changes the set any more. */
-  void noteDeletedBefore(Set<Uuid> topicIds) {
+  public void noteDeletedBefore(Set<Uuid> topicIds) {
     deletedBefore = topicIds;
   }
 
@@ -68,7 +68,7 @@ public final class MetadataView {
    *
    * @throws MetadataNotApplied when a listener fails
    */
-  void publish(MetadataDelta delta, MetadataImage newImage) {
+  public void publish(MetadataDelta delta, MetadataImage newImage) {
     image = newImage;
     if (keepsDeletions && delta.topicsDelta() != null) {
       deletedBefore.addAll(delta.topicsDelta().deletedTopicIds());

@@ -37,22 +37,22 @@ public record ReplicaReport(
     epochs = List.copyOf(epochs.subList(Math.max(0, epochs.size() - MAX_EPOCHS), epochs.size()));
   }
 
-  ReplicaReport asUnavailable() {
+  public ReplicaReport asUnavailable() {
     return new ReplicaReport(
         topicId, partition, leaderEpoch, Status.UNAVAILABLE, 0, 0, 0, List.of());
   }
 
-  boolean isOnline() {
+  public boolean isOnline() {
     return status == Status.ONLINE;
   }
 
   /** The leader epoch of the last batch; -1 without one. */
-  int lastEpoch() {
+  public int lastEpoch() {
     return epochs.isEmpty() ? -1 : epochs.get(epochs.size() - 1).epoch();
   }
 
   /** The offset up to which both logs have the same records; exclusive. */
-  long commonEndOffset(ReplicaReport other) {
+  public long commonEndOffset(ReplicaReport other) {
     for (int mine = epochs.size() - 1; mine >= 0; mine--) {
       for (int theirs = 0; theirs < other.epochs.size(); theirs++) {
         if (epochs.get(mine).epoch() == other.epochs.get(theirs).epoch()) {

@@ -1,6 +1,4 @@
-/**
- * Controller decisions: registration, topics, configs, producer ids; and what brokers see of it.
- */
+/** Committed cluster metadata as a broker sees it, and the rules for configs and features. */
 @NullMarked
 package dev.tidemark.metadata;
 

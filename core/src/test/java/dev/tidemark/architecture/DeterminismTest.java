@@ -8,7 +8,6 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaCall;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
@@ -17,7 +16,7 @@ import com.tngtech.archunit.lang.ArchRule;
  * The core does the same for the same inputs: time, chance, threads, files and sockets reach it
  * through {@code dev.tidemark.env} alone, so that the simulator can supply its own.
  */
-@AnalyzeClasses(packages = "dev.tidemark", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "dev.tidemark", importOptions = CoreClasses.class)
 class DeterminismTest {
   private static final String WHY = "the simulator must be able to repeat a run from its seed";
 
@@ -105,9 +104,9 @@ class DeterminismTest {
           .and()
           .doNotHaveFullyQualifiedName("dev.tidemark.quorum.RaftSettings") // one entry
           .and()
-          .doNotHaveFullyQualifiedName("dev.tidemark.broker.settings.SettingsParser") // get
+          .doNotHaveFullyQualifiedName("dev.tidemark.config.ConfigParser") // get
           .and()
-          .doNotHaveFullyQualifiedName("dev.tidemark.broker.settings.ListenerProtocols") // contains
+          .doNotHaveFullyQualifiedName("dev.tidemark.config.ListenerProtocols") // contains
           .should()
           .callMethodWhere(
               target(owner(nameMatching("java\\.util\\.(Set|Map)")))

@@ -4,55 +4,78 @@ import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.util.Arrays;
+import java.util.stream.Stream;
 
 /** Which package of the core may use which: the table of docs/architecture.md. */
-@AnalyzeClasses(packages = "dev.tidemark", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "dev.tidemark", importOptions = CoreClasses.class)
 class ModuleTableTest {
+  private static final String ROOT = "dev.tidemark.";
+  private static final String BASE = "log replica replica.fetch quorum metadata";
+
+  /**
+   * What each package may use besides {@code env} and {@code protocol}. Only {@code node} may use
+   * everything.
+   */
+  private static final String TABLE =
+      """
+      env:
+      protocol:
+      log:
+      replica:        log
+      replica.fetch:  log replica
+      quorum:         log
+      metadata:       log quorum
+      controller:     log quorum metadata
+      group:          log replica metadata
+      transaction:    log replica metadata
+      config:         BASE
+      metrics:
+      network:        metrics
+      logdir:         BASE
+      membership:     BASE controller config network
+      replication:    BASE config membership
+      partition:      BASE logdir membership replication
+      maintenance:    BASE config logdir replication partition
+      api:            BASE controller config network logdir membership partition
+      api.produce:    BASE api network partition transaction
+      api.fetch:      BASE api network partition replication
+      api.group:      metadata api network group
+      api.cluster:    BASE api network controller
+      api.controller: BASE api network controller
+      api.admin:      BASE api network controller config logdir partition
+      """;
+
   @ArchTest
-  static void environmentKnowsNobody(JavaClasses classes) {
-    mayUse("env").check(classes);
+  static void eachPackageUsesOnlyWhatItsRowAllows(JavaClasses classes) {
+    rows()
+        .forEach(
+            row ->
+                noClasses()
+                    .that(resideInAPackage(row[0]))
+                    .should()
+                    .dependOnClassesThat(
+                        resideInAPackage("dev.tidemark..").and(not(resideInAnyPackage(row))))
+                    .check(classes));
   }
 
   @ArchTest
-  static void protocolKnowsTheEnvironment(JavaClasses classes) {
-    mayUse("protocol", "env").check(classes);
-  }
+  static final ArchRule EACH_PACKAGE_HAS_A_ROW =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage(ROOT + "node")
+          .should()
+          .resideOutsideOfPackages(rows().map(row -> row[0]).toArray(String[]::new));
 
   @ArchTest
-  static void logKnowsTheWireFormat(JavaClasses classes) {
-    mayUse("log", "env", "protocol").check(classes);
-  }
-
-  @ArchTest
-  static void replicaKnowsTheLog(JavaClasses classes) {
-    mayUse("replica", "env", "protocol", "log").check(classes);
-  }
-
-  @ArchTest
-  static void quorumKnowsTheLog(JavaClasses classes) {
-    mayUse("quorum", "env", "protocol", "log").check(classes);
-  }
-
-  @ArchTest
-  static void metadataKnowsTheQuorumAndTheLogsSettings(JavaClasses classes) {
-    mayUse("metadata", "env", "protocol", "log", "quorum").check(classes);
-  }
-
-  @ArchTest
-  static void groupKnowsReplicaAndMetadata(JavaClasses classes) {
-    mayUse("group", "env", "protocol", "log", "replica", "metadata").check(classes);
-  }
-
-  @ArchTest
-  static void transactionKnowsReplicaAndMetadata(JavaClasses classes) {
-    mayUse("transaction", "env", "protocol", "log", "replica", "metadata").check(classes);
-  }
+  static final ArchRule PACKAGES_HAVE_NO_CYCLES =
+      slices().matching(ROOT + "(**)").should().beFreeOfCycles();
 
   @ArchTest
   static final ArchRule CORE_KNOWS_NO_MODULE_AROUND_IT =
@@ -63,6 +86,7 @@ class ModuleTableTest {
               "dev.tidemark.server..",
               "dev.tidemark.cli..",
               "dev.tidemark.sim..",
+              "dev.tidemark.virtual..",
               "dev.tidemark.testkit..",
               "dev.tidemark.bench..");
 
@@ -86,7 +110,8 @@ class ModuleTableTest {
                           "metadata",
                           "group",
                           "transaction",
-                          "broker.settings"))))
+                          "controller",
+                          "config"))))
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(
@@ -96,16 +121,12 @@ class ModuleTableTest {
               "org.apache.kafka.controller..",
               "org.apache.kafka.storage.internals..");
 
-  private static ArchRule mayUse(String name, String... others) {
-    String[] allowed = new String[others.length + 1];
-    allowed[0] = name;
-    System.arraycopy(others, 0, allowed, 1, others.length);
-    return noClasses()
-        .that(resideInAPackage("dev.tidemark." + name + ".."))
-        .should()
-        .dependOnClassesThat(
-            resideInAPackage("dev.tidemark..").and(not(resideInAnyPackage(of(allowed)))))
-        .allowEmptyShould(true);
+  /** Each row is a package, followed by those that it may use. */
+  private static Stream<String[]> rows() {
+    return TABLE
+        .lines()
+        .map(line -> line.replace("BASE", BASE) + " env protocol")
+        .map(line -> Arrays.stream(line.split("[: ]+")).map(ROOT::concat).toArray(String[]::new));
   }
 
   private static String[] of(String... names) {

@@ -1,6 +1,6 @@
 package dev.tidemark.group;
 
-import dev.tidemark.metadata.FakeShard;
+import dev.tidemark.controller.FakeShard;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.tidemark.cli;
 
-import dev.tidemark.broker.folder.FolderRefused;
-import dev.tidemark.broker.settings.InvalidSetting;
+import dev.tidemark.config.InvalidConfigException;
+import dev.tidemark.logdir.LogDirRejectedException;
 import dev.tidemark.server.BindFailure;
 import dev.tidemark.server.BrokerProcess;
 import dev.tidemark.server.FormatOptions;
@@ -50,7 +50,7 @@ final class BrokerRun {
       BrokerRun run = new BrokerRun(ClusterStart.run(nodes, voters, deletedAtEnd), deletedAtEnd);
       run.takeOverSignals();
       return run;
-    } catch (InvalidSetting | FolderRefused | IllegalArgumentException e) {
+    } catch (InvalidConfigException | LogDirRejectedException | IllegalArgumentException e) {
       throw CommandFailure.failed(FailureText.of(e));
     } catch (IOException e) {
       throw isEnding(deletedAtEnd) ? interrupted(e) : failed(e, nodes.get(0).format() != null);

@@ -1,6 +1,6 @@
 package dev.tidemark.cli;
 
-import dev.tidemark.broker.folder.FolderIdentity;
+import dev.tidemark.logdir.LogDirIdentity;
 import dev.tidemark.server.FileFailure;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -74,7 +74,7 @@ final class DevCluster {
   private static void requireAll(int brokers, Path folder) throws CommandFailure {
     int before = 0;
     for (int id = 1; id <= MAX_BROKERS; id++) {
-      if (Files.exists(folder(folder, id).resolve(FolderIdentity.FILE))) {
+      if (Files.exists(folder(folder, id).resolve(LogDirIdentity.FILE))) {
         before = id;
       }
     }

@@ -1,6 +1,6 @@
 package dev.tidemark.cli;
 
-import dev.tidemark.broker.folder.FolderIdentity;
+import dev.tidemark.logdir.LogDirIdentity;
 import dev.tidemark.server.ServerLogging;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -70,7 +70,7 @@ final class DevRun {
     if (options.brokers() == 1 && !DevCluster.isIn(folder)) {
       return BrokerRun.start(settings(options.port(), folder), true, deletedAtEnd);
     }
-    if (Files.exists(folder.resolve(FolderIdentity.FILE))) {
+    if (Files.exists(folder.resolve(LogDirIdentity.FILE))) {
       throw CommandFailure.failed(
           "%s holds the data of one broker that is a cluster by itself: add --brokers 1 to go on with them, or choose another folder with --data-dir"
               .formatted(folder));

@@ -2,7 +2,7 @@ package dev.tidemark.cli;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.tidemark.broker.folder.FirstVoters;
+import dev.tidemark.logdir.InitialVoters;
 import dev.tidemark.quorum.QuorumAddress;
 import dev.tidemark.quorum.QuorumVoter;
 import dev.tidemark.server.FileFailure;
@@ -63,7 +63,7 @@ final class DevVoters {
 
   private static List<QuorumVoter> read(Path file) throws IOException, CommandFailure {
     try {
-      return FirstVoters.parse(LISTENER, Files.readString(file).strip()).voters();
+      return InitialVoters.parse(LISTENER, Files.readString(file).strip()).voters();
     } catch (IllegalArgumentException e) {
       throw CommandFailure.failed(file + " is damaged: " + e.getMessage());
     }

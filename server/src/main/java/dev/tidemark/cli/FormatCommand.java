@@ -1,7 +1,7 @@
 package dev.tidemark.cli;
 
-import dev.tidemark.broker.folder.FolderRefused;
-import dev.tidemark.broker.settings.InvalidSetting;
+import dev.tidemark.config.InvalidConfigException;
+import dev.tidemark.logdir.LogDirRejectedException;
 import dev.tidemark.server.BrokerProcess;
 import dev.tidemark.server.FormatOptions;
 import dev.tidemark.server.Formatted;
@@ -76,7 +76,10 @@ final class FormatCommand implements Callable<Integer> {
               + formatted.clusterId()
               + ".");
       return ExitCodes.OK;
-    } catch (InvalidSetting | FolderRefused | IllegalArgumentException | IOException e) {
+    } catch (InvalidConfigException
+        | LogDirRejectedException
+        | IllegalArgumentException
+        | IOException e) {
       throw CommandFailure.failed(FailureText.of(e));
     }
   }

@@ -1,6 +1,6 @@
 package dev.tidemark.cli;
 
-import dev.tidemark.broker.request.LostTailAccess;
+import dev.tidemark.partition.LostTailAccess;
 import dev.tidemark.protocol.LostTailField.Answer;
 import dev.tidemark.protocol.LostTailField.Call;
 import dev.tidemark.replica.LostTailEntry;

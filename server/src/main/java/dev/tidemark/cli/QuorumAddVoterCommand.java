@@ -1,7 +1,7 @@
 package dev.tidemark.cli;
 
-import dev.tidemark.broker.folder.FolderRefused;
-import dev.tidemark.broker.settings.InvalidSetting;
+import dev.tidemark.config.InvalidConfigException;
+import dev.tidemark.logdir.LogDirRejectedException;
 import dev.tidemark.server.LocalVoter;
 import java.io.IOException;
 import java.util.Optional;
@@ -64,7 +64,10 @@ final class QuorumAddVoterCommand extends VoterChangeCommand {
   private LocalVoter readLocal() throws CommandFailure {
     try {
       return LocalVoter.read(ServerRun.settings(options.toServerOptions()));
-    } catch (InvalidSetting | FolderRefused | IllegalArgumentException | IOException e) {
+    } catch (InvalidConfigException
+        | LogDirRejectedException
+        | IllegalArgumentException
+        | IOException e) {
       throw CommandFailure.failed(FailureText.of(e));
     }
   }

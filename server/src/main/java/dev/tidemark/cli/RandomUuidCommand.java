@@ -1,6 +1,6 @@
 package dev.tidemark.cli;
 
-import dev.tidemark.broker.folder.DataFolders;
+import dev.tidemark.logdir.LogDirectories;
 import dev.tidemark.server.SecureRandomness;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -17,6 +17,6 @@ final class RandomUuidCommand implements Callable<Integer> {
   }
 
   static String next() {
-    return DataFolders.newClusterId(new SecureRandomness());
+    return LogDirectories.newClusterId(new SecureRandomness());
   }
 }

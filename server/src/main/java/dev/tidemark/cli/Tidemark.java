@@ -1,6 +1,6 @@
 package dev.tidemark.cli;
 
-import dev.tidemark.broker.settings.NearestName;
+import dev.tidemark.config.NearestName;
 import dev.tidemark.server.ServerLogging;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package dev.tidemark.server;
 
-import dev.tidemark.broker.Broker;
+import dev.tidemark.node.Broker;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

@@ -2,17 +2,17 @@ package dev.tidemark.server;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.tidemark.broker.Broker;
-import dev.tidemark.broker.BrokerSettings;
-import dev.tidemark.broker.HeapBudget;
-import dev.tidemark.broker.NodeControls;
-import dev.tidemark.broker.NodeInsight;
-import dev.tidemark.broker.folder.DataFolders;
-import dev.tidemark.broker.folder.FolderIdentity;
-import dev.tidemark.broker.settings.HonouredSettings;
-import dev.tidemark.broker.settings.HostPort;
+import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.config.HeapBudget;
+import dev.tidemark.config.HostPort;
+import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.env.Directory;
+import dev.tidemark.logdir.LogDirIdentity;
+import dev.tidemark.logdir.LogDirectories;
 import dev.tidemark.metadata.MetadataNotApplied;
+import dev.tidemark.node.Broker;
+import dev.tidemark.node.NodeControls;
+import dev.tidemark.node.NodeInsight;
 import dev.tidemark.server.http.HttpEndpoint;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -58,7 +58,7 @@ public final class BrokerProcess {
   private final CountDownLatch fatalFailure = new CountDownLatch(1);
   private final BrokerOutcome startOutcome = new BrokerOutcome();
   private final BackgroundPool pool;
-  private final BrokerSettings settings;
+  private final BrokerConfig settings;
   private final NettyShard data;
   private final NettyShard control;
   private final ProcessProbe probe;
@@ -68,7 +68,7 @@ public final class BrokerProcess {
   private @Nullable NodeNetwork network;
   private String clusterId = "";
 
-  private BrokerProcess(BrokerSettings settings, Embedding embedding) {
+  private BrokerProcess(BrokerConfig settings, Embedding embedding) {
     this.settings = settings;
     this.embedding = embedding;
     this.files = new OpenFiles(embedding);
@@ -97,7 +97,7 @@ public final class BrokerProcess {
    * @param properties what server.properties says
    * @param format how empty data folders are formatted; null if they are refused
    * @throws IOException what the machine refused, in one line
-   * @throws dev.tidemark.broker.settings.InvalidSetting the first value that cannot be used
+   * @throws dev.tidemark.config.InvalidConfigException the first value that cannot be used
    */
   public static BrokerProcess start(Map<String, String> properties, @Nullable FormatOptions format)
       throws IOException, InterruptedException {
@@ -108,8 +108,8 @@ public final class BrokerProcess {
   public static BrokerProcess start(
       Map<String, String> properties, @Nullable FormatOptions format, Embedding embedding)
       throws IOException, InterruptedException {
-    BrokerSettings settings =
-        BrokerSettings.parse(properties, new HeapBudget(Runtime.getRuntime().maxMemory()));
+    BrokerConfig settings =
+        BrokerConfig.parse(properties, new HeapBudget(Runtime.getRuntime().maxMemory()));
     settings.warnings().forEach(LOG::warn);
     BrokerProcess process = new BrokerProcess(settings, embedding);
     try {
@@ -133,7 +133,7 @@ public final class BrokerProcess {
    */
   public static Formatted format(Map<String, String> properties, FormatOptions options)
       throws IOException {
-    BrokerSettings settings = BrokerSettings.parse(properties);
+    BrokerConfig settings = BrokerConfig.parse(properties);
     settings.warnings().forEach(LOG::warn);
     List<Directory> folders = folders(settings);
     List<FolderLock> locks = lock(folders);
@@ -146,7 +146,7 @@ public final class BrokerProcess {
     }
   }
 
-  private static List<Directory> folders(BrokerSettings settings) throws IOException {
+  private static List<Directory> folders(BrokerConfig settings) throws IOException {
     List<Directory> folders = new ArrayList<>();
     for (String dir : settings.logDirs()) {
       Directory folder = new FileDirectory(Path.of(dir));
@@ -178,10 +178,10 @@ public final class BrokerProcess {
         Version.current(),
         settings.nodeId(),
         String.join(", ", settings.logDirs()));
-    if (format != null && DataFolders.areUnformatted(folders)) {
+    if (format != null && LogDirectories.areUnformatted(folders)) {
       Formatted unused = NodeFormat.run(settings, folders, format);
     }
-    clusterId = FolderIdentity.read(folders.get(0)).map(FolderIdentity::clusterId).orElse("");
+    clusterId = LogDirIdentity.read(folders.get(0)).map(LogDirIdentity::clusterId).orElse("");
     if (embedding.equals(Embedding.NONE)) {
       NativeLibraries.chooseDirectory(folders);
       for (Directory folder : folders) {
@@ -226,7 +226,7 @@ public final class BrokerProcess {
       try {
         http = HttpEndpoint.open(address, probe);
       } catch (IOException | UnresolvedAddressException e) {
-        throw new BindFailure(HonouredSettings.TIDEMARK_HTTP_LISTENER.name(), address, e);
+        throw new BindFailure(SupportedConfigs.TIDEMARK_HTTP_LISTENER.name(), address, e);
       }
     }
   }

@@ -1,8 +1,8 @@
 package dev.tidemark.server;
 
-import dev.tidemark.broker.ClientMistakes;
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.Timers;
+import dev.tidemark.network.ClientErrorLogLimiter;
 import io.netty.buffer.ByteBuf;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -112,7 +112,7 @@ final class ConnectionAdmission {
   }
 
   private void reject(Connection connection, String limit) {
-    if (clients.mistakes().mayTell(ClientMistakes.Kind.CONNECTION_REFUSED)) {
+    if (clients.mistakes().mayTell(ClientErrorLogLimiter.Kind.CONNECTION_REFUSED)) {
       LOG.warn("Refused connection {}: {} is reached.", connection.id(), limit);
     }
     connection.close();

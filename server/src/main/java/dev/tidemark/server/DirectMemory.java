@@ -1,7 +1,7 @@
 package dev.tidemark.server;
 
-import dev.tidemark.broker.BrokerSettings;
-import dev.tidemark.broker.settings.HonouredSettings;
+import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.config.SupportedConfigs;
 import io.netty.util.internal.PlatformDependent;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,14 +13,14 @@ import java.util.List;
  * @param maxBytes the value of {@code -XX:MaxDirectMemorySize}
  */
 record DirectMemory(long maxBytes) {
-  private static final String QUEUED_KEY = HonouredSettings.QUEUED_MAX_REQUEST_BYTES.name();
+  private static final String QUEUED_KEY = SupportedConfigs.QUEUED_MAX_REQUEST_BYTES.name();
 
   static DirectMemory ofProcess() {
     return new DirectMemory(PlatformDependent.maxDirectMemory());
   }
 
   /** The share of clients' requests. */
-  long requestBytes(BrokerSettings settings) {
+  long requestBytes(BrokerConfig settings) {
     long configured = settings.queuedMaxRequestBytes();
     boolean explicit = settings.texts().containsKey(QUEUED_KEY);
     return explicit && configured > 0
@@ -44,19 +44,19 @@ record DirectMemory(long maxBytes) {
   }
 
   /** The largest request of a client. A follower needs room for a Fetch response as large. */
-  int largestRequestBytes(BrokerSettings settings) {
+  int largestRequestBytes(BrokerConfig settings) {
     long fits = maxBytes / 4 * 3 / largeFrames(settings);
     return (int) Math.min(settings.socketRequestMaxBytes(), fits);
   }
 
-  private static int largeFrames(BrokerSettings settings) {
+  private static int largeFrames(BrokerConfig settings) {
     return settings.cluster().isAlone() ? 1 : 2;
   }
 
   /** One line for each configured value that this memory cannot serve. */
-  List<String> warnings(BrokerSettings settings) {
+  List<String> warnings(BrokerConfig settings) {
     List<String> warnings = new ArrayList<>();
-    String key = HonouredSettings.SOCKET_REQUEST_MAX_BYTES.name();
+    String key = SupportedConfigs.SOCKET_REQUEST_MAX_BYTES.name();
     long configured = settings.socketRequestMaxBytes();
     int largest = largestRequestBytes(settings);
     if (largest < configured

@@ -1,7 +1,7 @@
 package dev.tidemark.server;
 
-import dev.tidemark.broker.folder.FolderIdentity;
 import dev.tidemark.env.Shard;
+import dev.tidemark.logdir.LogDirIdentity;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -64,7 +64,7 @@ final class DiskReserve {
   private Path grow() throws IOException {
     File volume = directory.toFile();
     long freeBytes = volume.getUsableSpace();
-    if (freeBytes < LOW_BYTES && Files.exists(directory.resolve(FolderIdentity.FILE))) {
+    if (freeBytes < LOW_BYTES && Files.exists(directory.resolve(LogDirIdentity.FILE))) {
       long missingBytes =
           Math.min(MAX_BYTES, volume.getTotalSpace() / VOLUME_FRACTION) - file.toFile().length();
       for (long left = Math.min(missingBytes, freeBytes - LEFT_FREE_BYTES);

@@ -1,9 +1,9 @@
 package dev.tidemark.server;
 
-import dev.tidemark.broker.BrokerSettings;
-import dev.tidemark.broker.folder.DataFolders;
-import dev.tidemark.broker.folder.FolderIdentity;
+import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.env.Directory;
+import dev.tidemark.logdir.LogDirIdentity;
+import dev.tidemark.logdir.LogDirectories;
 import dev.tidemark.quorum.QuorumAddress;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,14 +17,14 @@ public record LocalVoter(
 
   /** Reads it from server.properties and the first log directory; the node may be running. */
   public static LocalVoter read(Map<String, String> properties) throws IOException {
-    BrokerSettings settings = BrokerSettings.parse(properties);
+    BrokerConfig settings = BrokerConfig.parse(properties);
     if (settings.allListeners().controllers().isEmpty()) {
       throw new IllegalArgumentException(
           "node %d cannot vote: it needs the controller role and a controller listener"
               .formatted(settings.nodeId()));
     }
     Directory directory = new FileDirectory(Path.of(settings.logDirs().get(0)));
-    FolderIdentity identity = DataFolders.load(List.of(directory), settings.nodeId()).get(0);
+    LogDirIdentity identity = LogDirectories.load(List.of(directory), settings.nodeId()).get(0);
     QuorumAddress address = NodeFormat.ownAddress(settings);
     return new LocalVoter(
         identity.clusterId(),

@@ -1,7 +1,7 @@
 package dev.tidemark.server;
 
-import dev.tidemark.broker.folder.FolderIdentity;
 import dev.tidemark.env.Directory;
+import dev.tidemark.logdir.LogDirIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +45,7 @@ final class NativeLibraries {
   /** Each run unpacks under new names. An unformatted directory has to stay empty. */
   private static boolean recreate(Directory logDirectory) {
     try {
-      if (!logDirectory.exists(FolderIdentity.FILE)) {
+      if (!logDirectory.exists(LogDirIdentity.FILE)) {
         return false;
       }
       logDirectory.delete(DIRECTORY);

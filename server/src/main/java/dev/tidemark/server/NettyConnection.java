@@ -1,9 +1,9 @@
 package dev.tidemark.server;
 
-import dev.tidemark.broker.ClientMistakes;
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.FileSlice;
 import dev.tidemark.env.OutboundFrame;
+import dev.tidemark.network.ClientErrorLogLimiter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -391,7 +391,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
             ? "it announced a response of %d bytes, allowed are 0 to %d (-XX:MaxDirectMemorySize). Is the peer a node of this cluster?"
             : "it announced a request of %d bytes, allowed are 0 to %d (socket.request.max.bytes, capped by direct memory). Is the peer a Kafka client?";
     closeFor(
-        ClientMistakes.Kind.REQUEST_SIZE,
+        ClientErrorLogLimiter.Kind.REQUEST_SIZE,
         why.formatted(bytes, network.settings().maxRequestBytes()));
   }
 
@@ -448,19 +448,19 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
             ? "its request of %d bytes does not arrive".formatted(unfinished)
             : "its requests wait behind each other";
     closeFor(
-        ClientMistakes.Kind.MEMORY_HELD,
+        ClientErrorLogLimiter.Kind.MEMORY_HELD,
         what + " while others wait for the memory (queued.max.request.bytes)");
   }
 
   void endForNotReading() {
     closeFor(
-        ClientMistakes.Kind.ANSWERS_NOT_READ,
+        ClientErrorLogLimiter.Kind.ANSWERS_NOT_READ,
         "it does not read its answers, and too many answers wait in memory");
   }
 
   // ---- the end
 
-  private void closeFor(ClientMistakes.Kind kind, String why) {
+  private void closeFor(ClientErrorLogLimiter.Kind kind, String why) {
     if (!closing && network.mistakes().mayTell(kind)) {
       LOG.warn("Closing connection {}: {}", id, why);
     }

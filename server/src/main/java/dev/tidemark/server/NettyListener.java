@@ -1,7 +1,7 @@
 package dev.tidemark.server;
 
-import dev.tidemark.broker.metrics.MetricVisitor;
 import dev.tidemark.env.Connection;
+import dev.tidemark.metrics.MetricVisitor;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;

@@ -1,6 +1,6 @@
 package dev.tidemark.server;
 
-import dev.tidemark.broker.BrokerSettings;
+import dev.tidemark.config.BrokerConfig;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.LinkedHashMap;
@@ -47,7 +47,7 @@ public record NetworkSettings(
   }
 
   /** What server.properties says. */
-  static NetworkSettings of(BrokerSettings settings) {
+  static NetworkSettings of(BrokerConfig settings) {
     DirectMemory memory = DirectMemory.ofProcess();
     return new NetworkSettings(
         settings.socketSendBufferBytes(),

@@ -1,13 +1,13 @@
 package dev.tidemark.server;
 
-import dev.tidemark.broker.BrokerSettings;
-import dev.tidemark.broker.ClusterSettings;
-import dev.tidemark.broker.folder.DataFolders;
-import dev.tidemark.broker.folder.FirstVoters;
-import dev.tidemark.broker.folder.FolderIdentity;
-import dev.tidemark.broker.settings.ListenerAddress;
+import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.config.ClusterConfig;
+import dev.tidemark.config.ListenerAddress;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Randomness;
+import dev.tidemark.logdir.InitialVoters;
+import dev.tidemark.logdir.LogDirIdentity;
+import dev.tidemark.logdir.LogDirectories;
 import dev.tidemark.quorum.QuorumAddress;
 import dev.tidemark.quorum.QuorumBootstrap;
 import dev.tidemark.quorum.QuorumVoter;
@@ -23,11 +23,11 @@ final class NodeFormat {
           + QuorumBootstrap.SEE_RUNBOOK
           + "); for a new cluster, --initial-controllers ID@HOST:PORT:DIRECTORY_ID,... or --standalone";
 
-  private final BrokerSettings settings;
-  private final ClusterSettings cluster;
+  private final BrokerConfig settings;
+  private final ClusterConfig cluster;
   private final FormatOptions options;
 
-  private NodeFormat(BrokerSettings settings, FormatOptions options) {
+  private NodeFormat(BrokerConfig settings, FormatOptions options) {
     this.settings = settings;
     this.cluster = settings.cluster();
     this.options = options;
@@ -38,20 +38,20 @@ final class NodeFormat {
    *
    * @throws IllegalArgumentException when options and settings do not fit, in one line
    */
-  static Formatted run(BrokerSettings settings, List<Directory> folders, FormatOptions options)
+  static Formatted run(BrokerConfig settings, List<Directory> folders, FormatOptions options)
       throws IOException {
     return new NodeFormat(settings, options).run(folders);
   }
 
   private Formatted run(List<Directory> folders) throws IOException {
-    FirstVoters voters = voters();
+    InitialVoters voters = voters();
     Randomness randomness = new SecureRandomness();
     String id = options.clusterId();
     boolean already = true;
     List<String> paths = new ArrayList<>();
     for (Directory folder : folders) {
       paths.add(folder.path());
-      FolderIdentity identity = FolderIdentity.read(folder).orElse(null);
+      LogDirIdentity identity = LogDirIdentity.read(folder).orElse(null);
       if (identity == null) {
         already = false;
       } else if (id == null) {
@@ -60,29 +60,29 @@ final class NodeFormat {
     }
     if (id == null) {
       requireNewCluster(voters);
-      id = DataFolders.newClusterId(randomness);
-    } else if (voters instanceof FirstVoters.Itself self
-        && DataFolders.areUnformatted(folders.subList(0, 1))) {
+      id = LogDirectories.newClusterId(randomness);
+    } else if (voters instanceof InitialVoters.Itself self
+        && LogDirectories.areUnformatted(folders.subList(0, 1))) {
       StandaloneFormatCheck.run(
           id,
           cluster.bootstrapServers().stream()
               .filter(server -> !server.equals(self.address()))
               .toList());
     }
-    DataFolders.format(folders, id, settings.nodeId(), voters, randomness, SystemClock.INSTANCE);
+    LogDirectories.format(folders, id, settings.nodeId(), voters, randomness, SystemClock.INSTANCE);
     return new Formatted(id, List.copyOf(paths), already);
   }
 
   /** An id of its own would keep the node out of the cluster it is meant for. */
-  private static void requireNewCluster(FirstVoters voters) {
-    if (voters instanceof FirstVoters.Unknown
-        || (voters instanceof FirstVoters.Listed list && list.voters().size() > 1)) {
+  private static void requireNewCluster(InitialVoters voters) {
+    if (voters instanceof InitialVoters.Unknown
+        || (voters instanceof InitialVoters.Listed list && list.voters().size() > 1)) {
       throw new IllegalArgumentException(
           "a node of a cluster of several needs --cluster-id, the same on each of them; 'tidemark random-uuid' makes one");
     }
   }
 
-  private FirstVoters voters() {
+  private InitialVoters voters() {
     if (options.voters() == FormatOptions.Voters.DEFAULT) {
       return byDefault();
     }
@@ -93,7 +93,7 @@ final class NodeFormat {
     }
     if (cluster.isAlone()) {
       if (options.voters() == FormatOptions.Voters.STANDALONE) {
-        return new FirstVoters.Alone(settings.texts());
+        return new InitialVoters.Alone(settings.texts());
       }
       throw new IllegalArgumentException(
           "node %d has no controller listener, so it is a cluster of its own: name one in controller.listener.names and listeners"
@@ -106,16 +106,16 @@ final class NodeFormat {
     return switch (options.voters()) {
       case STANDALONE -> itself();
       case LISTED -> listed();
-      case NONE, DEFAULT -> new FirstVoters.Unknown();
+      case NONE, DEFAULT -> new InitialVoters.Unknown();
     };
   }
 
-  private FirstVoters byDefault() {
+  private InitialVoters byDefault() {
     if (cluster.isAlone()) {
-      return new FirstVoters.Alone(settings.texts());
+      return new InitialVoters.Alone(settings.texts());
     }
     if (!cluster.isController() || !cluster.staticVoters().isEmpty()) {
-      return new FirstVoters.Unknown();
+      return new InitialVoters.Unknown();
     }
     List<QuorumAddress> servers = cluster.bootstrapServers();
     if (servers.isEmpty() || servers.equals(List.of(ownAddress(settings)))) {
@@ -124,13 +124,13 @@ final class NodeFormat {
     throw new IllegalArgumentException(CHOICE);
   }
 
-  private FirstVoters itself() {
-    return new FirstVoters.Itself(cluster.controllerListener(), ownAddress(settings));
+  private InitialVoters itself() {
+    return new InitialVoters.Itself(cluster.controllerListener(), ownAddress(settings));
   }
 
-  private FirstVoters listed() {
-    FirstVoters.Listed list =
-        FirstVoters.parse(cluster.controllerListener(), options.initialControllers());
+  private InitialVoters listed() {
+    InitialVoters.Listed list =
+        InitialVoters.parse(cluster.controllerListener(), options.initialControllers());
     QuorumVoter self =
         list.voters().stream()
             .filter(voter -> voter.nodeId() == settings.nodeId())
@@ -148,7 +148,7 @@ final class NodeFormat {
     }
   }
 
-  static QuorumAddress ownAddress(BrokerSettings settings) {
+  static QuorumAddress ownAddress(BrokerConfig settings) {
     ListenerAddress told = settings.allListeners().advertisedControllers().get(0);
     String host = told.host().isEmpty() ? HostName.ofThisMachine() : told.host();
     if (told.port() == 0) {

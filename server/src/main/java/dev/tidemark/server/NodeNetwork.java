@@ -1,13 +1,13 @@
 package dev.tidemark.server;
 
-import dev.tidemark.broker.Broker;
-import dev.tidemark.broker.BrokerSettings;
-import dev.tidemark.broker.NodeDialers;
-import dev.tidemark.broker.settings.ListenerAddress;
+import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.config.ListenerAddress;
+import dev.tidemark.controller.BrokerIncarnation;
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.ConnectionBounds;
 import dev.tidemark.env.Dialer;
-import dev.tidemark.metadata.BrokerIncarnation;
+import dev.tidemark.node.Broker;
+import dev.tidemark.node.NodeDialers;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 final class NodeNetwork {
   private static final Logger LOG = LoggerFactory.getLogger(NodeNetwork.class);
 
-  private final BrokerSettings settings;
+  private final BrokerConfig settings;
   private final NettyShard data;
   private final NettyShard control;
   private final Embedding embedding;
@@ -37,7 +37,7 @@ final class NodeNetwork {
   private final List<InetSocketAddress> addresses = new ArrayList<>();
   private final List<InetSocketAddress> controllerAddresses = new ArrayList<>();
 
-  NodeNetwork(BrokerSettings settings, NettyShard data, NettyShard control, Embedding embedding) {
+  NodeNetwork(BrokerConfig settings, NettyShard data, NettyShard control, Embedding embedding) {
     this.embedding = embedding;
     this.settings = settings;
     this.data = data;

@@ -1,9 +1,9 @@
 package dev.tidemark.server;
 
-import dev.tidemark.broker.ControllerMetrics;
-import dev.tidemark.broker.NodeMetrics;
-import dev.tidemark.broker.metrics.MetricVisitor;
 import dev.tidemark.env.Shard;
+import dev.tidemark.metrics.MetricVisitor;
+import dev.tidemark.node.ControllerMetrics;
+import dev.tidemark.node.NodeMetrics;
 import dev.tidemark.server.http.BrokerProbe;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.tidemark.server;
 
-import dev.tidemark.broker.settings.EditedText;
+import dev.tidemark.config.EditedText;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;

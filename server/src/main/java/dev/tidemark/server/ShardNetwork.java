@@ -1,7 +1,7 @@
 package dev.tidemark.server;
 
-import dev.tidemark.broker.ClientMistakes;
-import dev.tidemark.broker.metrics.MetricVisitor;
+import dev.tidemark.metrics.MetricVisitor;
+import dev.tidemark.network.ClientErrorLogLimiter;
 import io.netty.buffer.ByteBuf;
 
 /**
@@ -11,7 +11,7 @@ import io.netty.buffer.ByteBuf;
 public final class ShardNetwork {
   private final NettyShard shard;
   private final NetworkSettings settings;
-  private final ClientMistakes mistakes;
+  private final ClientErrorLogLimiter mistakes;
   private final ConnectionLimits connections;
   private final FrameMemory memory;
   private final UnsentAnswers unsent;
@@ -30,7 +30,7 @@ public final class ShardNetwork {
       NettyShard shard, NetworkSettings settings, FrameMemory memory, UnsentAnswers unsent) {
     this.shard = shard;
     this.settings = settings;
-    this.mistakes = new ClientMistakes(shard.clock(), shard.timers());
+    this.mistakes = new ClientErrorLogLimiter(shard.clock(), shard.timers());
     this.connections =
         new ConnectionLimits(
             settings.maxConnections(),
@@ -61,7 +61,7 @@ public final class ShardNetwork {
     return settings;
   }
 
-  ClientMistakes mistakes() {
+  ClientErrorLogLimiter mistakes() {
     return mistakes;
   }
 

@@ -1,7 +1,7 @@
 package dev.tidemark.server;
 
-import dev.tidemark.broker.folder.FolderIdentity;
 import dev.tidemark.env.Directory;
+import dev.tidemark.logdir.LogDirIdentity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ final class UsableFolders {
       try {
         folder.create();
         locks.add(FolderLock.take(Path.of(folder.path())));
-        FolderIdentity.read(folder);
+        LogDirIdentity.read(folder);
         usable.add(folder);
       } catch (FileFailure e) {
         if (usable.isEmpty()) {

@@ -2,8 +2,8 @@ package dev.tidemark.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.broker.ClientMistakes;
 import dev.tidemark.differential.ScriptFrames;
+import dev.tidemark.network.ClientErrorLogLimiter;
 import dev.tidemark.server.BrokerProcess;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -71,7 +71,7 @@ class FrameFuzzTest {
       assertThat(log.closings())
           .as("lines about closed connections in %d s, seed %d", seconds, SEED)
           .isPositive()
-          .isLessThan((int) (seconds / 10 + 2) * 2 * ClientMistakes.MAX_LINES);
+          .isLessThan((int) (seconds / 10 + 2) * 2 * ClientErrorLogLimiter.MAX_LINES);
     }
   }
 

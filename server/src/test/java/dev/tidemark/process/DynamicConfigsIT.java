@@ -71,7 +71,7 @@ class DynamicConfigsIT {
   void theLevelsOfLoggersAndTheQuorumAreAskedForWithKafkasTools() throws Exception {
     try (BrokerUnderTest broker = BrokerUnderTest.start(Installation.get().newFolder("data"));
         Admin admin = admin(broker)) {
-      String logger = "dev.tidemark.broker.HostedLogs";
+      String logger = "dev.tidemark.partition.HostedLogs";
       config(broker, "--alter", "--add-config", logger + "=DEBUG");
       assertThat(get(admin, LOGGERS, logger).value()).isEqualTo("DEBUG");
       assertThat(config(broker, "--describe").out()).contains(logger + "=DEBUG", "root=WARN");

@@ -3,7 +3,7 @@ package dev.tidemark.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.tidemark.broker.settings.HostPort;
+import dev.tidemark.config.HostPort;
 import dev.tidemark.server.LoneCall;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

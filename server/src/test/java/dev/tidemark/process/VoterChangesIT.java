@@ -2,7 +2,7 @@ package dev.tidemark.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.broker.folder.FolderIdentity;
+import dev.tidemark.logdir.LogDirIdentity;
 import dev.tidemark.server.FileDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -81,7 +81,7 @@ class VoterChangesIT {
   }
 
   private static String directoryId(NodeUnderTest node) throws IOException {
-    return FolderIdentity.read(new FileDirectory(node.dataFolder()))
+    return LogDirIdentity.read(new FileDirectory(node.dataFolder()))
         .orElseThrow()
         .directoryId()
         .toString();

@@ -3,7 +3,7 @@ package dev.tidemark.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.tidemark.broker.BrokerSettings;
+import dev.tidemark.config.BrokerConfig;
 import java.net.InetAddress;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -13,7 +13,7 @@ class NetworkSettingsTest {
   void eachKeyIsTheLimitThatItNames() throws Exception {
     NetworkSettings settings =
         NetworkSettings.of(
-            BrokerSettings.parse(
+            BrokerConfig.parse(
                 Map.of(
                     "socket.send.buffer.bytes", "1001",
                     "socket.receive.buffer.bytes", "1002",
@@ -41,14 +41,14 @@ class NetworkSettingsTest {
   @Test
   void memoryForRequestsIsBoundedAlsoWhereNoBoundIsAsked() {
     NetworkSettings settings =
-        NetworkSettings.of(BrokerSettings.parse(Map.of("queued.max.request.bytes", "-1")));
+        NetworkSettings.of(BrokerConfig.parse(Map.of("queued.max.request.bytes", "-1")));
     assertThat(settings.maxQueuedBytes()).isBetween(1L, NetworkSettings.DEFAULT_MAX_QUEUED_BYTES);
   }
 
   @Test
   void aHostThatNobodyKnowsIsNamed() {
-    BrokerSettings settings =
-        BrokerSettings.parse(Map.of("max.connections.per.ip.overrides", "no.such.host.invalid:1"));
+    BrokerConfig settings =
+        BrokerConfig.parse(Map.of("max.connections.per.ip.overrides", "no.such.host.invalid:1"));
     assertThatThrownBy(() -> NetworkSettings.of(settings))
         .hasMessageContaining("max.connections.per.ip.overrides")
         .hasMessageContaining("no.such.host.invalid");
@@ -56,7 +56,7 @@ class NetworkSettingsTest {
 
   @Test
   void aRequestSizeBeyondDirectMemoryIsReportedWithTheSizeThatServesIt() {
-    BrokerSettings settings = BrokerSettings.parse(Map.of("socket.request.max.bytes", "524288000"));
+    BrokerConfig settings = BrokerConfig.parse(Map.of("socket.request.max.bytes", "524288000"));
     DirectMemory small = new DirectMemory(256 << 20);
 
     assertThat(small.largestRequestBytes(settings)).isEqualTo(192 << 20);
@@ -73,11 +73,11 @@ class NetworkSettingsTest {
   @Test
   void defaultsShrinkWithDirectMemoryAndOnlyExplicitValuesAreReported() {
     DirectMemory small = new DirectMemory(64 << 20);
-    BrokerSettings defaults = BrokerSettings.parse(Map.of());
+    BrokerConfig defaults = BrokerConfig.parse(Map.of());
 
     assertThat(small.requestBytes(defaults)).isEqualTo(16 << 20);
     assertThat(small.warnings(defaults)).isEmpty();
-    assertThat(small.warnings(BrokerSettings.parse(Map.of("queued.max.request.bytes", "99999999"))))
+    assertThat(small.warnings(BrokerConfig.parse(Map.of("queued.max.request.bytes", "99999999"))))
         .singleElement()
         .asString()
         .contains("queued.max.request.bytes=99999999");

@@ -1,7 +1,6 @@
 package dev.tidemark.server;
 
-import dev.tidemark.broker.replication.ClusterReplication;
-import dev.tidemark.broker.replication.ReplicationSettings;
+import dev.tidemark.config.ReplicationConfig;
 import dev.tidemark.env.Directory;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogOpening;
@@ -15,6 +14,7 @@ import dev.tidemark.replica.LagRule;
 import dev.tidemark.replica.fetch.FetcherSettings;
 import dev.tidemark.replica.fetch.QuotaWindow;
 import dev.tidemark.replica.fetch.ServingSettings;
+import dev.tidemark.replication.ClusterReplication;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -71,7 +71,7 @@ public final class OutsideFollower implements AutoCloseable {
               throw new IllegalStateException("a follower asks no controller: " + api);
             },
             () -> -1,
-            new ReplicationSettings(
+            new ReplicationConfig(
                 LISTENER,
                 new FetcherSettings(100, 1, fetchBytes, fetchBytes, 50, 10_000),
                 ServingSettings.defaults(),

@@ -2,15 +2,20 @@ package dev.tidemark.sim;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.tidemark.broker.Broker;
-import dev.tidemark.broker.BrokerSettings;
-import dev.tidemark.broker.NodeControls;
-import dev.tidemark.broker.NodeDialers;
-import dev.tidemark.broker.NodeInsight;
-import dev.tidemark.broker.folder.DataFolders;
-import dev.tidemark.broker.folder.FirstVoters;
+import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.controller.BrokerIncarnation;
 import dev.tidemark.env.Directory;
-import dev.tidemark.metadata.BrokerIncarnation;
+import dev.tidemark.logdir.InitialVoters;
+import dev.tidemark.logdir.LogDirectories;
+import dev.tidemark.node.Broker;
+import dev.tidemark.node.NodeControls;
+import dev.tidemark.node.NodeDialers;
+import dev.tidemark.node.NodeInsight;
+import dev.tidemark.virtual.SeededRandomness;
+import dev.tidemark.virtual.SimNode;
+import dev.tidemark.virtual.SimShard;
+import dev.tidemark.virtual.VirtualDialer;
+import dev.tidemark.virtual.VirtualNetwork;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -35,7 +40,7 @@ public final class ClusterNode {
   private final String roles;
   private final SimNode machine;
   private final VirtualNetwork network;
-  private final FirstVoters voters;
+  private final InitialVoters voters;
   private final Map<String, String> properties = new TreeMap<>();
   private final List<String> failures = new ArrayList<>();
   private NodeWatch watch = NodeWatch.NONE;
@@ -63,7 +68,7 @@ public final class ClusterNode {
       VirtualNetwork network,
       String roles,
       List<Integer> controllers,
-      FirstVoters voters,
+      InitialVoters voters,
       Map<String, String> more)
       throws IOException {
     this.id = id;
@@ -88,12 +93,12 @@ public final class ClusterNode {
         String.join(
             ",", controllers.stream().map(one -> "n" + one + ":" + CONTROLLER_PORT).toList()));
     properties.putAll(more);
-    this.voters = roles.contains("controller") ? voters : new FirstVoters.Unknown();
+    this.voters = roles.contains("controller") ? voters : new InitialVoters.Unknown();
     format();
   }
 
   private void format() throws IOException {
-    DataFolders.format(
+    LogDirectories.format(
         List.of(folder()),
         CLUSTER,
         id,
@@ -162,7 +167,7 @@ public final class ClusterNode {
     running = true;
     SimShard data = machine.newShard("shard-0");
     SimShard control = machine.newShard("control");
-    BrokerSettings settings = BrokerSettings.parse(properties);
+    BrokerConfig settings = BrokerConfig.parse(properties);
     Broker started =
         new Broker(
             settings,

@@ -1,9 +1,16 @@
 package dev.tidemark.sim;
 
-import dev.tidemark.broker.folder.FirstVoters;
+import dev.tidemark.logdir.InitialVoters;
 import dev.tidemark.protocol.PeerConnection;
 import dev.tidemark.quorum.QuorumAddress;
 import dev.tidemark.quorum.QuorumVoter;
+import dev.tidemark.virtual.Scheduler;
+import dev.tidemark.virtual.SeededRandomness;
+import dev.tidemark.virtual.SimNode;
+import dev.tidemark.virtual.SimShard;
+import dev.tidemark.virtual.Trace;
+import dev.tidemark.virtual.VirtualDialer;
+import dev.tidemark.virtual.VirtualNetwork;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -84,7 +91,7 @@ public final class SimulatedCluster {
               network,
               roles.get(id - 1),
               controllers,
-              new FirstVoters.Listed("CONTROLLER", voters),
+              new InitialVoters.Listed("CONTROLLER", voters),
               more.get(id - 1)));
     }
     return this;

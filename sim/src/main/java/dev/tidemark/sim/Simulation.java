@@ -10,6 +10,8 @@ import dev.tidemark.sim.fault.FaultKind;
 import dev.tidemark.sim.fault.FaultMix;
 import dev.tidemark.sim.fault.FaultShape;
 import dev.tidemark.sim.load.Workload;
+import dev.tidemark.virtual.Scheduler;
+import dev.tidemark.virtual.SeededRandomness;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

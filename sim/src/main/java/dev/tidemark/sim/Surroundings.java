@@ -1,5 +1,7 @@
 package dev.tidemark.sim;
 
+import dev.tidemark.virtual.NodeClock;
+import dev.tidemark.virtual.SeededRandomness;
 import java.util.Map;
 
 /**

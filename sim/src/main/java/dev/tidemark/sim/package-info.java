@@ -1,4 +1,4 @@
-/** The virtual environment: clock, timers, randomness and disk under a seed. */
+/** The simulator: runs a cluster of brokers in the virtual environment. */
 @NullMarked
 package dev.tidemark.sim;
 

@@ -7,6 +7,7 @@ import dev.tidemark.sim.load.LeaderWatch;
 import dev.tidemark.sim.stage.ReplicaStage;
 import dev.tidemark.sim.stage.StagePlan;
 import dev.tidemark.sim.stage.Write;
+import dev.tidemark.virtual.NodeClock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -2,6 +2,8 @@ package dev.tidemark.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.virtual.OtherProcess;
+import dev.tidemark.virtual.SimNode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.tidemark.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.broker.folder.DataFolders;
-import dev.tidemark.broker.folder.FirstVoters;
+import dev.tidemark.logdir.InitialVoters;
+import dev.tidemark.logdir.LogDirectories;
 import dev.tidemark.quorum.QuorumAddress;
 import dev.tidemark.quorum.QuorumVoter;
 import java.io.IOException;
@@ -19,9 +19,9 @@ import org.junit.jupiter.api.Test;
 class ConfiguredVotersTest {
   private final SimulatedCluster cluster = new SimulatedCluster(1, null);
 
-  private void reformat(ClusterNode node, FirstVoters voters) throws IOException {
+  private void reformat(ClusterNode node, InitialVoters voters) throws IOException {
     node.machine().disk().replace();
-    DataFolders.format(
+    LogDirectories.format(
         List.of(node.folder()),
         ClusterNode.CLUSTER,
         node.id(),
@@ -40,7 +40,7 @@ class ConfiguredVotersTest {
             "controller.quorum.voters",
             "1@n1:9093,2@n2:9093,3@n3:9093"));
     for (ClusterNode node : cluster.all()) {
-      reformat(node, new FirstVoters.Unknown());
+      reformat(node, new InitialVoters.Unknown());
     }
     List.of(1, 2, 4).forEach(id -> cluster.node(id).start());
     cluster.awaitReady();
@@ -49,7 +49,7 @@ class ConfiguredVotersTest {
     cluster.scheduler.runForMs(5_000);
 
     cluster.all().forEach(ClusterNode::kill);
-    reformat(cluster.node(3), new FirstVoters.Unknown());
+    reformat(cluster.node(3), new InitialVoters.Unknown());
     List.of(2, 3, 4).forEach(id -> cluster.node(id).start());
     cluster.scheduler.runForMs(20_000);
     assertThat(cluster.node(4).isReady()).as("the empty disk has no vote").isFalse();
@@ -69,7 +69,7 @@ class ConfiguredVotersTest {
             .mapToObj(id -> new QuorumVoter(id, new Uuid(7, id), new QuorumAddress("n" + id, 7000)))
             .toList();
     for (ClusterNode node : cluster.all()) {
-      reformat(node, new FirstVoters.Listed("CONTROLLER", stored));
+      reformat(node, new InitialVoters.Listed("CONTROLLER", stored));
       node.start();
     }
     cluster.scheduler.runForMs(9_000);

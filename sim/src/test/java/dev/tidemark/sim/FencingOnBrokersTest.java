@@ -118,7 +118,7 @@ class FencingOnBrokersTest {
     stage.cluster.network.tap(
         frame -> {
           if (frame.from().equals("n2") && frame.to().equals("n1") && frame.asks(ApiKeys.FETCH)) {
-            fetches.add(frame.request());
+            fetches.add(ReceivedRequest.parse(frame.payload()));
           }
         });
     stage.cluster.network.resetBetween("n1", "n2");

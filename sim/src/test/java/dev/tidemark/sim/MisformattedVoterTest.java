@@ -2,8 +2,8 @@ package dev.tidemark.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.broker.folder.DataFolders;
-import dev.tidemark.broker.folder.FirstVoters;
+import dev.tidemark.logdir.InitialVoters;
+import dev.tidemark.logdir.LogDirectories;
 import dev.tidemark.quorum.QuorumAddress;
 import dev.tidemark.quorum.QuorumVoter;
 import dev.tidemark.sim.check.ReplicaLog;
@@ -31,11 +31,11 @@ class MisformattedVoterTest {
     cluster.scheduler.runForMs(30_000);
   }
 
-  private void reformat(int id, FirstVoters voters) throws IOException {
+  private void reformat(int id, InitialVoters voters) throws IOException {
     ClusterNode node = cluster.node(id);
     node.kill();
     node.machine().disk().replace();
-    DataFolders.format(
+    LogDirectories.format(
         List.of(node.folder()),
         ClusterNode.CLUSTER,
         id,
@@ -67,7 +67,7 @@ class MisformattedVoterTest {
   void aStandaloneVoterWithAHigherEpochIsIgnoredAndStops() throws IOException {
     cluster.node(1).kill();
     cluster.node(2).kill();
-    reformat(3, new FirstVoters.Itself("CONTROLLER", address(3)));
+    reformat(3, new InitialVoters.Itself("CONTROLLER", address(3)));
     restartRepeatedly(3);
 
     cluster.node(1).start();
@@ -99,8 +99,8 @@ class MisformattedVoterTest {
         IntStream.rangeClosed(1, 3)
             .mapToObj(id -> new QuorumVoter(id, new Uuid(77, id), address(id)))
             .toList();
-    reformat(2, new FirstVoters.Listed("CONTROLLER", voters));
-    reformat(3, new FirstVoters.Listed("CONTROLLER", voters));
+    reformat(2, new InitialVoters.Listed("CONTROLLER", voters));
+    reformat(3, new InitialVoters.Listed("CONTROLLER", voters));
     restartRepeatedly(2, 3);
 
     if (restarted) {

@@ -2,8 +2,8 @@ package dev.tidemark.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.broker.NodeMetrics;
-import dev.tidemark.broker.metrics.MetricVisitor;
+import dev.tidemark.metrics.MetricVisitor;
+import dev.tidemark.node.NodeMetrics;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.HashMap;

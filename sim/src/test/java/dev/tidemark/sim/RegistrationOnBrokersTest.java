@@ -24,7 +24,7 @@ class RegistrationOnBrokersTest {
     stage.cluster.network.tap(
         frame -> {
           if (frame.asks(ApiKeys.BROKER_REGISTRATION)) {
-            sent.add(frame.request());
+            sent.add(ReceivedRequest.parse(frame.payload()));
           }
         });
     for (int run = 0; run < 2; run++) {

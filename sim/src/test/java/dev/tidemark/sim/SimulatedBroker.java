@@ -1,10 +1,14 @@
 package dev.tidemark.sim;
 
-import dev.tidemark.broker.Broker;
-import dev.tidemark.broker.BrokerSettings;
-import dev.tidemark.broker.folder.DataFolders;
+import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.controller.BrokerIncarnation;
 import dev.tidemark.env.Directory;
-import dev.tidemark.metadata.BrokerIncarnation;
+import dev.tidemark.logdir.LogDirectories;
+import dev.tidemark.node.Broker;
+import dev.tidemark.virtual.SeededRandomness;
+import dev.tidemark.virtual.SimNode;
+import dev.tidemark.virtual.SimShard;
+import dev.tidemark.virtual.VirtualNetwork;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +38,7 @@ final class SimulatedBroker {
     this.properties = new TreeMap<>(settings);
     properties.put("node.id", "1");
     properties.put("log.dirs", "data");
-    DataFolders.format(
+    LogDirectories.format(
         List.of(folder()), "cluster", 1, new SeededRandomness(1).fork(node.host()), node.clock());
   }
 
@@ -46,7 +50,7 @@ final class SimulatedBroker {
     ready = false;
     SimShard data = node.newShard("shard-0");
     SimShard control = node.newShard("control");
-    BrokerSettings settings = BrokerSettings.parse(properties);
+    BrokerConfig settings = BrokerConfig.parse(properties);
     Broker broker =
         new Broker(
             settings, data, control, List.of(folder()), failures::add, "boot " + powerLosses);

@@ -3,6 +3,7 @@ package dev.tidemark.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.sim.fault.FaultKind;
+import dev.tidemark.virtual.OtherProcess;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;

@@ -2,6 +2,10 @@ package dev.tidemark.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.virtual.Scheduler;
+import dev.tidemark.virtual.SimNode;
+import dev.tidemark.virtual.Trace;
+import dev.tidemark.virtual.VirtualNetwork;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.tidemark.server.http;
 
-import dev.tidemark.broker.metrics.MetricVisitor;
+import dev.tidemark.metrics.MetricVisitor;
 import java.util.Optional;
 
 /** What the HTTP endpoint asks the broker's process. Called on the endpoint's own threads. */

@@ -3,7 +3,7 @@ package dev.tidemark.server.http;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.broker.metrics.MetricVisitor;
+import dev.tidemark.metrics.MetricVisitor;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,6 +1,6 @@
 package dev.tidemark.sim.check;
 
-import dev.tidemark.broker.NodeInsight;
+import dev.tidemark.node.NodeInsight;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.sim.SimulatedCluster;
 import java.util.Arrays;

@@ -4,7 +4,7 @@ import dev.tidemark.env.Directory;
 import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.protocol.BatchHeader;
-import dev.tidemark.sim.VirtualDisk;
+import dev.tidemark.virtual.VirtualDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.tidemark.sim.check;
 
-import dev.tidemark.broker.NodeInsight;
 import dev.tidemark.env.Directory;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.node.NodeInsight;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.LostTailEntry;
 import dev.tidemark.sim.ClusterNode;

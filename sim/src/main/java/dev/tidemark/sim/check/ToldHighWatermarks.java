@@ -1,12 +1,12 @@
 package dev.tidemark.sim.check;
 
-import dev.tidemark.broker.NodeInsight;
 import dev.tidemark.log.LogId;
+import dev.tidemark.node.NodeInsight;
 import dev.tidemark.protocol.ReceivedRequest;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.sim.ClusterNode;
-import dev.tidemark.sim.SentFrame;
+import dev.tidemark.virtual.SentFrame;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -49,7 +49,7 @@ public final class ToldHighWatermarks implements Consumer<SentFrame> {
     } else if (leader != null
         && frame.asks(ApiKeys.FETCH)
         && frame.listenerName().equals("PLAINTEXT")) {
-      ReceivedRequest request = frame.request();
+      ReceivedRequest request = ReceivedRequest.parse(frame.payload());
       List<LogId> behind = behind((FetchRequestData) request.body().data(), leader);
       if (!behind.isEmpty()) {
         byConnection.put(frame.connection(), new Fetch(request.header(), behind));

@@ -1,6 +1,6 @@
 package dev.tidemark.sim.cli;
 
-import dev.tidemark.broker.settings.EditedText;
+import dev.tidemark.config.EditedText;
 import dev.tidemark.sim.scenario.Mistake;
 import dev.tidemark.sim.scenario.Scenario;
 import dev.tidemark.sim.scenario.ScenarioRun;

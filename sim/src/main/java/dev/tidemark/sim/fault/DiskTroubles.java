@@ -1,7 +1,7 @@
 package dev.tidemark.sim.fault;
 
 import dev.tidemark.sim.ClusterNode;
-import dev.tidemark.sim.DiskFaults;
+import dev.tidemark.virtual.DiskFaults;
 import java.util.List;
 
 /** Disks that are slow, fail or are full for a while; {@code over} is called when they work. */

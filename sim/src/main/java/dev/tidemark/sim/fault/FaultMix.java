@@ -1,8 +1,8 @@
 package dev.tidemark.sim.fault;
 
 import dev.tidemark.sim.ClusterNode;
-import dev.tidemark.sim.SeededRandomness;
 import dev.tidemark.sim.SimulatedCluster;
+import dev.tidemark.virtual.SeededRandomness;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.tidemark.sim.fault;
 
-import dev.tidemark.sim.SeededRandomness;
+import dev.tidemark.virtual.SeededRandomness;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;

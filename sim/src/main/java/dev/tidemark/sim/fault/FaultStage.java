@@ -2,9 +2,9 @@ package dev.tidemark.sim.fault;
 
 import dev.tidemark.protocol.ReceivedRequest;
 import dev.tidemark.sim.ClusterNode;
-import dev.tidemark.sim.Scheduler;
-import dev.tidemark.sim.SeededRandomness;
 import dev.tidemark.sim.SimulatedCluster;
+import dev.tidemark.virtual.Scheduler;
+import dev.tidemark.virtual.SeededRandomness;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

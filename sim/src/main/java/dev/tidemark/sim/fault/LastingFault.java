@@ -1,7 +1,7 @@
 package dev.tidemark.sim.fault;
 
 import dev.tidemark.sim.ClusterNode;
-import dev.tidemark.sim.VirtualNetwork;
+import dev.tidemark.virtual.VirtualNetwork;
 import java.util.List;
 import java.util.stream.IntStream;
 

@@ -1,8 +1,9 @@
 package dev.tidemark.sim.fault;
 
+import dev.tidemark.protocol.ReceivedRequest;
 import dev.tidemark.sim.ClusterNode;
-import dev.tidemark.sim.SentFrame;
-import dev.tidemark.sim.VirtualNetwork;
+import dev.tidemark.virtual.SentFrame;
+import dev.tidemark.virtual.VirtualNetwork;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -99,7 +100,8 @@ final class LinkFaults {
           frame -> {
             if (frame.asks(ApiKeys.FETCH)
                 && frame.listenerName().equals("PLAINTEXT")
-                && frame.request().body().data() instanceof FetchRequestData fetch
+                && ReceivedRequest.parse(frame.payload()).body().data()
+                    instanceof FetchRequestData fetch
                 && fetch.replicaState().replicaId() >= 0
                 && fetch.sessionEpoch() == 0) {
               firstFetches.add(frame);
@@ -117,7 +119,7 @@ final class LinkFaults {
       stage.after(
           stage.randomness.nextInt(withinMs),
           "old fetch",
-          () -> stage.sendAgain(frame.request(), to, ClusterNode.PORT));
+          () -> stage.sendAgain(ReceivedRequest.parse(frame.payload()), to, ClusterNode.PORT));
     }
   }
 

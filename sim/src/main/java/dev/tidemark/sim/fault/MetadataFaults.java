@@ -2,8 +2,8 @@ package dev.tidemark.sim.fault;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.tidemark.broker.NodeInsight;
 import dev.tidemark.log.LogId;
+import dev.tidemark.node.NodeInsight;
 import dev.tidemark.protocol.ReceivedRequest;
 import dev.tidemark.replica.CommittedPartition;
 import dev.tidemark.replica.HostedReplica;
@@ -106,11 +106,11 @@ final class MetadataFaults {
     stage.cluster.network.tap(
         frame -> {
           if (frame.asks(ApiKeys.ALTER_PARTITION)) {
-            keep(frame.request(), proposals);
+            keep(ReceivedRequest.parse(frame.payload()), proposals);
           } else if (frame.asks(ApiKeys.BROKER_REGISTRATION)) {
-            keep(frame.request(), registrations);
+            keep(ReceivedRequest.parse(frame.payload()), registrations);
           } else if (frame.asks(ApiKeys.BROKER_HEARTBEAT)) {
-            keep(frame.request(), heartbeats);
+            keep(ReceivedRequest.parse(frame.payload()), heartbeats);
           }
         });
   }

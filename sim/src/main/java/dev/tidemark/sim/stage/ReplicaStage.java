@@ -1,9 +1,9 @@
 package dev.tidemark.sim.stage;
 
-import dev.tidemark.broker.NodeInsight;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.log.TailCopy;
+import dev.tidemark.node.NodeInsight;
 import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.sim.ClusterNode;

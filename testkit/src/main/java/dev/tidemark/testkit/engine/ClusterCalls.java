@@ -1,7 +1,7 @@
 package dev.tidemark.testkit.engine;
 
-import dev.tidemark.broker.request.LostTailAccess;
 import dev.tidemark.env.OutboundFrame;
+import dev.tidemark.partition.LostTailAccess;
 import dev.tidemark.protocol.LostTailField;
 import dev.tidemark.protocol.RequestEncoder;
 import dev.tidemark.replica.LostTailEntry;

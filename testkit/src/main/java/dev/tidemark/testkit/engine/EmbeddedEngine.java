@@ -1,6 +1,6 @@
 package dev.tidemark.testkit.engine;
 
-import dev.tidemark.broker.folder.DataFolders;
+import dev.tidemark.logdir.LogDirectories;
 import dev.tidemark.server.BrokerProcess;
 import dev.tidemark.server.FileDirectory;
 import dev.tidemark.server.FormatOptions;
@@ -21,7 +21,7 @@ public final class EmbeddedEngine implements Engine {
 
   @Override
   public String newId() {
-    return DataFolders.newClusterId(new SecureRandomness());
+    return LogDirectories.newClusterId(new SecureRandomness());
   }
 
   /**

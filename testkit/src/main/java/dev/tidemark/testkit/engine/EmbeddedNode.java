@@ -1,8 +1,8 @@
 package dev.tidemark.testkit.engine;
 
-import dev.tidemark.broker.NodeInsight;
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.OffsetOutOfRange;
+import dev.tidemark.node.NodeInsight;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.server.BrokerProcess;

@@ -1,6 +1,6 @@
 package dev.tidemark.testkit.engine;
 
-import dev.tidemark.broker.NodeInsight;
+import dev.tidemark.node.NodeInsight;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;

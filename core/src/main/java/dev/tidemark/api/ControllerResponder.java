@@ -1,0 +1,18 @@
+package dev.tidemark.api;
+
+import dev.tidemark.metadata.Reply;
+import dev.tidemark.network.Request;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/** Answers a request with what the controller replied. */
+public record ControllerResponder<T extends ApiMessage>(Request request) implements Reply<T> {
+  @Override
+  public void succeed(T result) {
+    request.answer(result);
+  }
+
+  @Override
+  public void fail(Throwable cause) {
+    request.fail(cause);
+  }
+}

@@ -1,0 +1,31 @@
+package dev.tidemark.api.admin;
+
+import dev.tidemark.api.ControllerResponder;
+import dev.tidemark.api.SpaceForPartitions;
+import dev.tidemark.controller.ControllerCalls;
+import dev.tidemark.network.Request;
+import dev.tidemark.network.RequestHandler;
+import org.apache.kafka.common.message.CreatePartitionsRequestData;
+import org.apache.kafka.common.message.CreatePartitionsResponseData;
+
+/** CreatePartitions: makes topics larger (KIP-195). */
+public final class CreatePartitionsHandler implements RequestHandler {
+  private final ControllerCalls controller;
+  private final SpaceForPartitions room;
+
+  public CreatePartitionsHandler(ControllerCalls controller, SpaceForPartitions room) {
+    this.controller = controller;
+    this.room = room;
+  }
+
+  @Override
+  public void handle(Request request) {
+    CreatePartitionsRequestData data = request.data(CreatePartitionsRequestData.class);
+    room.check(
+        () ->
+            controller.call(
+                (decider, reply) -> decider.createPartitions(data, reply),
+                new ControllerResponder<CreatePartitionsResponseData>(request)),
+        request::fail);
+  }
+}

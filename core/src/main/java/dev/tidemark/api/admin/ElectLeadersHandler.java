@@ -1,0 +1,25 @@
+package dev.tidemark.api.admin;
+
+import dev.tidemark.api.ControllerResponder;
+import dev.tidemark.controller.ControllerCalls;
+import dev.tidemark.network.Request;
+import dev.tidemark.network.RequestHandler;
+import org.apache.kafka.common.message.ElectLeadersRequestData;
+import org.apache.kafka.common.message.ElectLeadersResponseData;
+
+/** ElectLeaders: gives partitions back to their preferred leaders (KIP-460). */
+public final class ElectLeadersHandler implements RequestHandler {
+  private final ControllerCalls controller;
+
+  public ElectLeadersHandler(ControllerCalls controller) {
+    this.controller = controller;
+  }
+
+  @Override
+  public void handle(Request request) {
+    ElectLeadersRequestData data = request.data(ElectLeadersRequestData.class);
+    controller.call(
+        (decider, reply) -> decider.electLeaders(data, reply),
+        new ControllerResponder<ElectLeadersResponseData>(request));
+  }
+}

@@ -1,0 +1,35 @@
+package dev.tidemark.api.admin;
+
+import dev.tidemark.controller.ControllerCalls;
+import dev.tidemark.metadata.Reply;
+import dev.tidemark.network.Request;
+import dev.tidemark.network.RequestHandler;
+import org.apache.kafka.common.message.UnregisterBrokerRequestData;
+import org.apache.kafka.common.message.UnregisterBrokerResponseData;
+
+/** UnregisterBroker: a broker that is retired is forgotten. */
+public final class UnregisterBrokerHandler implements RequestHandler {
+  private final ControllerCalls controller;
+
+  public UnregisterBrokerHandler(ControllerCalls controller) {
+    this.controller = controller;
+  }
+
+  @Override
+  public void handle(Request request) {
+    int brokerId = request.data(UnregisterBrokerRequestData.class).brokerId();
+    controller.<Integer>call(
+        (decider, reply) -> decider.unregisterBroker(brokerId, reply),
+        new Reply<>() {
+          @Override
+          public void succeed(Integer gone) {
+            request.answer(new UnregisterBrokerResponseData());
+          }
+
+          @Override
+          public void fail(Throwable cause) {
+            request.fail(cause);
+          }
+        });
+  }
+}

@@ -1,0 +1,5 @@
+/** Handlers for the administrative APIs. */
+@NullMarked
+package dev.tidemark.api.admin;
+
+import org.jspecify.annotations.NullMarked;

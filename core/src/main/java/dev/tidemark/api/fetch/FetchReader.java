@@ -1,0 +1,30 @@
+package dev.tidemark.api.fetch;
+
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.message.FetchRequestData;
+
+/**
+ * Who fetches, and what it can deal with.
+ *
+ * @param readCommitted it wants nothing of transactions that are open
+ * @param version of its Fetch request
+ * @param rack where it is, empty when it does not say
+ */
+record FetchReader(boolean readCommitted, short version, String rack) {
+  private static final short FIRST_VERSION_WITH_RACK = 11;
+  private static final short FIRST_VERSION_WITH_TOPIC_ID = 13;
+
+  static FetchReader of(FetchRequestData request, short version) {
+    return new FetchReader(
+        request.isolationLevel() == IsolationLevel.READ_COMMITTED.id(), version, request.rackId());
+  }
+
+  boolean knowsTopicIds() {
+    return version >= FIRST_VERSION_WITH_TOPIC_ID;
+  }
+
+  /** Whether it may read from a follower, and be redirected to one (KIP-392). */
+  boolean readsFollowers() {
+    return version >= FIRST_VERSION_WITH_RACK;
+  }
+}

@@ -1,0 +1,33 @@
+package dev.tidemark.api.group;
+
+import dev.tidemark.group.GroupCoordination;
+import dev.tidemark.network.Request;
+import dev.tidemark.network.RequestHandler;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.requests.JoinGroupResponse;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+
+/** JoinGroup: a member of a classic group asks in; answered when the group is complete. */
+public final class JoinGroupHandler implements RequestHandler {
+  private final GroupCoordination groups;
+
+  public JoinGroupHandler(GroupCoordination groups) {
+    this.groups = groups;
+  }
+
+  @Override
+  public void handle(Request request) {
+    groups.checkStorable(request.sizeInBytes());
+    groups.checkRoomFor(request.data(JoinGroupRequestData.class).groupId());
+    short version = request.version();
+    GroupResponder.whenDone(
+        request,
+        groups
+            .coordinator()
+            .joinGroup(
+                request.context(),
+                request.data(JoinGroupRequestData.class),
+                BufferSupplier.NO_CACHING),
+        result -> new JoinGroupResponse(result, version).data());
+  }
+}

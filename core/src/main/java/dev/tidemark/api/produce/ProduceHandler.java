@@ -1,0 +1,36 @@
+package dev.tidemark.api.produce;
+
+import dev.tidemark.api.CurrentLeaders;
+import dev.tidemark.env.Shard;
+import dev.tidemark.network.Request;
+import dev.tidemark.network.RequestHandler;
+import dev.tidemark.partition.Partitions;
+import org.apache.kafka.common.errors.InvalidRequiredAcksException;
+import org.apache.kafka.common.message.ProduceRequestData;
+
+/** Produce: appends each partition's batch and acknowledges as the client asked. */
+public final class ProduceHandler implements RequestHandler {
+  private final Partitions partitions;
+  private final Shard shard;
+  private final CurrentLeaders leaders;
+  private final RejectedSequences refusedSequences = new RejectedSequences();
+
+  public ProduceHandler(Partitions partitions, Shard shard, CurrentLeaders leaders) {
+    this.partitions = partitions;
+    this.shard = shard;
+    this.leaders = leaders;
+  }
+
+  @Override
+  public void handle(Request request) {
+    ProduceRequestData data = request.data(ProduceRequestData.class);
+    short acks = data.acks();
+    if (acks < -1 || acks > 1) {
+      request.fail(new InvalidRequiredAcksException("acks is " + acks + "; valid are -1, 0 and 1"));
+      return;
+    }
+    DelayedProduce answer =
+        new DelayedProduce(request, acks, data.timeoutMs(), shard.timers(), leaders);
+    new ProduceRun(request, answer, partitions, shard, refusedSequences).proceed();
+  }
+}

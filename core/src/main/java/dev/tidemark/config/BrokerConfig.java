@@ -1,0 +1,248 @@
+package dev.tidemark.config;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.quorum.SnapshotSettings;
+import dev.tidemark.replica.LagRule;
+import dev.tidemark.replica.fetch.FetcherSettings;
+import dev.tidemark.replica.fetch.QuotaWindow;
+import dev.tidemark.replica.fetch.ServingSettings;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What server.properties says, checked. Immutable. Sizes are in bytes, times in milliseconds unless
+ * the name says otherwise; ranges and defaults stand in {@link SupportedConfigs}.
+ */
+public final class BrokerConfig implements ConfigValues {
+  private final Map<String, Object> values;
+  private final Map<String, String> texts;
+  private final List<String> warnings;
+  private final ListenerConfig listeners;
+
+  private final HeapBudget heap;
+
+  private BrokerConfig(ConfigParser parsed, HeapBudget heap) {
+    this.heap = heap;
+    this.values = new HashMap<>(parsed.values());
+    this.texts = parsed.texts();
+    this.warnings = parsed.warnings();
+    this.listeners = parsed.listeners();
+  }
+
+  /**
+   * Checks the keys and values of a server.properties. Throws {@link InvalidConfigException} for
+   * the first value that cannot be used; what is merely odd is in {@link #warnings()}.
+   */
+  public static BrokerConfig parse(Map<String, String> properties) {
+    return parse(properties, HeapBudget.UNLIMITED);
+  }
+
+  /** The same for a node with a limited heap. */
+  public static BrokerConfig parse(Map<String, String> properties, HeapBudget heap) {
+    return new BrokerConfig(ConfigParser.parse(properties), heap);
+  }
+
+  public HeapBudget heap() {
+    return heap;
+  }
+
+  /** One line each: unknown keys with the nearest known one, and keys without effect. */
+  public List<String> warnings() {
+    return warnings;
+  }
+
+  /** The keys as they were set, for DescribeConfigs and for what is derived from them. */
+  public Map<String, String> texts() {
+    return texts;
+  }
+
+  public int nodeId() {
+    int brokerId = get(SupportedConfigs.BROKER_ID);
+    return brokerId >= 0 && !texts.containsKey(SupportedConfigs.NODE_ID.name())
+        ? brokerId
+        : get(SupportedConfigs.NODE_ID);
+  }
+
+  public Optional<String> rack() {
+    return Optional.ofNullable(find(SupportedConfigs.BROKER_RACK));
+  }
+
+  /** The data folders; the first one also holds the metadata log. */
+  public List<String> logDirs() {
+    List<String> several = find(SupportedConfigs.LOG_DIRS);
+    return several == null ? get(SupportedConfigs.LOG_DIR) : several;
+  }
+
+  /** The listeners for clients and brokers, in their order; controller listeners are left out. */
+  public List<ListenerAddress> listeners() {
+    return listeners.clients();
+  }
+
+  /**
+   * What is told to clients of each of {@link #listeners()}, in the same order. An empty host
+   * stands for this machine's name, port 0 for the port the listener was bound to.
+   */
+  public List<ListenerAddress> advertisedListeners() {
+    return listeners.advertised();
+  }
+
+  /** All of where this node listens. */
+  public ListenerConfig allListeners() {
+    return listeners;
+  }
+
+  /** What concerns the other nodes of the cluster. */
+  public ClusterConfig cluster() {
+    return new ClusterConfig(this);
+  }
+
+  /** Where metrics and health checks are served; empty = nowhere. */
+  public Optional<HostPort> httpListener() {
+    return Optional.ofNullable(find(SupportedConfigs.TIDEMARK_HTTP_LISTENER));
+  }
+
+  public int socketRequestMaxBytes() {
+    return get(SupportedConfigs.SOCKET_REQUEST_MAX_BYTES);
+  }
+
+  /** -1 = the system's default. */
+  public int socketSendBufferBytes() {
+    return get(SupportedConfigs.SOCKET_SEND_BUFFER_BYTES);
+  }
+
+  /** -1 = the system's default. */
+  public int socketReceiveBufferBytes() {
+    return get(SupportedConfigs.SOCKET_RECEIVE_BUFFER_BYTES);
+  }
+
+  public int socketListenBacklogSize() {
+    return get(SupportedConfigs.SOCKET_LISTEN_BACKLOG_SIZE);
+  }
+
+  /** Negative = never. */
+  public long connectionsMaxIdleMs() {
+    return get(SupportedConfigs.CONNECTIONS_MAX_IDLE_MS);
+  }
+
+  public int maxConnections() {
+    return get(SupportedConfigs.MAX_CONNECTIONS);
+  }
+
+  public int maxConnectionsPerIp() {
+    return get(SupportedConfigs.MAX_CONNECTIONS_PER_IP);
+  }
+
+  /** Other limits of connections for some addresses or host names. */
+  public Map<String, Integer> maxConnectionsPerIpOverrides() {
+    Map<String, Integer> limits = new TreeMap<>();
+    for (String pair : get(SupportedConfigs.MAX_CONNECTIONS_PER_IP_OVERRIDES)) {
+      int colon = pair.lastIndexOf(':');
+      limits.put(pair.substring(0, colon), Integer.parseInt(pair.substring(colon + 1)));
+    }
+    return limits;
+  }
+
+  /** How many bytes of requests may be in memory before reading pauses; -1 = no bound. */
+  public long queuedMaxRequestBytes() {
+    return get(SupportedConfigs.QUEUED_MAX_REQUEST_BYTES);
+  }
+
+  public boolean autoCreateTopicsEnable() {
+    return get(SupportedConfigs.AUTO_CREATE_TOPICS_ENABLE);
+  }
+
+  public boolean deleteTopicEnable() {
+    return get(SupportedConfigs.DELETE_TOPIC_ENABLE);
+  }
+
+  public int numPartitions() {
+    return get(SupportedConfigs.NUM_PARTITIONS);
+  }
+
+  /** Empty = 3, or as many as there are brokers when they are fewer. */
+  public OptionalInt defaultReplicationFactor() {
+    Integer value = find(SupportedConfigs.DEFAULT_REPLICATION_FACTOR);
+    return value == null ? OptionalInt.empty() : OptionalInt.of(value);
+  }
+
+  public int messageMaxBytes() {
+    return get(SupportedConfigs.MESSAGE_MAX_BYTES);
+  }
+
+  public int maxRequestPartitionSizeLimit() {
+    return get(SupportedConfigs.MAX_REQUEST_PARTITION_SIZE_LIMIT);
+  }
+
+  public int fetchMaxBytes() {
+    return get(SupportedConfigs.FETCH_MAX_BYTES);
+  }
+
+  public int maxIncrementalFetchSessionCacheSlots() {
+    return get(SupportedConfigs.MAX_INCREMENTAL_FETCH_SESSION_CACHE_SLOTS);
+  }
+
+  public int producerIdExpirationMs() {
+    return get(SupportedConfigs.PRODUCER_ID_EXPIRATION_MS);
+  }
+
+  /**
+   * How this broker replicates.
+   *
+   * @param listener the name of the listener on which brokers call each other
+   */
+  public ReplicationConfig replication(String listener) {
+    return new ReplicationConfig(
+        listener,
+        new FetcherSettings(
+            get(SupportedConfigs.REPLICA_FETCH_WAIT_MAX_MS),
+            get(SupportedConfigs.REPLICA_FETCH_MIN_BYTES),
+            get(SupportedConfigs.REPLICA_FETCH_RESPONSE_MAX_BYTES),
+            get(SupportedConfigs.REPLICA_FETCH_MAX_BYTES),
+            get(SupportedConfigs.REPLICA_FETCH_BACKOFF_MS),
+            get(SupportedConfigs.REPLICA_SOCKET_TIMEOUT_MS)),
+        new ServingSettings(get(SupportedConfigs.TIDEMARK_REPLICA_HW_LINGER_MS), fetchMaxBytes()),
+        new QuotaWindow(
+            get(SupportedConfigs.REPLICATION_QUOTA_WINDOW_NUM),
+            get(SupportedConfigs.REPLICATION_QUOTA_WINDOW_SIZE_SECONDS) * 1_000L),
+        new LagRule(
+            get(SupportedConfigs.REPLICA_LAG_TIME_MAX_MS),
+            get(SupportedConfigs.TIDEMARK_REPLICA_LAG_MAX_OFFSETS)),
+        get(SupportedConfigs.REPLICA_HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS),
+        get(SupportedConfigs.TIDEMARK_LOST_TAIL_MAX_BYTES));
+  }
+
+  /** True when consumers are sent to a replica in their rack (KIP-392). */
+  public boolean readsFromNearestReplica() {
+    return SupportedConfigs.RACK_AWARE_REPLICA_SELECTOR.equals(
+        find(SupportedConfigs.REPLICA_SELECTOR_CLASS));
+  }
+
+  /** When the metadata log is summed up. */
+  public SnapshotSettings metadataSnapshots() {
+    return new SnapshotSettings(
+        get(SupportedConfigs.METADATA_LOG_MAX_RECORD_BYTES_BETWEEN_SNAPSHOTS),
+        get(SupportedConfigs.METADATA_LOG_MAX_SNAPSHOT_INTERVAL_MS));
+  }
+
+  public long logRetentionCheckIntervalMs() {
+    return get(SupportedConfigs.LOG_RETENTION_CHECK_INTERVAL_MS);
+  }
+
+  @Override
+  public <T> T get(ConfigDefinition<T> setting) {
+    return requireNonNull(find(setting), setting.name());
+  }
+
+  /** The value of a key, or null if it has neither a value nor a default. */
+  @SuppressWarnings("unchecked") // a value is stored under the setting that parsed it
+  public <T> @Nullable T find(ConfigDefinition<T> setting) {
+    Object value = values.get(setting.name());
+    return value == null ? setting.defaultValue() : (T) value;
+  }
+}

@@ -1,0 +1,189 @@
+package dev.tidemark.config;
+
+import dev.tidemark.metadata.BrokerKeys;
+import dev.tidemark.metadata.DynamicOnlyKeys;
+import dev.tidemark.metadata.GroupConfigs;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.ConfigDef.ConfigKey;
+import org.jspecify.annotations.Nullable;
+
+/** Goes through a server.properties once: parses, checks across keys, collects the warnings. */
+public final class ConfigParser {
+  private final Map<String, Object> values = new HashMap<>();
+  private final Map<String, String> texts = new TreeMap<>();
+  private final List<String> warnings = new ArrayList<>();
+  private ListenerConfig listeners = ListenerConfig.NONE;
+
+  private ConfigParser() {}
+
+  /** Throws {@link InvalidConfigException}. */
+  public static ConfigParser parse(Map<String, String> properties) {
+    ConfigParser parser = new ConfigParser();
+    new TreeMap<>(properties).forEach(parser::parseOne);
+    parser.checkRoles();
+    parser.listeners = ListenerConfig.parse(parser::value);
+    parser.checkQuorum();
+    parser.checkGroups();
+    return parser;
+  }
+
+  /** Parsed values by key. */
+  public Map<String, Object> values() {
+    return Map.copyOf(values);
+  }
+
+  /** The texts of all known keys, sorted by key. */
+  public Map<String, String> texts() {
+    return new TreeMap<>(texts);
+  }
+
+  public List<String> warnings() {
+    return List.copyOf(warnings);
+  }
+
+  public ListenerConfig listeners() {
+    return listeners;
+  }
+
+  private void parseOne(String name, String text) {
+    ConfigDefinition<?> honoured = SupportedConfigs.find(name);
+    if (honoured != null) {
+      Object value = honoured.parse(text);
+      values.put(name, value);
+      texts.put(name, text.trim());
+      return;
+    }
+    if (SecurityConfigs.isSwitch(name)) {
+      SecurityConfigs.requireOff(name, text);
+      return;
+    }
+    if (SecurityConfigs.isDetail(name)) {
+      warnings.add(
+          name + " is ignored: Tidemark has no encryption, authentication or authorization.");
+      return;
+    }
+    ConfigKey key = BrokerKeys.find(name);
+    if (key != null) {
+      try {
+        BrokerKeys.parse(key, text);
+      } catch (IllegalArgumentException e) {
+        throw new InvalidConfigException(String.valueOf(e.getMessage()));
+      }
+      texts.put(name, text.trim());
+      if (!BrokerKeys.isForGroups(name)
+          || name.startsWith("group.share.")
+          || name.startsWith("group.streams.")) {
+        warnings.add(name + " is a key of Kafka that has no effect in Tidemark; it is ignored.");
+      }
+      return;
+    }
+    warnings.add(DynamicOnlyKeys.find(name) == null ? unknown(name) : dynamicOnly(name, text));
+  }
+
+  private static String dynamicOnly(String name, String text) {
+    return "%1$s=%2$s of this file does not count, it is set while brokers run: with 'tidemark config set --cluster %1$s=%2$s' (or --broker ID)."
+        .formatted(name, text.trim());
+  }
+
+  /** The coordinator starts on first use, too late to reject a file. */
+  private void checkGroups() {
+    if (texts.keySet().stream()
+        .anyMatch(key -> SupportedConfigs.find(key) == null && BrokerKeys.isForGroups(key))) {
+      try {
+        GroupConfigs unused = GroupConfigs.of(texts);
+      } catch (IllegalArgumentException | KafkaException e) {
+        throw new InvalidConfigException("Invalid group settings: " + e.getMessage());
+      }
+    }
+  }
+
+  private static String unknown(String name) {
+    List<String> known = new ArrayList<>();
+    SupportedConfigs.all().forEach(setting -> known.add(setting.name()));
+    known.addAll(BrokerKeys.keys().keySet());
+    String nearest = NearestName.find(name, known);
+    return "Unknown key "
+        + name
+        + (nearest == null ? "; it is ignored." : "; it is ignored. Did you mean " + nearest + "?");
+  }
+
+  private void checkRoles() {
+    List<String> roles = orEmpty(value(SupportedConfigs.PROCESS_ROLES));
+    if (roles.isEmpty()) {
+      throw InvalidConfigException.of(
+          SupportedConfigs.PROCESS_ROLES.name(), "", "must be broker, controller, or both");
+    }
+    if (!roles.contains("controller")
+        && Boolean.FALSE.equals(value(SupportedConfigs.DELETE_TOPIC_ENABLE))) {
+      warnings.add(
+          "delete.topic.enable=false has no effect on a broker-only node; set it on the controllers.");
+    }
+    List<String> folders = value(SupportedConfigs.LOG_DIRS);
+    if (folders == null) {
+      folders = value(SupportedConfigs.LOG_DIR);
+    }
+    if (folders == null || folders.isEmpty()) {
+      throw InvalidConfigException.of(
+          SupportedConfigs.LOG_DIRS.name(), "", "must name at least one folder");
+    }
+  }
+
+  private void checkQuorum() {
+    List<String> roles = orEmpty(value(SupportedConfigs.PROCESS_ROLES));
+    List<String> servers = orEmpty(value(SupportedConfigs.CONTROLLER_QUORUM_BOOTSTRAP_SERVERS));
+    Set<Integer> voters =
+        StaticVoters.parse(orEmpty(value(SupportedConfigs.CONTROLLER_QUORUM_VOTERS))).keySet();
+    int nodeId = number(SupportedConfigs.NODE_ID);
+    if (!roles.contains("controller") && voters.contains(nodeId)) {
+      throw InvalidConfigException.of(
+          SupportedConfigs.NODE_ID.name(),
+          String.valueOf(nodeId),
+          "a node that is only a broker must not have an id from controller.quorum.voters");
+    }
+    boolean namesOthers = !servers.isEmpty() || voters.stream().anyMatch(id -> id != nodeId);
+    if (!roles.contains("controller") && !namesOthers) {
+      throw InvalidConfigException.of(
+          SupportedConfigs.CONTROLLER_QUORUM_BOOTSTRAP_SERVERS.name(),
+          "",
+          "a node that is only a broker must be told where controllers are, as HOST:PORT,HOST:PORT");
+    }
+    List<String> names = orEmpty(value(SupportedConfigs.CONTROLLER_LISTENER_NAMES));
+    boolean isOfCluster = namesOthers || !names.isEmpty(); // else it would be one by itself
+    if (roles.contains("controller") && isOfCluster && listeners.controllers().isEmpty()) {
+      throw InvalidConfigException.of(
+          SupportedConfigs.LISTENERS.name(),
+          String.join(",", orEmpty(value(SupportedConfigs.LISTENERS))),
+          "a controller of a cluster needs a listener that controller.listener.names names, which is '%s'"
+              .formatted(String.join(",", names)));
+    }
+    int sessionMs = number(SupportedConfigs.BROKER_SESSION_TIMEOUT_MS);
+    int intervalMs = number(SupportedConfigs.BROKER_HEARTBEAT_INTERVAL_MS);
+    if (intervalMs * 2L > sessionMs) {
+      throw InvalidConfigException.of(
+          SupportedConfigs.BROKER_HEARTBEAT_INTERVAL_MS.name(),
+          String.valueOf(intervalMs),
+          "must be at most half of broker.session.timeout.ms, which is " + sessionMs);
+    }
+  }
+
+  private int number(ConfigDefinition<Integer> setting) {
+    Integer value = value(setting);
+    return value == null ? 0 : value;
+  }
+
+  private static List<String> orEmpty(@Nullable List<String> list) {
+    return list == null ? List.of() : list;
+  }
+
+  @SuppressWarnings("unchecked") // a value is stored under the setting that parsed it
+  private <T> @Nullable T value(ConfigDefinition<T> setting) {
+    Object value = values.get(setting.name());
+    return value == null ? setting.defaultValue() : (T) value;
+  }
+}

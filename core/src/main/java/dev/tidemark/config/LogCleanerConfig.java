@@ -1,0 +1,62 @@
+package dev.tidemark.config;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.log.CleanerBounds;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * How this broker compacts.
+ *
+ * @param enabled log.cleaner.enable
+ * @param backoffMs how long nothing is done when there is nothing to do, log.cleaner.backoff.ms
+ * @param maxBytesPerSecond read and written, log.cleaner.io.max.bytes.per.second
+ * @param bounds for one log
+ */
+public record LogCleanerConfig(
+    boolean enabled, long backoffMs, double maxBytesPerSecond, CleanerBounds bounds) {
+
+  private static final Logger LOG = LoggerFactory.getLogger(LogCleanerConfig.class);
+
+  public static LogCleanerConfig of(ConfigValues settings) {
+    return new LogCleanerConfig(
+        settings.get(SupportedConfigs.LOG_CLEANER_ENABLE),
+        settings.get(SupportedConfigs.LOG_CLEANER_BACKOFF_MS),
+        settings.get(SupportedConfigs.LOG_CLEANER_IO_MAX_BYTES_PER_SECOND),
+        new CleanerBounds(
+            Math.max(1024, settings.get(SupportedConfigs.LOG_CLEANER_DEDUPE_BUFFER_SIZE)),
+            settings.get(SupportedConfigs.LOG_CLEANER_IO_BUFFER_LOAD_FACTOR),
+            settings.get(SupportedConfigs.LOG_CLEANER_IO_BUFFER_SIZE)));
+  }
+
+  /** Smaller buffers only make compaction take more passes. */
+  public LogCleanerConfig cappedBy(HeapBudget heap) {
+    long dedupeBytes =
+        cap(
+            SupportedConfigs.LOG_CLEANER_DEDUPE_BUFFER_SIZE,
+            bounds.dedupeBufferBytes(),
+            heap.dedupeBufferBytes());
+    long ioBytes =
+        cap(
+            SupportedConfigs.LOG_CLEANER_IO_BUFFER_SIZE,
+            bounds.ioBufferBytes(),
+            heap.cleanerIoBufferBytes());
+    return new LogCleanerConfig(
+        enabled,
+        backoffMs,
+        maxBytesPerSecond,
+        new CleanerBounds(dedupeBytes, bounds.loadFactor(), (int) ioBytes));
+  }
+
+  private static long cap(ConfigDefinition<? extends Number> config, long bytes, long maxBytes) {
+    if (bytes > maxBytes && bytes != requireNonNull(config.defaultValue()).longValue()) {
+      LOG.warn(
+          "{}={} does not fit the heap and is capped at {}. Raise -Xmx in TIDEMARK_HEAP_OPTS.",
+          config.name(),
+          bytes,
+          maxBytes);
+    }
+    return Math.min(bytes, maxBytes);
+  }
+}

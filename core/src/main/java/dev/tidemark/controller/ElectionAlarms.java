@@ -1,0 +1,99 @@
+package dev.tidemark.controller;
+
+import dev.tidemark.env.Timers;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.metadata.Replicas;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Counts unclean elections and logs why partitions stay offline. Owned by the control shard. */
+final class ElectionAlarms {
+  private static final Logger LOG = LoggerFactory.getLogger(ElectionAlarms.class);
+  private static final long CHECK_INTERVAL_MS = 10_000;
+  private static final int MAX_LOGGED_PARTITIONS = 20;
+
+  private final DecisionLoop loop;
+  private final ElectionContext context;
+  private final Timers timers;
+  private final AtomicLong uncleanElections = new AtomicLong();
+  private List<String> logged = List.of();
+  private boolean isScheduled;
+
+  ElectionAlarms(DecisionLoop loop, ElectionContext context, Timers timers) {
+    this.loop = loop;
+    this.context = context;
+    this.timers = timers;
+  }
+
+  long uncleanElections() {
+    return uncleanElections.get();
+  }
+
+  /** Called on the active controller after each commit, including those for heartbeats. */
+  void onCommitted(MetadataDelta delta) {
+    PartitionDeltas.forEach(
+        delta,
+        (key, before, after) -> {
+          if (before != null && after != null && isUnclean(before, after)) {
+            uncleanElections.incrementAndGet();
+          }
+        });
+    if (!isScheduled && !context.index().leaderless().isEmpty()) {
+      isScheduled = true;
+      timers.schedule(CHECK_INTERVAL_MS, this::logOfflinePartitions);
+    }
+  }
+
+  private static boolean isUnclean(PartitionRegistration before, PartitionRegistration after) {
+    return after.hasLeader()
+        && after.replicas.length > 1
+        && !Replicas.contains(before.isr, after.leader)
+        && !Replicas.contains(before.elr, after.leader);
+  }
+
+  private void logOfflinePartitions() {
+    isScheduled = false;
+    if (!loop.isActive()) {
+      return;
+    }
+    MetadataDraft draft = context.draft(loop.image());
+    List<String> lines =
+        context.index().leaderless().stream()
+            .filter(key -> !context.handovers().isHeld(key, Set.of()))
+            .limit(MAX_LOGGED_PARTITIONS)
+            .map(
+                key ->
+                    "%s-%d is offline: %s"
+                        .formatted(
+                            draft.image().topics().getTopic(key.topicId()).name(),
+                            key.partition(),
+                            whyOffline(draft.change(key))))
+            .toList();
+    lines.stream().filter(line -> !logged.contains(line)).forEach(line -> LOG.error("{}", line));
+    logged = lines;
+  }
+
+  /** What a partition without a leader waits for, and what an operator can do. */
+  static String whyOffline(PartitionChange partition) {
+    LogComparison logs = partition.logs();
+    List<Integer> eligible =
+        Stream.concat(partition.isr().stream(), partition.elr().stream()).toList();
+    List<Integer> awaited = eligible.isEmpty() ? logs.safeLeaders() : eligible;
+    String cause;
+    if (!awaited.isEmpty()) {
+      cause = "it waits for one of the brokers %s, which may lead it".formatted(awaited);
+    } else if (!logs.missing().isEmpty()) {
+      cause =
+          "no replica is eligible, and it waits to compare the logs of brokers " + logs.missing();
+    } else {
+      cause = "no replica is eligible, and none is known to have all committed records";
+    }
+    return "%s (%s). Start or repair what is missing, or accept a possible loss of records with 'tidemark topic elect --unclean TOPIC'"
+        .formatted(cause, logs.describe());
+  }
+}

@@ -1,0 +1,46 @@
+package dev.tidemark.controller;
+
+import java.util.Set;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.message.BrokerRegistrationRequestData;
+import org.apache.kafka.metadata.BrokerRegistration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The name of a broker's inter-broker listener, stored with its registration. Other listeners may
+ * be advertised at addresses that only their clients reach. It is stored in a feature name because
+ * snapshots drop unknown tagged fields.
+ */
+public final class InterBrokerListener {
+  private static final String FEATURE_PREFIX = "tidemark.inter.broker.listener.";
+
+  private InterBrokerListener() {}
+
+  /** Names the listener in a registration request. */
+  public static void put(BrokerRegistrationRequestData request, String listenerName) {
+    request
+        .features()
+        .add(
+            new BrokerRegistrationRequestData.Feature()
+                .setName(FEATURE_PREFIX + listenerName)
+                .setMaxSupportedVersion((short) 1));
+  }
+
+  /**
+   * The listener's address; null if it is not known which one it is.
+   *
+   * @param configuredName this node's own setting, for 0.1.0 brokers, which name none
+   */
+  public static @Nullable Node of(BrokerRegistration broker, String configuredName) {
+    Set<String> names = broker.listeners().keySet();
+    String name =
+        names.stream()
+            .filter(
+                one ->
+                    names.size() == 1
+                        || broker.supportedFeatures().containsKey(FEATURE_PREFIX + one))
+            .findFirst()
+            .orElse(configuredName);
+    return broker.node(name).orElse(null);
+  }
+}

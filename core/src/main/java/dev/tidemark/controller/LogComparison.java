@@ -1,0 +1,132 @@
+package dev.tidemark.controller;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.metadata.ReplicaReport;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares the reported logs of a partition that has no in-sync or eligible replica to elect.
+ *
+ * <p>Usually each log is a prefix of the longest. Where two diverge, the higher epoch alone does
+ * not decide: a leader can commit records of an older epoch without appending any of its own. A
+ * branch wins only if something shows that it was the live one and nothing shows that of the other.
+ * See docs/decisions/0021-elections-compare-logs.md.
+ */
+final class LogComparison {
+  private final List<Integer> replicas;
+  private final List<Integer> lastLeader;
+  private final Map<Integer, ReplicaReport> reports = new LinkedHashMap<>();
+
+  /** {@code lastLeader} is empty if unknown; {@code reportOf} gives null for a silent replica. */
+  LogComparison(
+      List<Integer> replicas,
+      List<Integer> lastLeader,
+      IntFunction<@Nullable ReplicaReport> reportOf) {
+    this.replicas = replicas;
+    this.lastLeader = lastLeader;
+    for (int replica : replicas) {
+      ReplicaReport report = reportOf.apply(replica);
+      if (report != null) {
+        reports.put(replica, report);
+      }
+    }
+  }
+
+  /** The replicas whose election truncates no record that may be committed. */
+  List<Integer> safeLeaders() {
+    if (replicas.size() == 1) {
+      return replicas;
+    }
+    return missing().isEmpty() ? ranked().stream().filter(this::coversAll).toList() : List.of();
+  }
+
+  /** All replicas, the best first, for an election that accepts a loss. */
+  List<Integer> ranked() {
+    Comparator<Integer> worstFirst =
+        Comparator.<Integer, Boolean>comparing(replica -> !isOffline(replica))
+            .thenComparing(this::coversAll)
+
+            // Of equal logs the one that has seen the last deletion, so that it is not undone.
+            .thenComparingLong(replica -> coversAll(replica) ? report(replica).logStartOffset() : 0)
+            .thenComparing(
+                reports::get,
+                Comparator.nullsFirst(
+                    Comparator.comparingInt(ReplicaReport::lastEpoch)
+                        .thenComparingLong(ReplicaReport::logEndOffset)));
+    return replicas.stream().sorted(worstFirst.reversed()).toList();
+  }
+
+  /** Whether the replica has reported that it has no log to serve. */
+  boolean isOffline(int replica) {
+    ReplicaReport report = reports.get(replica);
+    return report != null && !report.isOnline();
+  }
+
+  /** The replicas that may have a better log than all that were reported. */
+  List<Integer> missing() {
+    return replicas.stream().filter(this::isMissing).toList();
+  }
+
+  private boolean isMissing(int replica) {
+    ReplicaReport report = reports.get(replica);
+    return report == null || report.status() == ReplicaReport.Status.UNAVAILABLE;
+  }
+
+  private boolean coversAll(int candidate) {
+    return reports.containsKey(candidate)
+        && !isOffline(candidate)
+        && reports.keySet().stream().allMatch(other -> covers(candidate, other));
+  }
+
+  private boolean covers(int candidate, int other) {
+    ReplicaReport own = report(candidate);
+    ReplicaReport theirs = report(other);
+    if (!theirs.isOnline()) {
+      return own.logEndOffset() >= theirs.highWatermark();
+    }
+    long commonEnd = own.commonEndOffset(theirs);
+    return commonEnd == theirs.logEndOffset()
+        || (commonEnd < own.logEndOffset()
+            && isLiveBranch(candidate, commonEnd)
+            && !isLiveBranch(other, commonEnd));
+  }
+
+  private boolean isLiveBranch(int replica, long divergingOffset) {
+    ReplicaReport report = report(replica);
+    // Losing the leader raised the epoch by one, so the epoch before is that of the last leader.
+    return report.highWatermark() > divergingOffset
+        || report.lastEpoch() == report.leaderEpoch() - 1
+        || lastLeader.contains(replica);
+  }
+
+  private ReplicaReport report(int replica) {
+    return requireNonNull(reports.get(replica));
+  }
+
+  /** One clause per replica, for an operator. */
+  String describe() {
+    return replicas.stream()
+        .map(replica -> "broker " + replica + " " + describe(reports.get(replica)))
+        .collect(Collectors.joining("; "));
+  }
+
+  private static String describe(@Nullable ReplicaReport report) {
+    if (report == null) {
+      return "has not reported";
+    }
+    return switch (report.status()) {
+      case ONLINE ->
+          "has epoch %d, LEO %d, HW %d"
+              .formatted(report.lastEpoch(), report.logEndOffset(), report.highWatermark());
+      case LOST -> "has a damaged or missing log that had HW " + report.highWatermark();
+      case UNAVAILABLE -> "cannot open its log";
+    };
+  }
+}

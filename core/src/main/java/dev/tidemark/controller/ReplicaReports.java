@@ -1,0 +1,42 @@
+package dev.tidemark.controller;
+
+import dev.tidemark.metadata.ReplicaReport;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
+import org.apache.kafka.metadata.BrokerRegistration;
+import org.jspecify.annotations.Nullable;
+
+/** The reports in each broker's latest heartbeat. Owned by the control shard. */
+final class ReplicaReports {
+  private final Map<Integer, Reported> byBroker = new HashMap<>();
+
+  private record Reported(long brokerEpoch, Map<PartitionKey, ReplicaReport> replicas) {}
+
+  /** Replaces the broker's reports; returns whether it has any. */
+  boolean onHeartbeat(BrokerHeartbeatRequestData request) {
+    Map<PartitionKey, ReplicaReport> replicas = new HashMap<>();
+    for (ReplicaReport report : ReplicaReportsField.get(request)) {
+      replicas.put(new PartitionKey(report.topicId(), report.partition()), report);
+    }
+    byBroker.put(request.brokerId(), new Reported(request.brokerEpoch(), replicas));
+    return !replicas.isEmpty();
+  }
+
+  /**
+   * Null unless this incarnation of the broker has reported its log in this leader epoch, or has
+   * none.
+   */
+  @Nullable ReplicaReport of(BrokerRegistration broker, PartitionKey key, int leaderEpoch) {
+    Reported reported = byBroker.get(broker.id());
+    if (reported == null || reported.brokerEpoch != broker.epoch()) {
+      return null;
+    }
+    ReplicaReport report = reported.replicas.get(key);
+    if (report == null || report.leaderEpoch() == leaderEpoch) {
+      return report;
+    }
+    // It may have been repaired since, so it does not count as lost; but it is a poor choice.
+    return report.isOnline() ? null : report.asUnavailable();
+  }
+}

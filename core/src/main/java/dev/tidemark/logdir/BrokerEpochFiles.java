@@ -1,0 +1,81 @@
+package dev.tidemark.logdir;
+
+import dev.tidemark.env.Directory;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The two files by which a log directory proves which incarnation of the broker last used it:
+ * Kafka's clean shutdown marker, and {@code tidemark-broker-epoch} for an unclean shutdown. A
+ * restored backup names an old epoch, or is recognized as a copy. All methods block.
+ *
+ * <p>The lines of the second file are the broker epoch, the file identity of {@code
+ * meta.properties}, and the id of each topic that is synced before it is acknowledged.
+ */
+public final class BrokerEpochFiles {
+  private static final Logger LOG = LoggerFactory.getLogger(BrokerEpochFiles.class);
+  static final String CLEAN_MARKER = ".kafka_cleanshutdown";
+  private static final String FILE = "tidemark-broker-epoch";
+  private static final String MARKER_PREFIX = "{\"version\":0,\"brokerEpoch\":";
+
+  /** Release 0.1.0 and standalone nodes store no epoch. */
+  public static final long NO_EPOCH = -1;
+
+  /** Older than any registration. */
+  static final Stored UNTRUSTED = new Stored(Long.MIN_VALUE, Set.of());
+
+  public record Stored(long brokerEpoch, Set<Uuid> syncedTopics) {}
+
+  private BrokerEpochFiles() {}
+
+  static Stored read(Directory directory) throws IOException {
+    try {
+      if (directory.exists(CLEAN_MARKER)) {
+        String epoch = text(directory, CLEAN_MARKER).replace(MARKER_PREFIX, "").replace("}", "");
+        return new Stored(Long.parseLong(epoch.strip()), Set.of());
+      }
+      if (!directory.exists(FILE)) {
+        return new Stored(NO_EPOCH, Set.of());
+      }
+      List<String> lines = text(directory, FILE).lines().toList();
+      if (lines.get(1).equals(directory.fileIdentity(LogDirIdentity.FILE))) {
+        return new Stored(
+            Long.parseLong(lines.get(0)),
+            lines.stream().skip(2).map(Uuid::fromString).collect(Collectors.toSet()));
+      }
+      LOG.warn(
+          "{} was copied or changed after an unclean shutdown; its replicas are not eligible until they are in sync again",
+          directory.path());
+    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+      LOG.warn(
+          "The broker epoch in {} is damaged; its replicas are not eligible until they are in sync again: {}",
+          directory.path(),
+          e.getMessage());
+    }
+    return UNTRUSTED;
+  }
+
+  private static String text(Directory directory, String name) throws IOException {
+    return new String(directory.readAll(name), StandardCharsets.UTF_8);
+  }
+
+  public static void write(Directory directory, Stored stored) throws IOException {
+    StringBuilder text = new StringBuilder();
+    text.append(stored.brokerEpoch).append('\n');
+    text.append(directory.fileIdentity(LogDirIdentity.FILE)).append('\n');
+    stored.syncedTopics.stream().sorted().forEach(id -> text.append(id).append('\n'));
+    directory.writeAtomically(FILE, text.toString().getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Marks a shutdown after which no log needs recovery. */
+  public static void writeCleanMarker(Directory directory, long brokerEpoch) throws IOException {
+    directory.writeAtomically(
+        CLEAN_MARKER, (MARKER_PREFIX + brokerEpoch + "}").getBytes(StandardCharsets.UTF_8));
+  }
+}

@@ -1,0 +1,62 @@
+package dev.tidemark.logdir;
+
+import dev.tidemark.env.Directory;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Names of partition directories: {@code TOPIC-PARTITION} in use, {@code
+ * TOPIC-PARTITION.TOPICID[.N]-SUFFIX} otherwise. Any other entry of a log directory is not ours to
+ * touch.
+ */
+final class PartitionDirectoryNames {
+  /** Holds the topic in a directory whose name may have only its beginning. */
+  static final String TOPIC_FILE = "tidemark-topic";
+
+  /** NAME_MAX of common file systems; topic names are ASCII. */
+  private static final int MAX_LENGTH = 255;
+
+  private static final String PLAIN_FORM = "([\\w.-]+)-(0|[1-9]\\d{0,8})";
+  private static final Pattern PLAIN = Pattern.compile(PLAIN_FORM);
+  private static final Pattern SUFFIXED =
+      Pattern.compile(
+          PLAIN_FORM + "\\.\\w{22}(?:\\.\\d+)?-(?:delete|future|stray|damaged|losttails)");
+
+  private PartitionDirectoryNames() {}
+
+  static boolean isOurs(String name) {
+    return PLAIN.matcher(name).matches() || SUFFIXED.matcher(name).matches();
+  }
+
+  /** Shortens the topic as needed; topic id and partition keep the name unique. */
+  static String suffixed(String plainName, Uuid topicId, String suffix) {
+    int dash = plainName.lastIndexOf('-');
+    String tail = plainName.substring(dash) + "." + idText(topicId) + suffix;
+    return plainName.substring(0, Math.min(dash, MAX_LENGTH - tail.length())) + tail;
+  }
+
+  /** A topic id within a name. */
+  static String idText(Uuid topicId) {
+    return topicId.toString().replace('-', '_');
+  }
+
+  /** Saves the topic in a directory that is about to get a shortened name. Blocks. */
+  static void saveTopic(Directory parent, String plainName, String newName) throws IOException {
+    if (!newName.startsWith(plainName)) {
+      String topic = plainName.substring(0, plainName.lastIndexOf('-'));
+      parent
+          .directory(plainName)
+          .writeAtomically(TOPIC_FILE, topic.getBytes(StandardCharsets.US_ASCII));
+    }
+  }
+
+  /** The whole topic of a suffixed directory whose name has {@code topicInName}. Blocks. */
+  static String topic(Directory parent, String name, String topicInName) throws IOException {
+    Directory directory = parent.directory(name);
+    return name.length() == MAX_LENGTH && directory.exists(TOPIC_FILE)
+        ? new String(directory.readAll(TOPIC_FILE), StandardCharsets.US_ASCII)
+        : topicInName;
+  }
+}

@@ -1,0 +1,31 @@
+package dev.tidemark.membership;
+
+import dev.tidemark.log.LogId;
+import dev.tidemark.metadata.Reply;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * What this broker has the controller write down of a partition that it leads. Each reply comes on
+ * the data shard, after the metadata that holds the change.
+ */
+public interface LedPartitionCalls {
+  /** Asks for a new leader epoch, which is the reply. */
+  void renew(LogId partition, Reply<Integer> reply);
+
+  /**
+   * Asks to take replicas of this broker out of ISR and ELR. The metadata show whether that was
+   * done; without other brokers there is nothing to do.
+   *
+   * @param fetchedEpochs by replica, the last leader epoch in which it had a role; -1 for none
+   * @param whenAnswered gets the replicas that stay because no other could lead
+   */
+  default void withdraw(Map<LogId, Integer> fetchedEpochs, Consumer<List<LogId>> whenAnswered) {
+    whenAnswered.accept(List.of());
+  }
+
+  /** Notes the data folder that the partition lies in from now on. */
+  void assign(LogId partition, Uuid directoryId, Reply<Uuid> reply);
+}

@@ -1,0 +1,78 @@
+package dev.tidemark.node;
+
+import dev.tidemark.api.admin.IncrementalAlterConfigsHandler;
+import dev.tidemark.api.admin.LoggerConfigs;
+import dev.tidemark.api.admin.UnregisterBrokerHandler;
+import dev.tidemark.api.cluster.AdvertisedFeatures;
+import dev.tidemark.api.cluster.ApiVersionsHandler;
+import dev.tidemark.api.controller.AllocateProducerIdsHandler;
+import dev.tidemark.api.controller.AlterPartitionHandler;
+import dev.tidemark.api.controller.AssignReplicasToDirsHandler;
+import dev.tidemark.api.controller.BrokerHeartbeatHandler;
+import dev.tidemark.api.controller.BrokerRegistrationHandler;
+import dev.tidemark.api.controller.ControllerEndpointsHandler;
+import dev.tidemark.api.controller.QuorumHandler;
+import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.controller.Controller;
+import dev.tidemark.controller.ControllerCalls;
+import dev.tidemark.env.LogLevels;
+import dev.tidemark.env.Shard;
+import dev.tidemark.logdir.LogDirIdentity;
+import dev.tidemark.network.EnvelopeHandler;
+import dev.tidemark.network.HandlerRegistry;
+import dev.tidemark.partition.Partitions;
+import dev.tidemark.quorum.RaftMetadataLog;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/**
+ * What brokers and other controllers ask of a controller. For the registry of a listener that only
+ * they use; on a client listener none of it is answered or advertised.
+ */
+final class ControllerHandlers {
+
+  private ControllerHandlers() {}
+
+  /** All that is answered on the controllers' listener, on the control shard. */
+  static void register(
+      HandlerRegistry registry,
+      Controller controller,
+      RaftMetadataLog log,
+      BrokerConfig settings,
+      LogDirIdentity identity,
+      Shard control) {
+    ControllerCalls calls = new ControllerCalls(controller, control, control);
+    registry.add(
+        ApiKeys.API_VERSIONS,
+        new ApiVersionsHandler(
+            registry,
+            new AdvertisedFeatures(controller::image)::make,
+            identity.clusterId(),
+            settings.nodeId()));
+    QuorumHandler quorum = new QuorumHandler(log);
+    RaftMetadataLog.handled().forEach(api -> registry.add(api, quorum));
+    register(registry, calls);
+    AdminHandlers.register(
+        registry, calls, (yes, no) -> yes.run(), new Partitions(), handler -> handler);
+    registry
+        .add(
+            ApiKeys.INCREMENTAL_ALTER_CONFIGS,
+            new IncrementalAlterConfigsHandler(
+                calls, new LoggerConfigs(settings.nodeId(), LogLevels.none())))
+        .add(
+            ApiKeys.DESCRIBE_CLUSTER,
+            new ControllerEndpointsHandler(
+                identity.clusterId(), () -> log.state().leaderId(), log::voters))
+        .add(ApiKeys.ENVELOPE, new EnvelopeHandler(registry));
+  }
+
+  /** What brokers ask. */
+  static void register(HandlerRegistry registry, ControllerCalls controller) {
+    registry
+        .add(ApiKeys.BROKER_REGISTRATION, new BrokerRegistrationHandler(controller))
+        .add(ApiKeys.BROKER_HEARTBEAT, new BrokerHeartbeatHandler(controller))
+        .add(ApiKeys.ALTER_PARTITION, new AlterPartitionHandler(controller))
+        .add(ApiKeys.ALLOCATE_PRODUCER_IDS, new AllocateProducerIdsHandler(controller))
+        .add(ApiKeys.ASSIGN_REPLICAS_TO_DIRS, new AssignReplicasToDirsHandler(controller))
+        .add(ApiKeys.UNREGISTER_BROKER, new UnregisterBrokerHandler(controller));
+  }
+}

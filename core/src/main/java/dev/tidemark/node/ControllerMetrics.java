@@ -1,0 +1,68 @@
+package dev.tidemark.node;
+
+import dev.tidemark.membership.ActiveController;
+import dev.tidemark.metrics.MetricVisitor;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.metadata.BrokerRegistration;
+import org.apache.kafka.metadata.PartitionRegistration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@code kafka_controller_*} metrics and a controller's readiness. To be used on the shard that
+ * owns its sources.
+ */
+public final class ControllerMetrics {
+  private final Supplier<MetadataImage> metadata;
+  private final Supplier<ActiveController> controller;
+  private final LongSupplier uncleanElections;
+
+  ControllerMetrics(
+      Supplier<MetadataImage> metadata,
+      Supplier<ActiveController> controller,
+      LongSupplier uncleanElections) {
+    this.uncleanElections = uncleanElections;
+    this.metadata = metadata;
+    this.controller = controller;
+  }
+
+  /** Why this node is not part of a working quorum; null if it is. */
+  public @Nullable String whyNotReady() {
+    return controller.get().nodeId() < 0 ? "no active controller is known" : null;
+  }
+
+  /** Reports the cluster as this node knows it. */
+  public void visit(MetricVisitor visitor) {
+    MetadataImage image = metadata.get();
+    int all = 0;
+    int leaderless = 0;
+    for (TopicImage topic : image.topics().topicsByName().values()) {
+      for (PartitionRegistration partition : topic.partitions().values()) {
+        all++;
+        leaderless += partition.hasLeader() ? 0 : 1;
+      }
+    }
+    int fenced = 0;
+    for (BrokerRegistration broker : image.cluster().brokers().values()) {
+      fenced += broker.fenced() ? 1 : 0;
+    }
+    int active = image.cluster().brokers().size() - fenced;
+    gauge(visitor, "activecontrollercount", controller.get().isHere() ? 1 : 0);
+    gauge(visitor, "activebrokercount", active);
+    gauge(visitor, "fencedbrokercount", fenced);
+    int topics = image.topics().topicsByName().size();
+    gauge(visitor, "globaltopiccount", topics);
+    gauge(visitor, "globalpartitioncount", all);
+    gauge(visitor, "offlinepartitionscount", leaderless);
+    visitor.counter(
+        "kafka_controller_controllerstats_uncleanleaderelections_total",
+        "",
+        uncleanElections.getAsLong());
+  }
+
+  private static void gauge(MetricVisitor visitor, String name, long value) {
+    visitor.gauge("kafka_controller_kafkacontroller_" + name, "", value);
+  }
+}

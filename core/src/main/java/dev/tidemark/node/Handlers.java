@@ -1,0 +1,247 @@
+package dev.tidemark.node;
+
+import dev.tidemark.api.AutoTopicCreation;
+import dev.tidemark.api.ClusterNodes;
+import dev.tidemark.api.CurrentLeaders;
+import dev.tidemark.api.LeasedRegistry;
+import dev.tidemark.api.ServingLease;
+import dev.tidemark.api.SpaceForPartitions;
+import dev.tidemark.api.admin.AlterReplicaLogDirsHandler;
+import dev.tidemark.api.admin.ConfigDescriptions;
+import dev.tidemark.api.admin.DeleteRecordsHandler;
+import dev.tidemark.api.admin.DescribeConfigsHandler;
+import dev.tidemark.api.admin.DescribeLogDirsHandler;
+import dev.tidemark.api.admin.IncrementalAlterConfigsHandler;
+import dev.tidemark.api.admin.ListConfigResourcesHandler;
+import dev.tidemark.api.admin.LoggerConfigs;
+import dev.tidemark.api.admin.LostTailHandler;
+import dev.tidemark.api.admin.UnregisterBrokerHandler;
+import dev.tidemark.api.cluster.AdvertisedFeatures;
+import dev.tidemark.api.cluster.ApiVersionsHandler;
+import dev.tidemark.api.cluster.DescribeClusterHandler;
+import dev.tidemark.api.cluster.DescribeQuorumHandler;
+import dev.tidemark.api.cluster.DescribeTopicPartitionsHandler;
+import dev.tidemark.api.cluster.MetadataHandler;
+import dev.tidemark.api.controller.QuorumHandler;
+import dev.tidemark.api.fetch.FetchHandler;
+import dev.tidemark.api.fetch.FollowerSessions;
+import dev.tidemark.api.fetch.ListOffsetsHandler;
+import dev.tidemark.api.fetch.OffsetForLeaderEpochHandler;
+import dev.tidemark.api.fetch.RackAwareSelector;
+import dev.tidemark.api.fetch.ReplicaSelector;
+import dev.tidemark.api.group.ConsumerGroupDescribeHandler;
+import dev.tidemark.api.group.ConsumerGroupHeartbeatHandler;
+import dev.tidemark.api.group.DeleteGroupsHandler;
+import dev.tidemark.api.group.DescribeGroupsHandler;
+import dev.tidemark.api.group.FindCoordinatorHandler;
+import dev.tidemark.api.group.HeartbeatHandler;
+import dev.tidemark.api.group.JoinGroupHandler;
+import dev.tidemark.api.group.LeaveGroupHandler;
+import dev.tidemark.api.group.ListGroupsHandler;
+import dev.tidemark.api.group.OffsetCommitHandler;
+import dev.tidemark.api.group.OffsetDeleteHandler;
+import dev.tidemark.api.group.OffsetFetchHandler;
+import dev.tidemark.api.group.SyncGroupHandler;
+import dev.tidemark.api.produce.DescribeProducersHandler;
+import dev.tidemark.api.produce.InitProducerIdHandler;
+import dev.tidemark.api.produce.ProduceHandler;
+import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.env.LogLevels;
+import dev.tidemark.env.Shard;
+import dev.tidemark.group.GroupCoordination;
+import dev.tidemark.log.LogId;
+import dev.tidemark.logdir.LogDirStatus;
+import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.network.HandlerRegistry;
+import dev.tidemark.partition.HostedLostTails;
+import dev.tidemark.partition.LogDirMoveAccess;
+import dev.tidemark.partition.Partitions;
+import dev.tidemark.replica.PartitionReplica;
+import dev.tidemark.replication.Replication;
+import dev.tidemark.transaction.ProducerIds;
+import java.util.List;
+import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/** Makes the handlers of a broker and registers them. */
+final class Handlers {
+  private final BrokerConfig settings;
+  private final Shard data;
+  private final MetadataView view;
+  private final Partitions partitions;
+  private final GroupCoordination groups;
+  private final LoggerConfigs loggers;
+
+  Handlers(
+      BrokerConfig settings,
+      Shard data,
+      MetadataView view,
+      Partitions partitions,
+      LogLevels logLevels) {
+    this.loggers = new LoggerConfigs(settings.nodeId(), logLevels);
+    this.settings = settings;
+    this.data = data;
+    this.view = view;
+    this.partitions = partitions;
+    this.groups =
+        new GroupCoordination(
+            new HostedOffsetsPartitions(partitions, data),
+            view,
+            data.inApplicationTime(),
+            settings.nodeId(),
+            settings.texts(),
+            this::maxMessageBytes,
+            settings.heap().groupBytes());
+  }
+
+  private int maxMessageBytes(String topic) {
+    PartitionReplica partition = partitions.role(topic, 0);
+    return partition == null
+        ? settings.messageMaxBytes()
+        : partition.log().settings().maxMessageBytes();
+  }
+
+  /** Who this broker is, as far as handlers need it. */
+  record Self(
+      String clusterId,
+      SpaceForPartitions room,
+      Supplier<List<LogDirStatus>> logDirs,
+      LogDirMoveAccess moves,
+      Replication replication,
+      ServingLease lease) {}
+
+  void register(HandlerRegistry registry, ControllerAccess controller, Self self) {
+    registry.add(
+        ApiKeys.API_VERSIONS,
+        new ApiVersionsHandler(
+            registry,
+            new AdvertisedFeatures(view::image)::make,
+            self.clusterId(),
+            settings.nodeId()));
+    registerRecords(registry, self.replication(), self.lease());
+    registerFolders(registry, self.logDirs(), self.moves(), self.replication());
+    registerMetadata(registry, controller, self);
+    registerTopics(registry, controller, self.room());
+    registerConfigs(registry, controller);
+    registerGroups(registry, self.lease());
+  }
+
+  /** What is asked of data folders, and of what was lost from the logs in them. */
+  void registerFolders(
+      HandlerRegistry registry,
+      Supplier<List<LogDirStatus>> dirs,
+      LogDirMoveAccess moves,
+      Replication replication) {
+    HostedLostTails tails =
+        new HostedLostTails(settings.nodeId(), partitions, dirs, replication.losses());
+    registry
+        .add(
+            ApiKeys.DESCRIBE_LOG_DIRS,
+            new LostTailHandler(
+                new DescribeLogDirsHandler(partitions, dirs, moves, data.timers()), tails))
+        .add(
+            ApiKeys.ALTER_REPLICA_LOG_DIRS,
+            new LostTailHandler(new AlterReplicaLogDirsHandler(moves), tails));
+  }
+
+  /** What clients and followers do with records. */
+  void registerRecords(HandlerRegistry registry, Replication replication, ServingLease lease) {
+    registry.add(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersHandler(partitions));
+    CurrentLeaders leaders = new CurrentLeaders(view, settings.nodeId());
+    new LeasedRegistry(registry, lease)
+        .produce(new ProduceHandler(partitions, data, leaders))
+        .fetch(
+            new FetchHandler(
+                partitions,
+                data.clock(),
+                data.timers(),
+                data.randomness().fork("fetch-sessions"),
+                settings.fetchMaxBytes(),
+                settings.maxIncrementalFetchSessionCacheSlots(),
+                settings.readsFromNearestReplica()
+                    ? new RackAwareSelector(view, settings.nodeId())
+                    : ReplicaSelector.LEADER,
+                new FollowerSessions(partitions, replication),
+                leaders))
+        .leaderTells(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(partitions, data))
+        .leaderTells(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(partitions))
+        .leaderCommits(ApiKeys.DELETE_RECORDS, new DeleteRecordsHandler(partitions, data.timers()));
+  }
+
+  private void registerMetadata(HandlerRegistry registry, ControllerAccess controller, Self self) {
+    ClusterNodes nodes =
+        new ClusterNodes(
+            view, self.clusterId(), settings.nodeId(), partitions, controller::activeController);
+    AutoTopicCreation creation =
+        new AutoTopicCreation(controller.topicCreator(), self.room(), view, settings.texts());
+    ProducerIds producerIds = new ProducerIds(controller.producerIdBlocks());
+    producerIds.prefetch(); // so that the first producer need not wait for a sync
+    registry
+        .add(
+            ApiKeys.METADATA,
+            new MetadataHandler(nodes, creation, settings.autoCreateTopicsEnable()))
+        .add(ApiKeys.DESCRIBE_CLUSTER, new DescribeClusterHandler(nodes))
+        .add(
+            ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
+            new DescribeTopicPartitionsHandler(nodes, settings.maxRequestPartitionSizeLimit()))
+        .add(
+            ApiKeys.DESCRIBE_QUORUM,
+            controller.quorum(new DescribeQuorumHandler(controller.here(), nodes, data.clock())))
+        .add(ApiKeys.ADD_RAFT_VOTER, controller.quorum(QuorumHandler::rejectVoterChange))
+        .add(ApiKeys.REMOVE_RAFT_VOTER, controller.quorum(QuorumHandler::rejectVoterChange))
+        .add(ApiKeys.FIND_COORDINATOR, new FindCoordinatorHandler(nodes, creation, groups))
+        .add(ApiKeys.INIT_PRODUCER_ID, new InitProducerIdHandler(producerIds));
+  }
+
+  private void registerTopics(
+      HandlerRegistry registry, ControllerAccess controller, SpaceForPartitions room) {
+    AdminHandlers.register(registry, controller.here(), room, partitions, controller::deciding);
+    registry.add(
+        ApiKeys.UNREGISTER_BROKER,
+        controller.deciding(new UnregisterBrokerHandler(controller.here())));
+  }
+
+  private void registerConfigs(HandlerRegistry registry, ControllerAccess controller) {
+    registry
+        .add(ApiKeys.LIST_CONFIG_RESOURCES, new ListConfigResourcesHandler(view))
+        .add(
+            ApiKeys.INCREMENTAL_ALTER_CONFIGS,
+            new IncrementalAlterConfigsHandler(controller.configAlterer(), loggers))
+        .add(
+            ApiKeys.DESCRIBE_CONFIGS,
+            new DescribeConfigsHandler(new ConfigDescriptions(settings, view, loggers)));
+  }
+
+  /** What members of groups ask; the coordinator follows the metadata from now on. */
+  void registerGroups(HandlerRegistry all, ServingLease lease) {
+    view.addListener(groups);
+    LeasedRegistry registry = new LeasedRegistry(all, lease);
+    registry
+        .coordinatorTells(ApiKeys.JOIN_GROUP, new JoinGroupHandler(groups))
+        .coordinatorTells(ApiKeys.SYNC_GROUP, new SyncGroupHandler(groups))
+        .coordinatorTells(ApiKeys.HEARTBEAT, new HeartbeatHandler(groups))
+        .coordinatorCommits(ApiKeys.LEAVE_GROUP, new LeaveGroupHandler(groups))
+        .coordinatorCommits(ApiKeys.OFFSET_COMMIT, new OffsetCommitHandler(groups, view))
+        .coordinatorTells(ApiKeys.OFFSET_FETCH, new OffsetFetchHandler(groups, view))
+        .coordinatorCommits(ApiKeys.OFFSET_DELETE, new OffsetDeleteHandler(groups, view))
+        .coordinatorTells(ApiKeys.LIST_GROUPS, new ListGroupsHandler(groups))
+        .coordinatorTells(ApiKeys.DESCRIBE_GROUPS, new DescribeGroupsHandler(groups))
+        .coordinatorCommits(ApiKeys.DELETE_GROUPS, new DeleteGroupsHandler(groups))
+        .coordinatorTells(
+            ApiKeys.CONSUMER_GROUP_HEARTBEAT,
+            new ConsumerGroupHeartbeatHandler(
+                groups, view, data.randomness().fork("group-members")))
+        .coordinatorTells(
+            ApiKeys.CONSUMER_GROUP_DESCRIBE, new ConsumerGroupDescribeHandler(groups, view));
+  }
+
+  /** A partition that served serves no more, until its leader epoch changes. */
+  void wentOffline(LogId id) {
+    groups.onOffline(id.topic(), id.partition());
+  }
+
+  /** Ends what waits for groups; they load when the first request of one comes. */
+  void stop() {
+    groups.stop();
+  }
+}

@@ -1,0 +1,55 @@
+package dev.tidemark.node;
+
+import dev.tidemark.controller.BrokerProbe;
+import dev.tidemark.controller.InterBrokerListener;
+import dev.tidemark.env.Connection;
+import dev.tidemark.env.Dialer;
+import java.util.function.Consumer;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.metadata.BrokerRegistration;
+
+/** Asks whether a process serves at a broker's inter-broker listener; on the control shard. */
+final class ListenerProbe implements BrokerProbe {
+  private static final long TIMEOUT_MS = 1_000;
+
+  private final Dialer dialer;
+  private final String interBrokerListener;
+
+  /**
+   * @param interBrokerListener empty on a node that is only a controller and has none configured
+   */
+  ListenerProbe(Dialer dialer, String interBrokerListener) {
+    this.dialer = dialer;
+    this.interBrokerListener = interBrokerListener;
+  }
+
+  @Override
+  public void probe(BrokerRegistration broker, Consumer<Outcome> whenDone) {
+    Node node = InterBrokerListener.of(broker, interBrokerListener);
+    if (node == null) {
+      whenDone.accept(Outcome.UNCLEAR);
+    } else {
+      dialer.connect(node.host(), node.port(), TIMEOUT_MS, new Asked(whenDone));
+    }
+  }
+
+  /** One attempt. */
+  private record Asked(Consumer<Outcome> whenDone) implements Dialer.Attempt {
+    @Override
+    public Connection.Listener onConnected(Connection connection) {
+      connection.close();
+      whenDone.accept(Outcome.UNCLEAR);
+      return Connection.Listener.DEAF;
+    }
+
+    @Override
+    public void onRefused() {
+      whenDone.accept(Outcome.REFUSED);
+    }
+
+    @Override
+    public void onUnreachable(String why) {
+      whenDone.accept(Outcome.UNCLEAR);
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package dev.tidemark.node;
+
+import java.io.IOException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Routes a quorum failure to whoever waits for the start, or to the fatal error handler after it.
+ * Owned by the data shard.
+ */
+final class NodeOutcome implements Broker.Outcome {
+  private final Broker.Outcome start;
+  private final Consumer<String> fatalErrorHandler;
+  private @Nullable String explanation;
+  private boolean startEnded;
+
+  NodeOutcome(Broker.Outcome start, Consumer<String> fatalErrorHandler) {
+    this.start = start;
+    this.fatalErrorHandler = fatalErrorHandler;
+  }
+
+  /** Sets a likely cause to append if the start fails; null for none. */
+  void explainFailureWith(@Nullable String likelyCause) {
+    explanation = likelyCause;
+  }
+
+  void onFatalError(String why) {
+    if (startEnded) {
+      fatalErrorHandler.accept(why);
+    } else {
+      onFailed(new IOException(why));
+    }
+  }
+
+  @Override
+  public void onDone() {
+    if (!startEnded) {
+      startEnded = true;
+      start.onDone();
+    }
+  }
+
+  @Override
+  public void onFailed(Throwable cause) {
+    if (!startEnded) {
+      startEnded = true;
+      start.onFailed(
+          explanation == null ? cause : new IOException(cause.getMessage() + " " + explanation));
+    }
+  }
+}

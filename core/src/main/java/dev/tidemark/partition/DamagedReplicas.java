@@ -1,0 +1,125 @@
+package dev.tidemark.partition;
+
+import dev.tidemark.env.Probe;
+import dev.tidemark.env.Timers;
+import dev.tidemark.log.LogId;
+import dev.tidemark.logdir.LogDirectory;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.apache.kafka.common.DirectoryId;
+import org.apache.kafka.metadata.PartitionRegistration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replicas that are damaged or missing, until each is copied anew from its leader
+ * (docs/decisions/0020-a-damaged-replica-is-copied-anew.md). Owned by the data shard.
+ *
+ * <p>A replica begins anew only while another broker leads and {@link ReplicaWithdrawals} has taken
+ * it out of ISR and ELR. Until then its files may be the best there are.
+ */
+final class DamagedReplicas {
+  private static final Logger LOG = LoggerFactory.getLogger(DamagedReplicas.class);
+  private static final long LOOK_MS = 500;
+
+  /** Each takes syncs on the data shard. */
+  private static final int AT_ONCE = 8;
+
+  private final Timers timers;
+  private final HostedLogs logs;
+  private final Partitions partitions;
+  private final ReplicaWithdrawals withdrawals;
+  private final Set<LogId> damaged = new LinkedHashSet<>();
+
+  /** Those whose log directory was removed from {@code log.dirs}. They may be intact there. */
+  private final Set<LogId> detached = new HashSet<>();
+
+  private boolean isScheduled;
+
+  DamagedReplicas(
+      Timers timers, HostedLogs logs, Partitions partitions, ReplicaWithdrawals withdrawals) {
+    this.timers = timers;
+    this.logs = logs;
+    this.partitions = partitions;
+    this.withdrawals = withdrawals;
+  }
+
+  /** It is offline because its files are damaged or gone. */
+  void add(LogId id) {
+    damaged.add(id);
+    schedule();
+  }
+
+  /** It is offline because its log directory is no longer configured. */
+  void addDetached(LogId id) {
+    detached.add(id);
+    add(id);
+  }
+
+  boolean isDamaged(LogId id) {
+    return damaged.contains(id) && !detached.contains(id);
+  }
+
+  private void schedule() {
+    if (!isScheduled) {
+      isScheduled = true;
+      timers.schedule(
+          LOOK_MS,
+          () -> {
+            isScheduled = false;
+            repair();
+          });
+    }
+  }
+
+  /** It is deleted, or others have it now. */
+  void forget(LogId id) {
+    detached.remove(id);
+    damaged.remove(id);
+  }
+
+  /** Does what the metadata allow, and looks again for as long as one is left. */
+  void repair() {
+    if (!logs.isOpen() || damaged.isEmpty()) {
+      return;
+    }
+    for (LogId id : damaged.stream().limit(AT_ONCE).toList()) {
+      damaged.remove(id);
+      damaged.add(id); // the others come first next time
+      repair(id);
+    }
+    schedule();
+  }
+
+  private void repair(LogId id) {
+    PartitionRegistration state = logs.roles().state(id);
+    if (state != null && state.hasLeader() && withdrawals.isWithdrawn(id)) {
+      beginAnew(id, state);
+    }
+  }
+
+  private void beginAnew(LogId id, PartitionRegistration state) {
+    List<LogDirectory> folders =
+        logs.folders().stream().filter(one -> one.holds(id) || one.isKnownAs(id)).toList();
+    if (!logs.onlineFolders().containsAll(folders)) {
+      return;
+    }
+    try {
+      for (LogDirectory folder : folders) {
+        folder.setAsideDamaged(id);
+      }
+    } catch (IOException e) {
+      logs.suspectFolders();
+      LOG.debug("The damaged files of {} are not set aside yet: {}", id, e.getMessage());
+      return;
+    }
+    Probe.DAMAGED_REPLICA_BEGINS_ANEW.reached();
+    LOG.warn("{} is copied anew from its leader, broker {}", id, state.leader);
+    damaged.remove(id);
+    partitions.removeOffline(id);
+    logs.makeAnew(id, detached.remove(id) ? DirectoryId.UNASSIGNED : logs.roles().directory(state));
+  }
+}

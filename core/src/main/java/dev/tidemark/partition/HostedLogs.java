@@ -1,0 +1,596 @@
+package dev.tidemark.partition;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.env.Shard;
+import dev.tidemark.log.CorruptLog;
+import dev.tidemark.log.LogId;
+import dev.tidemark.log.LogSettings;
+import dev.tidemark.log.PartitionLog;
+import dev.tidemark.logdir.AssignedLog;
+import dev.tidemark.logdir.CheckpointFiles;
+import dev.tidemark.logdir.DirectoryDeletion;
+import dev.tidemark.logdir.LogCloser;
+import dev.tidemark.logdir.LogDirStatus;
+import dev.tidemark.logdir.LogDirectory;
+import dev.tidemark.logdir.LogDirectorySet;
+import dev.tidemark.logdir.LogOpener;
+import dev.tidemark.logdir.MissingLogDirectoryException;
+import dev.tidemark.logdir.StrayDirectories;
+import dev.tidemark.membership.LedPartitionCalls;
+import dev.tidemark.metadata.MetadataListener;
+import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.metadata.TopicConfigs;
+import dev.tidemark.metadata.TopicSettings;
+import dev.tidemark.replica.HostedReplica;
+import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.replica.PartitionReplica;
+import dev.tidemark.replica.ReplicaContext;
+import dev.tidemark.replication.Replication;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.apache.kafka.common.DirectoryId;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicDelta;
+import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.image.TopicsImage;
+import org.apache.kafka.metadata.PartitionRegistration;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes the logs in the data folders follow cluster metadata: opens those that are assigned to this
+ * broker, creates new ones, deletes those of deleted topics, hands on changed settings. Owned by
+ * the data shard; opening at the start and deleting run in the background.
+ */
+public final class HostedLogs implements MetadataListener {
+  private static final Logger LOG = LoggerFactory.getLogger(HostedLogs.class);
+
+  private final Map<LogDirectory, ReplicaContext> replicaContexts = new LinkedHashMap<>();
+  private final Shard shard;
+  private final LogDirectorySet folders;
+  private final Partitions partitions;
+  private final TopicConfigs topicConfigs;
+  private final Map<LogDirectory, FailedPartitions> failed = new LinkedHashMap<>();
+  private final MetadataView view;
+  private final PartitionLog.FailureListener failureListener = new Failures();
+  private final LogDirMoves moves;
+  private final DirectoryDeletion deletion;
+  private final AssignmentCorrections corrections;
+  private final Replication replication;
+  private final ReplicaRoles roles;
+  private final NewLogs newLogs;
+  private final DamagedReplicas damaged;
+  private final ReplicaWithdrawals withdrawals;
+  private boolean open;
+
+  public HostedLogs(
+      int nodeId,
+      Shard shard,
+      LogDirectorySet folders,
+      Partitions partitions,
+      TopicConfigs topicConfigs,
+      MetadataView view,
+      LedPartitionCalls epochs,
+      Replication replication,
+      Owner owner) {
+    this.shard = shard;
+    this.folders = folders;
+    this.partitions = partitions;
+    this.topicConfigs = topicConfigs;
+    this.view = view;
+    this.deletion = new DirectoryDeletion(shard.timers(), folder -> failedIn(folder).work());
+    this.moves = new LogDirMoves(shard, partitions, new HostedMoves(this, epochs, owner));
+    this.corrections = new AssignmentCorrections(epochs, moves::isMoving, shard.timers());
+    this.replication = replication;
+    this.roles = new ReplicaRoles(nodeId, view, topicConfigs, replication.followers());
+    this.newLogs = new NewLogs(shard, this.folders, partitions, corrections, new Creation());
+    this.withdrawals = new ReplicaWithdrawals(nodeId, shard.timers(), roles, epochs);
+    this.damaged = new DamagedReplicas(shard.timers(), this, partitions, withdrawals);
+    FailedPartitions.Port port =
+        new HostedRepair(this, shard.inApplicationTime().clock(), epochs, owner);
+    for (LogDirectory folder : folders.all()) {
+      FailedPartitions repaired =
+          new FailedPartitions(shard, folder, partitions, withdrawals, port);
+      failed.put(folder, repaired);
+      CheckpointFiles checkpoint = folder.checkpoint();
+      replicaContexts.put(
+          folder,
+          replication.context(repaired.work(), new ReplicaCheckpoints(checkpoint, partitions)));
+    }
+  }
+
+  /**
+   * Metadata is no longer followed: the logs are about to be closed. Returns those that cannot be
+   * closed cleanly; their partitions are offline now.
+   */
+  public List<PartitionLog> stop() {
+    open = false;
+    List<PartitionLog> unclean = new ArrayList<>();
+    moves.stop();
+    corrections.stop();
+    withdrawals.stop();
+    replication.stop();
+    failed.values().forEach(folder -> unclean.addAll(folder.stop()));
+    return unclean;
+  }
+
+  /** Moves between the folders. */
+  public LogDirMoves moves() {
+    return moves;
+  }
+
+  /** Whom the broker tells of what its disks do. */
+  public interface Owner {
+    /** A partition that served serves no more. */
+    void wentOffline(LogId id);
+
+    /** The broker has to stop; why, in one line. */
+    void cannotGoOn(String why);
+  }
+
+  /** Metadata could not be written: is it the folder's fault? */
+  public void suspectMetadataFolder() {
+    if (open) {
+      failedIn(folders.get(0)).suspect();
+    }
+  }
+
+  /** Something failed that concerns them all: is it their fault? */
+  public void suspectFolders() {
+    if (open) {
+      failed.values().forEach(FailedPartitions::suspect);
+    }
+  }
+
+  public FailedPartitions failedIn(LogDirectory folder) {
+    return requireNonNull(failed.get(folder), folder.directory().path());
+  }
+
+  public boolean isOpen() {
+    return open;
+  }
+
+  /** The folder that has the partition, or null. */
+  @Nullable LogDirectory holding(LogId id) {
+    return folders.holding(id);
+  }
+
+  /** What a topic's partitions go by now. */
+  public LogSettings settings(String topic) {
+    return topicConfigs.of(view.image(), topic).log();
+  }
+
+  /** The roles that the metadata name. */
+  public ReplicaRoles roles() {
+    return roles;
+  }
+
+  /** Serves a log that was opened for a partition of this node. */
+  HostedReplica serve(PartitionLog log, long knownHighWatermark) {
+    withdrawals.forget(log.id());
+    log.onFailure(failureListener);
+    LogDirectory folder = folders.containing(log);
+    ReplicaContext context = requireNonNull(replicaContexts.get(folder), log.folder().path());
+    HostedReplica replica = roles.begin(log, knownHighWatermark, context);
+    partitions.host(replica);
+    return replica;
+  }
+
+  /** Makes an empty log in the place of one that was set aside. */
+  void makeAnew(LogId id, Uuid directoryId) {
+    partitions.await(new AssignedLog(id, directoryId, settings(id.topic())));
+    newLogs.makeAwaited();
+  }
+
+  boolean isDamaged(LogId id) {
+    return damaged.isDamaged(id);
+  }
+
+  /** An offline replica is damaged: no waiting heals it, but a copy from its leader does. */
+  void onDamaged(LogId id) {
+    if (replication.hasOthers()) {
+      damaged.add(id);
+    }
+  }
+
+  /** Frees the space of a folder that has no partition's name any more. */
+  void deleteLater(LogDirectory folder, String name) {
+    deletion.deleteLater(folder, name, LogSettings.defaults().fileDeleteDelayMs());
+  }
+
+  public List<LogDirectory> folders() {
+    return folders.all();
+  }
+
+  /** The folders as clients may ask for them. */
+  public List<LogDirStatus> logDirs() {
+    return folders.all().stream()
+        .map(
+            folder ->
+                new LogDirStatus(
+                    folder.directory(),
+                    !failedIn(folder).isFolderFailed(),
+                    folder::holds,
+                    failedIn(folder).work()))
+        .toList();
+  }
+
+  /** The ids of those that do not answer. */
+  public List<Uuid> offlineFolderIds() {
+    return folders.all().stream()
+        .filter(folder -> failedIn(folder).isFolderFailed() || failedIn(folder).hasGivenUp())
+        .map(LogDirectory::directoryId)
+        .toList();
+  }
+
+  /** The folders that answer. */
+  public List<LogDirectory> onlineFolders() {
+    return folders.all().stream().filter(folder -> !failedIn(folder).isFolderFailed()).toList();
+  }
+
+  /**
+   * Runs {@code then} when the shard has heard of the end of each sync. Those of a folder that
+   * failed are not waited for.
+   */
+  public void afterSyncs(Runnable then) {
+    List<LogDirectory> online = onlineFolders();
+    int[] left = {online.size()};
+    for (LogDirectory folder : online) {
+      failedIn(folder)
+          .work()
+          .run(
+              PartitionLeader.SYNCS,
+              () -> folder,
+              (done, failure) -> {
+                if (--left[0] == 0) {
+                  then.run();
+                }
+              });
+    }
+  }
+
+  /**
+   * Opens all logs assigned to this broker, then calls {@code done} on the shard. Logs that are
+   * known to be as they were left are not looked at; new ones are made when there is time.
+   */
+  public void openAll(MetadataImage image, Runnable done) {
+    long beganMs = shard.clock().monotonicMs();
+    List<AssignedLog> assigned = new ArrayList<>();
+    new TreeMap<>(image.topics().topicsByName())
+        .values()
+        .forEach(topic -> collectAssigned(image, topic, assigned));
+    new StrayDirectories(folders, view, deletion).setAside(image, assigned);
+    view.forgetDeletions();
+    partitions.makeAwaitedBy(newLogs::make);
+    LogOpener opener = new LogOpener(shard, this::onOpened);
+    for (AssignedLog one : assigned) {
+      try {
+        LogDirectory folder = folders.locate(one.id(), one.directoryId());
+        folder.requireNotMissing(one.id());
+        if (isNew(folder, one.id())) {
+          partitions.await(one);
+        } else {
+          folder.added(one.id());
+          opener.add(one, folder, roles.isReplicated(one.id()));
+          corrections.found(one, folder);
+        }
+      } catch (MissingLogDirectoryException e) {
+        onMissingDirectory(one, e);
+      } catch (IOException e) {
+        wentOffline(one.id(), e);
+      }
+    }
+    moves.removeLeftCopies();
+    replication.keepIn(folders.get(0).directory());
+    opener.openAll(
+        () -> {
+          open = true;
+          catchUp(image);
+          long tookMs = shard.clock().monotonicMs() - beganMs;
+          LOG.info("Loaded {} logs in {}ms", assigned.size(), tookMs);
+          corrections.tell();
+          folders.all().forEach(folder -> folder.forgetKnown(partitions::isOffline));
+          newLogs.makeAwaited();
+          damaged.repair();
+          done.run();
+        });
+  }
+
+  /**
+   * Formatting a new directory says that the old one is gone; merely omitting it may be a mistake.
+   */
+  private void onMissingDirectory(AssignedLog assigned, MissingLogDirectoryException why) {
+    LogId id = assigned.id();
+    if (!replication.hasOthers() || folders.isAnyLeftOut()) {
+      wentOffline(id, why);
+    } else if (folders.isAnyNew() && withdrawals.isWithdrawn(id)) {
+      LOG.warn(
+          "The log directory of {} was replaced; {}",
+          id,
+          roles.isReplicated(id)
+              ? "it is copied from its leader"
+              : "it has no other replica and restarts empty");
+      partitions.await(new AssignedLog(id, DirectoryId.UNASSIGNED, assigned.settings()));
+    } else {
+      wentOffline(id, why);
+      damaged.addDetached(id);
+    }
+  }
+
+  private static boolean isNew(LogDirectory folder, LogId id) {
+    return !folder.holds(id) && !folder.isKnownAs(id);
+  }
+
+  private void collectAssigned(MetadataImage image, TopicImage topic, List<AssignedLog> assigned) {
+    LogSettings topicSettings = topicConfigs.of(image, topic.name()).log();
+    new TreeMap<>(topic.partitions())
+        .forEach(
+            (index, partition) -> {
+              if (roles.isAssigned(partition)) {
+                LogId id = new LogId(topic.name(), index, topic.id());
+                assigned.add(new AssignedLog(id, roles.directory(partition), topicSettings));
+              }
+            });
+  }
+
+  private void onOpened(
+      AssignedLog assigned, @Nullable PartitionLog log, @Nullable Throwable failure) {
+    if (log != null) {
+      try {
+        if (replication.hasOthers()) {
+          withdrawals.admit(log);
+        }
+      } catch (IOException e) {
+        LogCloser.closeUnneeded(log);
+        wentOffline(assigned.id(), e);
+        return;
+      }
+      LogDirectory folder = folders.containing(log);
+      HostedReplica unused = serve(log, folder.knownHighWatermark(assigned.id()));
+      return;
+    }
+    wentOffline(
+        assigned.id(),
+        failure instanceof IOException known
+            ? known
+            : new IOException(String.valueOf(failure), failure));
+  }
+
+  /** One that is damaged needs another replica; all else may heal by itself. */
+  private void wentOffline(LogId id, IOException why) {
+    LOG.error(
+        "{} cannot be opened and stays offline, other partitions serve: {}", id, why.getMessage());
+    partitions.addOffline(id, String.valueOf(why.getMessage()));
+    withdrawals.onOffline(id);
+    LogDirectory folder = folders.holding(id);
+    if (folder != null && !(why instanceof CorruptLog)) {
+      failedIn(folder).openingFailed(id);
+    } else if (why instanceof CorruptLog) {
+      onDamaged(id);
+    }
+  }
+
+  /** What making new logs takes of this. */
+  private final class Creation implements NewLogs.Port {
+    @Override
+    public boolean isOpen() {
+      return open;
+    }
+
+    @Override
+    public boolean isOccupied(LogId id) {
+      return moves.occupies(id) || failed.values().stream().anyMatch(one -> one.occupies(id));
+    }
+
+    @Override
+    public boolean isAssigned(LogId id) {
+      return roles.isAssigned(id);
+    }
+
+    @Override
+    public HostedReplica serve(PartitionLog log) {
+      return HostedLogs.this.serve(log, 0);
+    }
+
+    @Override
+    public void wentOffline(LogId id, IOException why) {
+      HostedLogs.this.wentOffline(id, why);
+    }
+  }
+
+  /** Told within a call of the log, so what follows is an event of its own. */
+  private final class Failures implements PartitionLog.FailureListener {
+    @Override
+    public void onFailed(PartitionLog log) {
+      later(log, folder -> folder.logFailed(log));
+    }
+
+    @Override
+    public void onReadFailed(PartitionLog log) {
+      later(log, FailedPartitions::suspect);
+    }
+
+    private void later(PartitionLog log, Consumer<FailedPartitions> then) {
+      shard.execute(
+          () -> {
+            LogDirectory folder = folders.holding(log.id());
+            if (partitions.replicaOf(log) != null && folder != null) {
+              then.accept(failedIn(folder));
+            }
+          });
+    }
+  }
+
+  @Override
+  public void onMetadataUpdate(MetadataDelta delta, MetadataImage image) {
+    TopicConfigs.Changed changed = topicConfigs.onMetadataUpdate(delta);
+    if (!open) {
+      return; // openAll takes the image as it is then
+    }
+    if (delta.topicsDelta() != null) {
+      TopicsImage before = delta.topicsDelta().image();
+      List<Uuid> deleted = delta.topicsDelta().deletedTopicIds().stream().sorted().toList();
+      deleted.forEach(id -> deleteTopic(id, before.getTopic(id)));
+      deleteLostTails(deleted);
+      delta.topicsDelta().changedTopics().values().stream()
+          .sorted(Comparator.comparing(TopicDelta::name))
+          .forEach(topic -> applyTopic(image, topic));
+      newLogs.makeAwaited();
+    }
+    applySettings(image, changed);
+    if (delta.clusterDelta() != null && replication.hasOthers()) {
+      partitions.forEachLeader(PartitionLeader::onBrokersChanged);
+    }
+  }
+
+  private void applyTopic(MetadataImage image, TopicDelta topic) {
+    new TreeMap<>(topic.partitionChanges())
+        .forEach(
+            (index, partition) ->
+                applyPartition(image, new LogId(topic.name(), index, topic.id()), partition));
+  }
+
+  /** Takes in what has become of the metadata since {@code before}, while logs were opened. */
+  private void catchUp(MetadataImage before) {
+    MetadataImage now = view.image();
+    if (now.provenance().equals(before.provenance())) {
+      return;
+    }
+    List<Uuid> deleted = new ArrayList<>();
+    for (TopicImage topic : new TreeMap<>(before.topics().topicsByName()).values()) {
+      if (now.topics().getTopic(topic.id()) == null) {
+        deleteTopic(topic.id(), topic);
+        deleted.add(topic.id());
+      }
+    }
+    deleteLostTails(deleted);
+    for (TopicImage topic : new TreeMap<>(now.topics().topicsByName()).values()) {
+      new TreeMap<>(topic.partitions())
+          .forEach(
+              (index, state) ->
+                  applyPartition(now, new LogId(topic.name(), index, topic.id()), state));
+    }
+    partitions.forEachReplica(replica -> applySettings(now, replica));
+  }
+
+  private void applyPartition(MetadataImage image, LogId id, PartitionRegistration state) {
+    if (!roles.isAssigned(state)) {
+      leave(id);
+      return;
+    }
+    withdrawals.onPartitionChanged(id);
+    if (partitions.isOffline(id)) {
+      return;
+    }
+    HostedReplica replica = partitions.replica(id.topicId(), id.partition());
+    if (replica != null) {
+      roles.apply(replica);
+    } else {
+      LogSettings settings = topicConfigs.of(image, id.topic()).log();
+      partitions.await(new AssignedLog(id, roles.directory(state), settings));
+    }
+  }
+
+  /** The partition has other replicas now: what is here of it goes, as when it is deleted. */
+  private void leave(LogId id) {
+    LogDirectory folder = folders.holding(id);
+    if (folder != null) {
+      folder.forget(id);
+    }
+    HostedReplica replica = partitions.remove(id);
+    if (replica != null) {
+      LOG.info("{} is no longer assigned to this broker; its log is deleted", id);
+      deletePartition(replica);
+    } else {
+      deleteOffline(id);
+    }
+  }
+
+  private void deleteTopic(Uuid topicId, @Nullable TopicImage before) {
+    HostedTopic topic = partitions.removeTopic(topicId);
+    if (topic != null) {
+      topic.hosted().forEach(this::deletePartition);
+    }
+    if (before != null) {
+      for (int index : new TreeMap<>(before.partitions()).keySet()) {
+        deleteOffline(new LogId(before.name(), index, topicId));
+      }
+    }
+  }
+
+  private void deleteLostTails(List<Uuid> topicIds) {
+    if (!topicIds.isEmpty()) {
+      onlineFolders().forEach(folder -> deletion.deleteLostTails(folder, topicIds));
+    }
+  }
+
+  /** A partition that could not be opened leaves its folder and its name as well. */
+  private void deleteOffline(LogId id) {
+    if (partitions.isOffline(id)) {
+      partitions.removeOffline(id);
+      damaged.forget(id);
+      forgetAndDelete(id, LogSettings.defaults().fileDeleteDelayMs());
+    }
+  }
+
+  private void deletePartition(HostedReplica partition) {
+    LogId id = partition.log().id();
+    partition.stop();
+    try {
+      partition.log().close(false);
+    } catch (IOException e) {
+      LOG.warn("The log of {} was not closed in order before its deletion", id, e);
+    }
+    forgetAndDelete(id, partition.log().settings().fileDeleteDelayMs());
+  }
+
+  /** Files in a folder that is not here are found as strays when it is back. */
+  private void forgetAndDelete(LogId id, long delayMs) {
+    withdrawals.forget(id);
+    LogDirectory folder = folders.holding(id);
+    if (folder != null) {
+      boolean later = moves.deferDeletion(id, home -> deleteLate(home, id, delayMs));
+      if (!later) {
+        failedIn(folder).forget(id, () -> deleteLate(folder, id, delayMs));
+      }
+    }
+  }
+
+  /** Deletes what nothing holds up any more; its name may be awaited. */
+  private void deleteLate(LogDirectory folder, LogId id, long delayMs) {
+    boolean isLeft = view.image().topics().getTopic(id.topicId()) != null;
+    deletion.delete(folder, id, isLeft, delayMs);
+    newLogs.retryDelayed();
+  }
+
+  private void applySettings(MetadataImage image, TopicConfigs.Changed changed) {
+    if (changed.all()) {
+      partitions.forEachReplica(partition -> applySettings(image, partition));
+    } else {
+      for (String topic : changed.topics()) {
+        partitions.forEachOf(topic, partition -> applySettings(image, partition));
+      }
+    }
+  }
+
+  private void applySettings(MetadataImage image, HostedReplica partition) {
+    TopicSettings settings = topicConfigs.of(image, partition.log().id().topic());
+    PartitionReplica role = partition.role();
+    if (role != null) {
+      role.updateSettings(settings.log());
+    }
+    if (role instanceof PartitionLeader leader) {
+      leader.onMinInSyncReplicas(settings.minInsyncReplicas());
+    }
+  }
+}

@@ -1,0 +1,233 @@
+package dev.tidemark.partition;
+
+import dev.tidemark.env.Directory.OpenMode;
+import dev.tidemark.env.LogFile;
+import dev.tidemark.log.LogId;
+import dev.tidemark.logdir.LogDirStatus;
+import dev.tidemark.logdir.LostTailDirectory;
+import dev.tidemark.replica.LostTail;
+import dev.tidemark.replica.LostTailEntry;
+import dev.tidemark.replica.LostTails;
+import dev.tidemark.replication.OpenLosses;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The lost tails on this broker: those of its own logs stand in the partitions' folders, also in
+ * those that partitions have left behind; those of others that it took over from in {@link
+ * OpenLosses}. Files are read and written in the background. Owned by the data shard.
+ */
+public final class HostedLostTails implements LostTailAccess {
+  /** More are not told in one answer. */
+  private static final int MAX_TOLD = 10_000;
+
+  private static final int MAX_UNREAD_TOLD = 100;
+  private static final int MAX_READ_BYTES = 1 << 20;
+
+  private final int nodeId;
+  private final Partitions partitions;
+  private final Supplier<List<LogDirStatus>> dirs;
+  private final @Nullable OpenLosses losses;
+
+  public HostedLostTails(
+      int nodeId,
+      Partitions partitions,
+      Supplier<List<LogDirStatus>> dirs,
+      @Nullable OpenLosses losses) {
+    this.nodeId = nodeId;
+    this.partitions = partitions;
+    this.dirs = dirs;
+    this.losses = losses;
+  }
+
+  /** What a broker lists, and where it could not look. */
+  private record Found(List<LostTailEntry> entries, List<String> unread) {
+    Found() {
+      this(new ArrayList<>(), new ArrayList<>());
+    }
+
+    void add(Found more) {
+      entries.addAll(more.entries);
+      unread.addAll(more.unread);
+    }
+  }
+
+  @Override
+  public void list(@Nullable String topic, Answer answer) {
+    Found all = new Found();
+    List<LogDirStatus> asked = dirs.get();
+    int[] left = {asked.size()};
+    for (LogDirStatus dir : asked) {
+      if (!dir.online()) {
+        all.unread.add(dir.directory().path() + " has failed and is offline");
+        left[0]--;
+        continue;
+      }
+      List<LostTailDirectory> hosted = hostedIn(dir);
+      dir.work()
+          .run(
+              LostTails.QUEUE,
+              () -> listedIn(dir, hosted, topic),
+              (found, failure) -> {
+                if (found != null) {
+                  all.add(found);
+                } else {
+                  all.unread.add(dir.directory().path() + ": " + text(failure));
+                }
+                if (--left[0] == 0) {
+                  answer.onDone(lines(topic, all), null);
+                }
+              });
+    }
+    if (left[0] == 0) {
+      answer.onDone(lines(topic, all), null);
+    }
+  }
+
+  private static String text(@Nullable Throwable failure) {
+    return String.valueOf(failure == null ? null : failure.getMessage());
+  }
+
+  /** The folders of the partitions that lie there, of those too that are offline. */
+  private List<LostTailDirectory> hostedIn(LogDirStatus dir) {
+    List<LogId> ids = new ArrayList<>(partitions.offline());
+    partitions.forEachReplica(replica -> ids.add(replica.log().id()));
+    return ids.stream()
+        .filter(dir.holds())
+        .map(id -> LostTailDirectory.of(id, dir.directory()))
+        .toList();
+  }
+
+  /** In the background. What cannot be read keeps nobody from the rest. */
+  private Found listedIn(LogDirStatus dir, List<LostTailDirectory> hosted, @Nullable String topic)
+      throws IOException {
+    Found found = new Found();
+    for (LostTailDirectory one : withLeft(dir, hosted)) {
+      if (topic == null || topic.equals(one.topic())) {
+        try {
+          for (LostTail tail : LostTails.listedIn(one.directory())) {
+            found.entries.add(tail.entry(one.topic(), one.partition(), nodeId));
+          }
+        } catch (IOException e) {
+          found.unread.add(String.valueOf(e.getMessage()));
+        }
+      }
+    }
+    return found;
+  }
+
+  private static List<LostTailDirectory> withLeft(LogDirStatus dir, List<LostTailDirectory> hosted)
+      throws IOException {
+    List<LostTailDirectory> all = new ArrayList<>(hosted);
+    all.addAll(LostTailDirectory.leftIn(dir.directory()));
+    return all;
+  }
+
+  private byte[] lines(@Nullable String topic, Found ofThisBroker) {
+    List<LostTailEntry> all = new ArrayList<>(ofThisBroker.entries);
+    if (losses != null) {
+      losses.all().stream()
+          .filter(entry -> topic == null || topic.equals(entry.topic()))
+          .forEach(all::add);
+    }
+    all.sort(
+        Comparator.comparing(LostTailEntry::topic)
+            .thenComparingInt(LostTailEntry::partition)
+            .thenComparingLong(LostTailEntry::atMs));
+    StringBuilder text = new StringBuilder().append(all.size()).append('\n');
+    for (LostTailEntry entry : all.subList(0, Math.min(all.size(), MAX_TOLD))) {
+      text.append(entry.toLine()).append('\n');
+    }
+    List<String> unread = ofThisBroker.unread.stream().sorted().toList();
+    for (String one : unread.subList(0, Math.min(unread.size(), MAX_UNREAD_TOLD))) {
+      text.append(UNREAD).append(one.replace('\n', ' ')).append('\n');
+    }
+    return text.toString().getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** What is asked of one lost tail, in the background. */
+  @FunctionalInterface
+  private interface Use {
+    byte[] on(LostTailDirectory folder, LostTail tail) throws IOException;
+  }
+
+  @Override
+  public void read(Place place, long position, Answer answer) {
+    useFirst(place, (folder, tail) -> kept(folder, tail, position), onlineDirs(), answer);
+  }
+
+  @Override
+  public void drop(Place place, Answer answer) {
+    if (losses != null && losses.drop(place.topic(), place.partition(), place.name())) {
+      answer.onDone(new byte[0], null);
+      return;
+    }
+    Use drop =
+        (folder, tail) -> {
+          folder.drop(tail);
+          return new byte[0];
+        };
+    useFirst(place, drop, onlineDirs(), answer);
+  }
+
+  private List<LogDirStatus> onlineDirs() {
+    return dirs.get().stream().filter(LogDirStatus::online).toList();
+  }
+
+  /** Looks into one data folder after the other until one lists it. */
+  private void useFirst(Place place, Use use, List<LogDirStatus> left, Answer answer) {
+    if (left.isEmpty()) {
+      answer.onDone(null, "broker %d lists no lost tail %s".formatted(nodeId, place));
+      return;
+    }
+    LogDirStatus dir = left.get(0);
+    List<LostTailDirectory> hosted = hostedIn(dir);
+    dir.work()
+        .run(
+            LostTails.QUEUE,
+            () -> useIn(withLeft(dir, hosted), place, use),
+            (used, failure) -> {
+              if (used == null) {
+                answer.onDone(null, place + " cannot be used: " + text(failure));
+              } else if (used.isEmpty()) {
+                useFirst(place, use, left.subList(1, left.size()), answer);
+              } else {
+                answer.onDone(used.get(), null);
+              }
+            });
+  }
+
+  /** Empty where it is not listed. */
+  private static Optional<byte[]> useIn(List<LostTailDirectory> folders, Place place, Use use)
+      throws IOException {
+    for (LostTailDirectory folder : folders) {
+      if (folder.topic().equals(place.topic()) && folder.partition() == place.partition()) {
+        LostTail tail = folder.find(place.name());
+        if (tail != null) {
+          return Optional.of(use.on(folder, tail));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static byte[] kept(LostTailDirectory folder, LostTail tail, long position)
+      throws IOException {
+    if (tail.removed().keptBytes() == 0) {
+      return new byte[0];
+    }
+    ByteBuffer part = ByteBuffer.allocate(MAX_READ_BYTES);
+    try (LogFile file = folder.directory().open(tail.file(), OpenMode.READ)) {
+      int read = file.read(part, position);
+      return Arrays.copyOf(part.array(), Math.max(0, read));
+    }
+  }
+}

@@ -1,0 +1,114 @@
+package dev.tidemark.partition;
+
+import dev.tidemark.env.Shard;
+import dev.tidemark.log.LogId;
+import dev.tidemark.membership.LedPartitionCalls;
+import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.metadata.TopicConfigs;
+import dev.tidemark.replica.PartitionLeader;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.metadata.BrokerRegistration;
+import org.apache.kafka.metadata.PartitionRegistration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Resigns leaderships that are stuck below min ISR because no follower reaches this broker, while
+ * enough of them reach the controller to go on without it. Owned by the data shard.
+ */
+public final class IsolatedLeaders {
+  private static final Logger LOG = LoggerFactory.getLogger(IsolatedLeaders.class);
+  private static final int CHECKS_PER_TIMEOUT = 10;
+
+  private final Shard shard;
+  private final Partitions partitions;
+  private final MetadataView view;
+  private final TopicConfigs configs;
+  private final LedPartitionCalls calls;
+  private final long timeoutMs;
+  private Map<LogId, Long> isolatedSinceMs = Map.of();
+
+  /** {@code timeoutMs} is {@code tidemark.leader.isolation.timeout.ms}. */
+  public IsolatedLeaders(
+      Shard shard,
+      Partitions partitions,
+      MetadataView view,
+      TopicConfigs configs,
+      LedPartitionCalls calls,
+      long timeoutMs) {
+    this.shard = shard;
+    this.partitions = partitions;
+    this.view = view;
+    this.configs = configs;
+    this.calls = calls;
+    this.timeoutMs = timeoutMs;
+  }
+
+  /** Checks periodically from now on, unless the timeout is 0. */
+  public void schedule() {
+    if (timeoutMs > 0) {
+      shard.timers().schedule(Math.max(1, timeoutMs / CHECKS_PER_TIMEOUT), this::check);
+    }
+  }
+
+  private void check() {
+    long nowMs = shard.clock().monotonicMs();
+    Map<LogId, Long> isolated = new HashMap<>();
+    Map<LogId, Integer> resigning = new LinkedHashMap<>();
+    partitions.forEachLeader(
+        leader -> {
+          if (!leader.isStopped() && leader.isBelowMinimum()) {
+            check(leader, nowMs, isolated, resigning);
+          }
+        });
+    isolatedSinceMs = isolated;
+    if (!resigning.isEmpty()) {
+      LOG.warn(
+          "No follower has fetched from this broker for {} ms, though they reach the controller. It resigns as the leader of {} partitions; check the network between the brokers",
+          timeoutMs,
+          resigning.size());
+      calls.withdraw(resigning, irreplaceable -> {});
+    }
+    schedule();
+  }
+
+  private void check(
+      PartitionLeader leader,
+      long nowMs,
+      Map<LogId, Long> isolated,
+      Map<LogId, Integer> resigning) {
+    LogId id = leader.log().id();
+    PartitionRegistration state = view.partition(id.topicId(), id.partition());
+    if (state == null) {
+      return;
+    }
+    long silentSinceMs = shard.replicaClock().monotonicMs() - timeoutMs / 2;
+    List<Integer> cutOff =
+        Arrays.stream(state.replicas)
+            .filter(
+                broker ->
+                    broker != state.leader
+                        && isUnfenced(broker)
+                        && leader.lastFetchMs(broker) < silentSinceMs)
+            .boxed()
+            .toList();
+    if (cutOff.size() >= configs.of(view.image(), id.topic()).minInsyncReplicas()
+        && Arrays.stream(state.elr).anyMatch(cutOff::contains)) {
+      long sinceMs = isolatedSinceMs.getOrDefault(id, nowMs);
+      isolated.put(id, sinceMs);
+      // The second half of the timeout gives a follower that has just started time to connect.
+      if (nowMs - sinceMs >= timeoutMs / 2) {
+        resigning.put(id, state.leaderEpoch);
+      }
+    }
+  }
+
+  private boolean isUnfenced(int brokerId) {
+    BrokerRegistration broker = view.image().cluster().broker(brokerId);
+    return broker != null && !broker.fenced() && !broker.inControlledShutdown();
+  }
+}

@@ -1,0 +1,113 @@
+package dev.tidemark.partition;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.log.LogId;
+import dev.tidemark.metadata.MetadataListener;
+import dev.tidemark.metadata.ReplicaReport;
+import dev.tidemark.replica.PartitionReplica;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicDelta;
+import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.metadata.PartitionRegistration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gathers the {@link ReplicaReport}s for this broker's heartbeats, by which the controller elects
+ * when no replica is in sync or eligible. Owned by the data shard.
+ */
+public final class ReplicaReporter implements MetadataListener {
+  private final HostedLogs logs;
+  private final Partitions partitions;
+  private final Runnable heartbeat;
+
+  /** Replicas of partitions that had an empty ISR when they were last looked at. */
+  private final Set<LogId> leaderless =
+      new TreeSet<>(Comparator.comparing(LogId::topicId).thenComparingInt(LogId::partition));
+
+  /** To be created once the logs are open. {@code heartbeat} sends one in a later event. */
+  public ReplicaReporter(
+      HostedLogs logs, Partitions partitions, MetadataImage image, Runnable heartbeat) {
+    this.logs = logs;
+    this.partitions = partitions;
+    this.heartbeat = heartbeat;
+    for (TopicImage topic : image.topics().topicsById().values()) {
+      track(topic.name(), topic.id(), topic.partitions());
+    }
+  }
+
+  @Override
+  public void onMetadataUpdate(MetadataDelta delta, MetadataImage image) {
+    if (delta.topicsDelta() == null) {
+      return;
+    }
+    boolean isAwaited = false;
+    for (TopicDelta topic : delta.topicsDelta().changedTopics().values()) {
+      isAwaited |= track(topic.name(), topic.id(), topic.partitionChanges());
+    }
+    if (isAwaited) {
+      heartbeat.run();
+    }
+  }
+
+  private boolean track(String topic, Uuid topicId, Map<Integer, PartitionRegistration> states) {
+    boolean any = false;
+    for (Map.Entry<Integer, PartitionRegistration> entry : states.entrySet()) {
+      if (needsReport(entry.getValue())) {
+        leaderless.add(new LogId(topic, entry.getKey(), topicId));
+        any = true;
+      }
+    }
+    return any;
+  }
+
+  private boolean needsReport(@Nullable PartitionRegistration state) {
+    return state != null
+        && state.isr.length == 0
+        && state.replicas.length > 1
+        && logs.roles().isAssigned(state);
+  }
+
+  public List<ReplicaReport> reports() {
+    leaderless.removeIf(id -> !needsReport(logs.roles().state(id)));
+    return Stream.concat(leaderless.stream(), partitions.offline().stream())
+        .distinct()
+        .filter(logs.roles()::isReplicated)
+        .map(this::report)
+        .toList();
+  }
+
+  private ReplicaReport report(LogId id) {
+    int leaderEpoch = requireNonNull(logs.roles().state(id)).leaderEpoch;
+    PartitionReplica replica = partitions.role(id.topicId(), id.partition());
+    if (replica == null) {
+      ReplicaReport.Status status =
+          logs.isDamaged(id) ? ReplicaReport.Status.LOST : ReplicaReport.Status.UNAVAILABLE;
+      long highWatermark =
+          logs.folders().stream()
+              .mapToLong(folder -> folder.knownHighWatermark(id))
+              .max()
+              .orElse(0);
+      return new ReplicaReport(
+          id.topicId(), id.partition(), leaderEpoch, status, 0, 0, highWatermark, List.of());
+    }
+    long endOffset = replica.log().logEndOffset();
+    return new ReplicaReport(
+        id.topicId(),
+        id.partition(),
+        leaderEpoch,
+        ReplicaReport.Status.ONLINE,
+        replica.log().logStartOffset(),
+        endOffset,
+        replica.highWatermark(),
+        replica.log().epochStarts().stream().filter(one -> one.startOffset() < endOffset).toList());
+  }
+}

@@ -1,0 +1,165 @@
+package dev.tidemark.partition;
+
+import dev.tidemark.env.Probe;
+import dev.tidemark.env.Timers;
+import dev.tidemark.log.ExpectedEndMarker;
+import dev.tidemark.log.LogId;
+import dev.tidemark.log.PartitionLog;
+import dev.tidemark.membership.LedPartitionCalls;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.metadata.Replicas;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes replicas out of ISR and ELR that cannot serve or may have lost records, and keeps them
+ * offline until the metadata show it. An offline replica can harm nobody even if it is named leader
+ * meanwhile. Owned by the data shard. See docs/decisions/0022-which-replicas-stay-eligible.md.
+ */
+final class ReplicaWithdrawals {
+  private static final long RETRY_MS = 500;
+  private static final int MAX_PER_REQUEST = 5_000;
+
+  private final int nodeId;
+  private final Timers timers;
+  private final ReplicaRoles roles;
+  private final LedPartitionCalls calls;
+  private final Map<LogId, Withdrawal> pending = new LinkedHashMap<>();
+  private Timers.@Nullable Timer timer;
+  private boolean inFlight;
+  private boolean changedInFlight;
+
+  private static final class Withdrawal {
+    /** The leader of this epoch may remember the replica as caught up. */
+    int fetchedEpoch = -1;
+
+    /** It cannot serve reads either, so it withdraws even if no other replica is eligible. */
+    boolean isOffline;
+
+    /** The controller keeps it, because it would elect no other. */
+    boolean isIrreplaceable;
+  }
+
+  ReplicaWithdrawals(int nodeId, Timers timers, ReplicaRoles roles, LedPartitionCalls calls) {
+    this.nodeId = nodeId;
+    this.timers = timers;
+    this.roles = roles;
+    this.calls = calls;
+  }
+
+  /** The replica's log takes no more appends, and may reopen shorter. */
+  void onFailed(LogId id, int leaderEpoch) {
+    Withdrawal withdrawal = add(id);
+    withdrawal.fetchedEpoch = Math.max(withdrawal.fetchedEpoch, leaderEpoch);
+  }
+
+  /** The replica's log cannot be opened. */
+  void onOffline(LogId id) {
+    add(id).isOffline = true;
+  }
+
+  private Withdrawal add(LogId id) {
+    schedule(0);
+    return pending.computeIfAbsent(id, any -> new Withdrawal());
+  }
+
+  /** The replica serves again, or is gone. */
+  void forget(LogId id) {
+    pending.remove(id);
+  }
+
+  /** Throws if a log that was just opened must stay offline for now. */
+  void admit(PartitionLog log) throws IOException {
+    long expectedEnd = ExpectedEndMarker.read(log.folder());
+    Withdrawal withdrawal = pending.get(log.id());
+    boolean isSuspect =
+        log.logEndOffset() < expectedEnd || (withdrawal != null && withdrawal.isOffline);
+    boolean isIrreplaceable = withdrawal != null && withdrawal.isIrreplaceable;
+    if (isSuspect && !isIrreplaceable && roles.isReplicated(log.id()) && !isWithdrawn(log.id())) {
+      Probe.INCOMPLETE_REPLICA_HELD_BACK.reached();
+      throw new IOException(
+          "its log ends at offset %d and may have lost records; it rejoins by itself once the controller has taken it out of ISR and ELR"
+              .formatted(log.logEndOffset()));
+    }
+    if (expectedEnd > 0) {
+      ExpectedEndMarker.delete(log.folder());
+    }
+  }
+
+  /** Whether neither the controller nor the leader counts on the replica's records any more. */
+  boolean isWithdrawn(LogId id) {
+    PartitionRegistration state = roles.state(id);
+    Withdrawal withdrawal = pending.get(id);
+    return state != null
+        && !isElectable(state)
+        && (withdrawal == null
+            || !state.hasLeader()
+            || state.leaderEpoch > withdrawal.fetchedEpoch);
+  }
+
+  private boolean isElectable(PartitionRegistration state) {
+    return Replicas.contains(state.isr, nodeId) || Replicas.contains(state.elr, nodeId);
+  }
+
+  /** A request holds for one partition epoch only, so it may have to be repeated. */
+  void onPartitionChanged(LogId id) {
+    Withdrawal withdrawal = pending.get(id);
+    if (withdrawal != null) {
+      withdrawal.isIrreplaceable = false;
+      schedule(0);
+    }
+  }
+
+  void stop() {
+    pending.clear();
+  }
+
+  private void schedule(long delayMs) {
+    if (inFlight) {
+      changedInFlight = true;
+      return;
+    }
+    if (timer != null) {
+      timer.cancel();
+    }
+    timer = timers.schedule(delayMs, this::send);
+  }
+
+  private void send() {
+    timer = null;
+    Map<LogId, Integer> due = new LinkedHashMap<>();
+    pending.forEach(
+        (id, withdrawal) -> {
+          if (due.size() < MAX_PER_REQUEST && isDue(id, withdrawal)) {
+            due.put(id, withdrawal.fetchedEpoch);
+          }
+        });
+    if (!due.isEmpty()) {
+      inFlight = true;
+      changedInFlight = false;
+      calls.withdraw(due, this::onResponse);
+    }
+  }
+
+  private boolean isDue(LogId id, Withdrawal withdrawal) {
+    PartitionRegistration state = roles.state(id);
+    if (state == null || state.replicas.length == 1 || isWithdrawn(id)) {
+      return false;
+    }
+    return withdrawal.isOffline || !isElectable(state) || state.isr.length + state.elr.length > 1;
+  }
+
+  private void onResponse(List<LogId> irreplaceable) {
+    inFlight = false;
+    for (LogId id : irreplaceable) {
+      Withdrawal withdrawal = pending.get(id);
+      if (withdrawal != null) {
+        withdrawal.isIrreplaceable = !changedInFlight;
+      }
+    }
+    schedule(changedInFlight ? 0 : RETRY_MS);
+  }
+}

@@ -1,0 +1,5 @@
+/** The replicas of one data shard: opens, fails, moves and deletes them as the metadata require. */
+@NullMarked
+package dev.tidemark.partition;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,304 @@
+package dev.tidemark.replication;
+
+import dev.tidemark.env.Directory;
+import dev.tidemark.env.Shard;
+import dev.tidemark.log.LogId;
+import dev.tidemark.metadata.MetadataListener;
+import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.replica.ElectionLoss;
+import dev.tidemark.replica.LostTailEntry;
+import dev.tidemark.replica.LostTailEntry.State;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.common.DirectoryId;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.metadata.Replicas;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The elections that this broker won and of which it is not known yet what they cost. One is
+ * settled when the old leader has fetched from here what does not diverge: what it cut off before
+ * stands in its own list. Where others lead by now, it is settled once the old leader is in their
+ * in-sync replicas, unless it has come back without the log that it had.
+ *
+ * <p>They are kept in one file, which is written in the background soon after each change: an
+ * election waits for no disk, and of one in the last moments before a crash nothing is kept. Owned
+ * by the data shard.
+ */
+public final class OpenLosses implements MetadataListener {
+  /**
+   * The name of the file: each line has ids of the topic and of the old log's folder, and an entry.
+   */
+  static final String FILE = "tidemark-open-losses";
+
+  /** More are not kept of one partition: the oldest make room. */
+  static final int MAX_OF_PARTITION = 10;
+
+  private static final Logger LOG = LoggerFactory.getLogger(OpenLosses.class);
+  private static final String QUEUE = "open-losses";
+  private static final Comparator<LogId> ORDER =
+      Comparator.comparing(LogId::topic)
+          .thenComparingInt(LogId::partition)
+          .thenComparing(LogId::topicId);
+
+  private final int nodeId;
+  private final Shard shard;
+  private final MetadataView view;
+  private final long intervalMs;
+  private final TreeMap<LogId, List<Open>> byPartition = new TreeMap<>(ORDER);
+  private @Nullable Directory folder;
+  private boolean changed;
+  private boolean writing;
+  private boolean failing;
+  private boolean stopped;
+
+  /**
+   * One of them, and the folder of the old leader's log: it has none when its replica was removed.
+   */
+  private static final class Open {
+    private final ElectionLoss loss;
+    private final boolean restored;
+    private Uuid folder;
+    private State noted;
+
+    Open(ElectionLoss loss, Uuid folder, boolean restored) {
+      this.restored = restored;
+      this.loss = loss;
+      this.folder = folder;
+      this.noted = loss.certainty();
+    }
+
+    boolean hasItsLog(PartitionRegistration state) {
+      return folder.equals(folderOf(loss, state)) && !folder.equals(DirectoryId.LOST);
+    }
+
+    LostTailEntry entry(LogId id) {
+      return loss.entry(id);
+    }
+  }
+
+  OpenLosses(int nodeId, Shard shard, MetadataView view, long intervalMs) {
+    this.nodeId = nodeId;
+    this.shard = shard;
+    this.view = view;
+    this.intervalMs = intervalMs;
+  }
+
+  /** From now on they are kept in a file of {@code directory}, and what stands in it is known. */
+  public void keepIn(Directory directory) {
+    writing = true;
+    shard
+        .background()
+        .run(
+            QUEUE,
+            () -> directory.exists(FILE) ? directory.readAll(FILE) : new byte[0],
+            (file, failure) -> {
+              writing = false;
+              folder = directory;
+              if (file != null) {
+                takeIn(file, directory);
+              } else {
+                LOG.warn("{}/{} cannot be read: {}", directory.path(), FILE, text(failure));
+              }
+              writeChanges();
+            });
+    shard.timers().schedule(intervalMs, this::tick);
+  }
+
+  private static String text(@Nullable Throwable failure) {
+    return String.valueOf(failure == null ? null : failure.getMessage());
+  }
+
+  private void takeIn(byte[] file, Directory directory) {
+    TreeMap<LogId, List<Open>> kept = new TreeMap<>(ORDER);
+    for (String line : new String(file, StandardCharsets.UTF_8).split("\n", -1)) {
+      int space = line.indexOf(' ');
+      if (space < 0) {
+        continue;
+      }
+      try {
+        LostTailEntry entry = LostTailEntry.parse(line.substring(space + 1));
+        String[] ids = line.substring(0, space).split(":", 2);
+        LogId id = new LogId(entry.topic(), entry.partition(), Uuid.fromString(ids[0]));
+        Uuid of = ids.length < 2 ? DirectoryId.LOST : Uuid.fromString(ids[1]);
+        kept.computeIfAbsent(id, any -> new ArrayList<>())
+            .add(new Open(new ElectionLoss(entry), of, true));
+      } catch (IllegalArgumentException e) {
+        LOG.error("A line of {}/{} is skipped: {}", directory.path(), FILE, e.getMessage());
+      }
+    }
+    kept.forEach(
+        (id, losses) -> {
+          List<Open> known = of(id);
+          known.addAll(0, losses); // what was noted meanwhile is newer
+          makeRoom(known);
+        });
+  }
+
+  private static void makeRoom(List<Open> known) {
+    if (known.size() > MAX_OF_PARTITION) {
+      known.subList(0, known.size() - MAX_OF_PARTITION).clear();
+    }
+  }
+
+  private List<Open> of(LogId id) {
+    return byPartition.computeIfAbsent(id, key -> new ArrayList<>());
+  }
+
+  /** This broker was elected. */
+  void note(LogId id, ElectionLoss loss) {
+    if (loss.certainty() == State.EXACT) {
+      return; // a complete handover
+    }
+    PartitionRegistration state = view.partition(id.topicId(), id.partition());
+    List<Open> known = of(id);
+    known.add(new Open(loss, state == null ? DirectoryId.LOST : folderOf(loss, state), false));
+    makeRoom(known);
+    if (!changed) {
+      changed = true;
+      shard.timers().schedule(0, this::writeChanges); // once for all that one event changes
+    }
+  }
+
+  private static Uuid folderOf(ElectionLoss loss, PartitionRegistration state) {
+    return Replicas.contains(state.replicas, loss.oldLeaderId())
+        ? state.directory(loss.oldLeaderId())
+        : DirectoryId.LOST;
+  }
+
+  /** Whose replica is removed, or begins anew in another folder, comes back without its log. */
+  @Override
+  public void onMetadataUpdate(MetadataDelta delta, MetadataImage image) {
+    if (delta.topicsDelta() != null) {
+      byPartition.forEach(this::noteRemoved);
+      writeChanges();
+    }
+  }
+
+  private void noteRemoved(LogId id, List<Open> losses) {
+    PartitionRegistration state = view.partition(id.topicId(), id.partition());
+    for (Open one : losses) {
+      if (one.loss.certainty() == State.GONE && one.noted != State.GONE) {
+        one.noted = State.GONE; // or the next run takes its return to the ISR for a truncation
+        changed = true;
+      }
+      if (state != null && !one.hasItsLog(state) && !one.folder.equals(DirectoryId.LOST)) {
+        boolean known = !DirectoryId.reserved(one.folder);
+        one.folder = known ? DirectoryId.LOST : folderOf(one.loss, state);
+        changed = true;
+      }
+    }
+  }
+
+  /** All that are open, by topic and partition, the oldest first. */
+  public List<LostTailEntry> all() {
+    forgetSettled();
+    List<LostTailEntry> entries = new ArrayList<>();
+    byPartition.forEach((id, losses) -> losses.forEach(loss -> entries.add(loss.entry(id))));
+    return entries;
+  }
+
+  /** Forgets one by its entry's name; false when there is none. */
+  public boolean drop(String topic, int partition, String name) {
+    boolean found = false;
+    for (Map.Entry<LogId, List<Open>> one : byPartition.entrySet()) {
+      LogId id = one.getKey();
+      if (id.topic().equals(topic) && id.partition() == partition) {
+        found |= one.getValue().removeIf(loss -> loss.entry(id).name().equals(name));
+      }
+    }
+    changed |= found;
+    writeChanges();
+    return found;
+  }
+
+  private void tick() {
+    if (!stopped) {
+      forgetSettled();
+      writeChanges();
+      shard.timers().schedule(intervalMs, this::tick);
+    }
+  }
+
+  private void forgetSettled() {
+    for (Map.Entry<LogId, List<Open>> one : byPartition.entrySet()) {
+      changed |= one.getValue().removeIf(loss -> isSettled(one.getKey(), loss));
+    }
+    byPartition.values().removeIf(List::isEmpty);
+  }
+
+  private boolean isSettled(LogId id, Open one) {
+    ElectionLoss loss = one.loss;
+    PartitionRegistration state = view.partition(id.topicId(), id.partition());
+    if (state == null || loss.certainty() == State.EXACT) {
+      return true;
+    }
+    // No leader role watches the old leader's fetches for an entry that was read from the file.
+    boolean unwatched =
+        (state.leader != nodeId || one.restored) && state.leaderEpoch > loss.newLeaderEpoch();
+    return loss.certainty() == State.UNCONFIRMED
+        && unwatched
+        && one.hasItsLog(state)
+        && Replicas.contains(state.isr, loss.oldLeaderId());
+  }
+
+  private void writeChanges() {
+    Directory to = folder;
+    if (!changed || writing || stopped || to == null) {
+      return;
+    }
+    changed = false;
+    writing = true;
+    byte[] file = file();
+    shard
+        .background()
+        .run(
+            QUEUE,
+            () -> {
+              to.writeAtomically(FILE, file);
+              return file;
+            },
+            (done, failure) -> written(failure));
+  }
+
+  private byte[] file() {
+    StringBuilder lines = new StringBuilder();
+    byPartition.forEach(
+        (id, losses) ->
+            losses.forEach(
+                loss ->
+                    lines
+                        .append(id.topicId())
+                        .append(':')
+                        .append(loss.folder)
+                        .append(' ')
+                        .append(loss.entry(id).toLine())
+                        .append('\n')));
+    return lines.toString().getBytes(StandardCharsets.UTF_8);
+  }
+
+  private void written(@Nullable Throwable failure) {
+    writing = false;
+    if (failure != null && !failing) {
+      LOG.warn("{} cannot be written, it is tried again: {}", FILE, text(failure));
+    }
+    failing = failure != null;
+    changed |= failing;
+    if (!failing) {
+      writeChanges();
+    }
+  }
+
+  void stop() {
+    stopped = true;
+  }
+}

@@ -1,0 +1,73 @@
+package dev.tidemark.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SecurityConfigsTest {
+  private static BrokerConfig brokerWith(String key, String value) {
+    return BrokerConfig.parse(
+        Map.of(
+            "process.roles",
+            "broker",
+            "controller.listener.names",
+            "CONTROLLER",
+            "controller.quorum.bootstrap.servers",
+            "localhost:9093",
+            key,
+            value));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "authorizer.class.name, org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    "create.topic.policy.class.name, java.lang.Object",
+    "alter.config.policy.class.name, com.example.Policy",
+    "principal.builder.class, com.example.Principals",
+    "listener.name.plaintext.principal.builder.class, com.example.Principals",
+    "client.quota.callback.class, com.example.Quotas",
+    "security.inter.broker.protocol, SASL_SSL",
+    "listener.security.protocol.map, 'PLAINTEXT:PLAINTEXT,CONTROLLER:SSL'"
+  })
+  void aDemandForSecurityStopsTheStart(String key, String value) {
+    assertThatThrownBy(() -> brokerWith(key, value))
+        .isInstanceOf(InvalidConfigException.class)
+        .hasMessageContainingAll(key, "not supported");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "authorizer.class.name, ''",
+    "security.inter.broker.protocol, PLAINTEXT",
+    "listener.security.protocol.map, 'PLAINTEXT:PLAINTEXT,UNUSED:SSL'"
+  })
+  void aValueThatDemandsNothingIsAccepted(String key, String value) {
+    assertThat(brokerWith(key, value).warnings()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "super.users, User:a",
+    "ssl.client.auth, required",
+    "sasl.enabled.mechanisms, PLAIN",
+    "listener.name.other.ssl.keystore.location, /keys"
+  })
+  void anUnusedSecurityKeyIsNotDescribedAsSet(String key, String value) {
+    BrokerConfig settings = brokerWith(key, value);
+
+    assertThat(settings.texts()).doesNotContainKey(key);
+    assertThat(settings.warnings()).singleElement().asString().contains(key, "no encryption");
+  }
+
+  @Test
+  void aBrokerWarnsThatOnlyControllersCanForbidDeletingTopics() {
+    assertThat(brokerWith("delete.topic.enable", "false").warnings())
+        .singleElement()
+        .asString()
+        .contains("controllers");
+  }
+}

@@ -1,0 +1,266 @@
+package dev.tidemark.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.tidemark.config.LifecycleConfig;
+import dev.tidemark.controller.BrokerIncarnation;
+import dev.tidemark.controller.BrokerProbe;
+import dev.tidemark.controller.Controller;
+import dev.tidemark.controller.ControllerCalls;
+import dev.tidemark.controller.ControllerConfig;
+import dev.tidemark.controller.FakeMetadataLog;
+import dev.tidemark.controller.FakeShard;
+import dev.tidemark.env.Dialer;
+import dev.tidemark.metadata.BrokerControlSettings;
+import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.metadata.Reply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.metadata.BrokerRegistration;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A broker's life with the controller in its process, on fake shards. */
+class BrokerLifecycleTest {
+  private static final String CLUSTER = "the-cluster";
+  private static final int ID = 4;
+
+  private final FakeShard data = new FakeShard();
+  private final FakeShard control = new FakeShard();
+  private final MetadataView view = new MetadataView();
+  private final KnownController known = new KnownController();
+  private final LeaderLease lease = LeaderLease.needed(data, 9_000);
+  private final List<String> told = new ArrayList<>();
+  private int ownSessionMs = 9_000;
+  private Controller controller = newController();
+
+  private Controller newController() {
+    return new Controller(
+        new FakeMetadataLog(),
+        view,
+        control,
+        data,
+        new ControllerConfig(9, 1, OptionalInt.empty(), true, Map.of()),
+        new BrokerControlSettings(CLUSTER, 9_000, true, true, 300_000),
+        BrokerProbe.none());
+  }
+
+  @BeforeEach
+  void start() throws Exception {
+    controller.start();
+    pass(0);
+  }
+
+  /** Lets time pass on both shards. */
+  private void pass(long ms) {
+    for (long passed = 0; passed <= ms; passed += 10) {
+      for (int i = 0; i < 5; i++) {
+        control.runAll();
+        data.runAll();
+      }
+      if (passed < ms) {
+        control.advance(10);
+        data.advance(10);
+      }
+    }
+  }
+
+  private BrokerLifecycle life(String clusterId) {
+    return life(clusterId, new Uuid(1, 1));
+  }
+
+  private BrokerLifecycle life(String clusterId, Uuid incarnationId) {
+    Dialer nobody = (host, port, timeoutMs, attempt) -> attempt.onUnreachable("no network");
+    ControllerCalls calls = new ControllerCalls(controller, control, data);
+    return new BrokerLifecycle(
+        new BrokerIncarnation(
+            ID,
+            incarnationId,
+            List.of(new BrokerIncarnation.Listener("PLAINTEXT", "localhost", 9092, (short) 0)),
+            Optional.empty(),
+            List.of(new Uuid(7, 6 + incarnationId.getLeastSignificantBits())),
+            true),
+        new LifecycleConfig(clusterId, ownSessionMs, 2_000, 60_000, "PLAINTEXT"),
+        new RoutedChannel(known, calls, nobody, data, "broker"),
+        known,
+        lease,
+        view,
+        data,
+        new BrokerLifecycle.Owner() {
+          @Override
+          public void onRegistered() {
+            told.add("registered");
+          }
+
+          @Override
+          public void onUnfenced() {
+            told.add("unfenced");
+          }
+
+          @Override
+          public void onFailed(Throwable cause) {
+            told.add("failed: " + cause.getMessage());
+          }
+        });
+  }
+
+  private void controllerIsHere() {
+    known.set(new ActiveController(9, 1, true, null));
+  }
+
+  private BrokerRegistration registered() {
+    return Objects.requireNonNull(view.image().cluster().broker(ID));
+  }
+
+  private boolean isHeld() {
+    return lease.isHeld(data.monotonicMs());
+  }
+
+  private BrokerLifecycle running() {
+    controllerIsHere();
+    BrokerLifecycle life = life(CLUSTER);
+    life.start();
+    pass(200);
+    life.onLoaded();
+    pass(200);
+    return life;
+  }
+
+  @Test
+  void itWantsToLeadOnlyWhenItsLogsAreOpen() {
+    controllerIsHere();
+    BrokerLifecycle life = life(CLUSTER);
+    life.start();
+    pass(5_000);
+    assertThat(told).containsExactly("registered");
+    assertThat(registered().fenced()).isTrue();
+    assertThat(isHeld()).isFalse();
+
+    life.onLoaded();
+    pass(100);
+
+    assertThat(told).containsExactly("registered", "unfenced");
+    assertThat(registered().fenced()).isFalse();
+    assertThat(registered().epoch()).isEqualTo(life.brokerEpoch());
+    assertThat(isHeld()).isTrue();
+  }
+
+  @Test
+  void heartbeatsKeepTheLeaseAndTheSession() {
+    BrokerLifecycle unused = running();
+    for (int i = 0; i < 30; i++) {
+      pass(1_000);
+      assertThat(isHeld()).as("after %s s", i).isTrue();
+    }
+    assertThat(registered().fenced()).isFalse();
+  }
+
+  @Test
+  void withoutAnAnswerTheLeaseEndsBeforeTheSession() {
+    theLeaseEndsBeforeTheSessionOfTheController();
+    assertThat(registered().fenced()).isFalse();
+    controllerIsHere();
+    pass(200);
+    assertThat(isHeld()).isTrue();
+  }
+
+  @Test
+  void aBrokerWithALongerSessionThanItsControllerLeadsNoLongerThanThatWaits() {
+    ownSessionMs = 60_000;
+    theLeaseEndsBeforeTheSessionOfTheController();
+  }
+
+  private void theLeaseEndsBeforeTheSessionOfTheController() {
+    BrokerLifecycle unused = running();
+    known.set(ActiveController.NONE);
+    pass(5_000);
+    assertThat(isHeld()).isTrue();
+    pass(3_000);
+    assertThat(isHeld()).isFalse();
+  }
+
+  @Test
+  void aBrokerThatTheControllerDoesNotKnowRegistersAgain() {
+    BrokerLifecycle life = running();
+    long before = life.brokerEpoch();
+    controller.unregisterBroker(
+        ID,
+        new Reply<>() {
+          @Override
+          public void succeed(Integer gone) {}
+
+          @Override
+          public void fail(Throwable cause) {
+            throw new AssertionError(cause);
+          }
+        });
+    pass(2_500);
+
+    assertThat(life.brokerEpoch()).isGreaterThan(before);
+    assertThat(registered().epoch()).isEqualTo(life.brokerEpoch());
+    assertThat(registered().fenced()).isFalse();
+    assertThat(isHeld()).isTrue();
+    assertThat(told).containsExactly("registered", "unfenced");
+  }
+
+  @Test
+  void aStartWithoutAControllerFailsInTimeAndSaysWhatToLookAt() {
+    BrokerLifecycle life = life(CLUSTER);
+    life.start();
+    pass(59_000);
+    assertThat(told).isEmpty();
+    pass(2_000);
+    assertThat(told)
+        .singleElement()
+        .asString()
+        .contains("initial.broker.registration.timeout.ms", "not reached");
+  }
+
+  @Test
+  void aBrokerOfAnotherClusterIsRefusedAtOnce() {
+    controllerIsHere();
+    BrokerLifecycle life = life("another");
+    life.start();
+    pass(100);
+    assertThat(told).singleElement().asString().contains("INCONSISTENT_CLUSTER_ID");
+  }
+
+  @Test
+  void aSecondProcessWithTheSameIdIsToldWhatToDo() {
+    BrokerLifecycle first = running();
+    told.clear();
+    BrokerLifecycle second = life(CLUSTER, new Uuid(2, 2));
+    second.start();
+    pass(61_000);
+    assertThat(told).singleElement().asString().contains("is broker 4 of this cluster", "node.id");
+    assertThat(registered().incarnationId()).isEqualTo(new Uuid(1, 1));
+    assertThat(first.brokerEpoch()).isEqualTo(registered().epoch());
+  }
+
+  @Test
+  void aStopWaitsUntilTheControllerSaysSoAndEndsTheLease() {
+    BrokerLifecycle life = running();
+    life.leave(() -> told.add("gone"));
+    assertThat(told).doesNotContain("gone");
+    pass(1_000);
+    assertThat(told).endsWith("gone");
+    assertThat(registered().fenced()).isTrue();
+    assertThat(isHeld()).isFalse();
+  }
+
+  @Test
+  void aStopWithoutAControllerDoesNotWaitForLong() {
+    BrokerLifecycle life = running();
+    known.set(ActiveController.NONE);
+    life.leave(() -> told.add("gone"));
+    pass(2_000);
+    assertThat(told).doesNotContain("gone");
+    pass(1_500);
+    assertThat(told).endsWith("gone");
+  }
+}

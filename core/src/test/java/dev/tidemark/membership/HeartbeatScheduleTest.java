@@ -1,0 +1,30 @@
+package dev.tidemark.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.tidemark.config.LifecycleConfig;
+import org.junit.jupiter.api.Test;
+
+class HeartbeatScheduleTest {
+  private static final int INTERVAL_MS = 2_000;
+
+  private final HeartbeatSchedule rhythm =
+      new HeartbeatSchedule(
+          new LifecycleConfig("cluster", 9_000, INTERVAL_MS, 60_000, "PLAINTEXT"));
+
+  @Test
+  void aBrokerWaitsForOthersThatWereAnsweredNow() {
+    rhythm.onSent(0);
+    rhythm.rest(INTERVAL_MS);
+    assertThat(rhythm.joinMs(500)).isEqualTo(500 + INTERVAL_MS);
+    assertThat(rhythm.isPostponed(500)).isTrue();
+  }
+
+  @Test
+  void whoHasStoodStillForLongerThanItMayWaitSendsNow() {
+    rhythm.onSent(0);
+    rhythm.rest(INTERVAL_MS);
+    long thawedMs = 5 * INTERVAL_MS;
+    assertThat(rhythm.joinMs(thawedMs)).isEqualTo(thawedMs);
+  }
+}

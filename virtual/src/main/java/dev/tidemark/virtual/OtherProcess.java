@@ -1,0 +1,65 @@
+package dev.tidemark.virtual;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/** A JVM of its own, in which what only seems to be determined by the seed comes out otherwise. */
+public final class OtherProcess {
+  private static final Path HOME = Path.of(System.getProperty("java.home"));
+  private static final Pattern SUPPORTED = Pattern.compile("JAVA_VERSION=.(1[7-9]|[2-9][0-9])");
+
+  private OtherProcess() {}
+
+  /** Runs the main method of a test class to its end; the last line that it printed. */
+  public static String lastLineOf(Class<?> main, String... args)
+      throws IOException, InterruptedException {
+    return lastLineOf(HOME, main, args);
+  }
+
+  /** This JDK, and those from 17 on that are installed in the same folder. */
+  public static Set<Path> jdks() throws IOException {
+    Set<Path> jdks = new TreeSet<>(Set.of(HOME.toRealPath()));
+    try (var all = Files.newDirectoryStream(HOME.getParent())) {
+      for (Path one : all) {
+        Path release = one.resolve("release");
+        if (Files.isReadable(release)
+            && Files.isExecutable(one.resolve("bin/java"))
+            && SUPPORTED.matcher(Files.readString(release)).find()) {
+          jdks.add(one.toRealPath());
+        }
+      }
+    }
+    return jdks;
+  }
+
+  /** The same on another JDK. */
+  public static String lastLineOf(Path jdk, Class<?> main, String... args)
+      throws IOException, InterruptedException {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                jdk.resolve("bin/java").toString(),
+                "-cp",
+                System.getProperty("java.class.path"),
+                "-Xshare:off",
+                "-XX:TieredStopAtLevel=1", // it runs for seconds
+                main.getName()));
+    command.addAll(Arrays.asList(args));
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    String said =
+        new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).trim();
+    int exitCode = process.waitFor();
+    if (exitCode != 0) {
+      throw new IOException("%s exited with code %d: %s".formatted(main.getName(), exitCode, said));
+    }
+    return said.lines().reduce("", (before, line) -> line);
+  }
+}

@@ -1,0 +1,40 @@
+package dev.tidemark.virtual;
+
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.RequestHeader;
+
+/**
+ * A frame as it leaves a host.
+ *
+ * @param connection the same number in both directions
+ * @param listenerName of the end that it goes to
+ * @param bytes from its length on; not to be changed
+ */
+public record SentFrame(
+    int connection, String from, String to, String listenerName, ByteBuffer bytes) {
+  private static final int LENGTH_BYTES = 4;
+
+  /** Whether it is a request of that API. */
+  public boolean asks(ApiKeys api) {
+    return !listenerName.equals(VirtualNetwork.DIALED) && bytes.getShort(LENGTH_BYTES) == api.id;
+  }
+
+  /** Whether it is the answer to a request of its connection. */
+  public boolean answers(RequestHeader request) {
+    return listenerName.equals(VirtualNetwork.DIALED)
+        && bytes.getInt(LENGTH_BYTES) == request.correlationId();
+  }
+
+  /** The header and the body, without the length. */
+  public ByteBuffer payload() {
+    return bytes.duplicate().position(LENGTH_BYTES);
+  }
+
+  /** Reads it as the answer to a request. */
+  public ApiMessage answerTo(RequestHeader request) {
+    return AbstractResponse.parseResponse(payload(), request).data();
+  }
+}

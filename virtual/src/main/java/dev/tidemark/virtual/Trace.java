@@ -1,0 +1,76 @@
+package dev.tidemark.virtual;
+
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What happened, in its order, as one number: two runs with equal hashes did the same. Text is made
+ * only for who wants to read along.
+ */
+public final class Trace {
+  private static final long FNV_OFFSET = 0xCBF29CE484222325L;
+  private static final long FNV_PRIME = 0x100000001B3L;
+
+  private final @Nullable Consumer<String> reader;
+  private long hash = FNV_OFFSET;
+  private final CRC32C crc = new CRC32C();
+  private long events;
+
+  /**
+   * A trace that begins now.
+   *
+   * @param reader gets a line for each event; null for the hash alone
+   */
+  public Trace(@Nullable Consumer<String> reader) {
+    this.reader = reader;
+  }
+
+  void add(long nowNs, String where, String what) {
+    events++;
+    mix(nowNs);
+    mix(where);
+    mix(what);
+    tell(nowNs, where, what);
+  }
+
+  /** A frame leaves, from its length on. */
+  void addFrame(long nowNs, String connection, ByteBuffer frame) {
+    events++;
+    crc.reset();
+    crc.update(frame.duplicate());
+    mix(nowNs);
+    mix(connection);
+    mix(crc.getValue());
+    if (reader != null) {
+      tell(nowNs, connection, "sends %d bytes, CRC %x".formatted(frame.limit(), crc.getValue()));
+    }
+  }
+
+  private void tell(long nowNs, String where, String what) {
+    if (reader != null) {
+      reader.accept("%,15d us  %s  %s".formatted(nowNs / 1000, where, what));
+    }
+  }
+
+  /** Java says which hash each string has, in every process. */
+  private void mix(String text) {
+    mix(text.hashCode());
+  }
+
+  private void mix(long value) {
+    hash = (hash ^ value) * FNV_PRIME;
+    hash ^= hash >>> Integer.SIZE;
+  }
+
+  /** The hash of all that happened so far. */
+  public long hash() {
+    return hash;
+  }
+
+  /** How much happened so far. */
+  public long events() {
+    return events;
+  }
+}

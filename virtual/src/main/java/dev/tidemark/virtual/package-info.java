@@ -1,0 +1,5 @@
+/** The virtual environment: clock, timers, shards, disk and network, repeatable from a seed. */
+@NullMarked
+package dev.tidemark.virtual;
+
+import org.jspecify.annotations.NullMarked;
