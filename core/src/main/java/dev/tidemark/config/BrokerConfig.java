@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * the name says otherwise; ranges and defaults stand in {@link SupportedConfigs}.
  */
 public final class BrokerConfig implements ConfigValues {
+  /** Without followers a checkpoint only shortens the recovery after a crash. */
+  private static final long STANDALONE_CHECKPOINT_INTERVAL_MS = 60_000;
+
   private final Map<String, Object> values;
   private final Map<String, String> texts;
   private final List<String> warnings;
@@ -213,8 +216,11 @@ public final class BrokerConfig implements ConfigValues {
         new LagRule(
             get(SupportedConfigs.REPLICA_LAG_TIME_MAX_MS),
             get(SupportedConfigs.TIDEMARK_REPLICA_LAG_MAX_OFFSETS)),
-        get(SupportedConfigs.REPLICA_HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS),
-        get(SupportedConfigs.TIDEMARK_LOST_TAIL_MAX_BYTES));
+        cluster().isAlone()
+            ? STANDALONE_CHECKPOINT_INTERVAL_MS
+            : get(SupportedConfigs.REPLICA_HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS),
+        get(SupportedConfigs.TIDEMARK_LOST_TAIL_MAX_BYTES),
+        cluster().isAlone());
   }
 
   /** True when consumers are sent to a replica in their rack (KIP-392). */

@@ -92,7 +92,19 @@ public final class ClusterConfig {
         sessionTimeoutMs(),
         settings.get(SupportedConfigs.TIDEMARK_FENCING_FAST).equals(ON),
         settings.get(SupportedConfigs.AUTO_LEADER_REBALANCE_ENABLE),
-        settings.get(SupportedConfigs.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS) * MS_PER_SECOND);
+        settings.get(SupportedConfigs.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS) * MS_PER_SECOND,
+        isAlone());
+  }
+
+  /** What the broker needs for its session with the controller. */
+  public LifecycleConfig lifecycle(String clusterId) {
+    return new LifecycleConfig(
+        clusterId,
+        sessionTimeoutMs(),
+        heartbeatIntervalMs(),
+        registrationTimeoutMs(),
+        interBrokerListener(),
+        isAlone());
   }
 
   /** broker.session.timeout.ms: silence that fences. */

@@ -8,10 +8,12 @@ package dev.tidemark.config;
  * @param heartbeatIntervalMs broker.heartbeat.interval.ms
  * @param registrationTimeoutMs initial.broker.registration.timeout.ms
  * @param interBrokerListener where the controller may probe this broker
+ * @param standalone whether this node is the whole cluster
  */
 public record LifecycleConfig(
     String clusterId,
     int sessionTimeoutMs,
     int heartbeatIntervalMs,
     int registrationTimeoutMs,
-    String interBrokerListener) {}
+    String interBrokerListener,
+    boolean standalone) {}

@@ -16,6 +16,7 @@ import dev.tidemark.replica.fetch.ServingSettings;
  * @param checkpointIntervalMs {@code replica.high.watermark.checkpoint.interval.ms}
  * @param lostTailMaxBytes {@code tidemark.lost.tail.max.bytes}: so much of what truncations remove
  *     is kept for each partition
+ * @param standalone whether this node is the whole cluster, so that no partition has followers
  */
 public record ReplicationConfig(
     String listener,
@@ -24,4 +25,5 @@ public record ReplicationConfig(
     QuotaWindow throttling,
     LagRule lag,
     long checkpointIntervalMs,
-    long lostTailMaxBytes) {}
+    long lostTailMaxBytes,
+    boolean standalone) {}

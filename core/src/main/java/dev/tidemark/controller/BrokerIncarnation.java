@@ -11,15 +11,13 @@ import org.apache.kafka.common.message.BrokerRegistrationRequestData;
  * @param incarnationId new with every start
  * @param listeners what is advertised to clients: real hosts and ports
  * @param directoryIds the ids of its data folders
- * @param afterCleanStop true when its run before closed every log in order, so that nothing is lost
  */
 public record BrokerIncarnation(
     int brokerId,
     Uuid incarnationId,
     List<Listener> listeners,
     Optional<String> rack,
-    List<Uuid> directoryIds,
-    boolean afterCleanStop) {
+    List<Uuid> directoryIds) {
   public BrokerIncarnation {
     listeners = List.copyOf(listeners);
     directoryIds = List.copyOf(directoryIds);

@@ -108,35 +108,25 @@ final class ClusterControl {
     acks.onResigned();
   }
 
-  /** The broker in this process. The reply is its epoch. */
-  void registerLocal(BrokerIncarnation broker, Reply<Long> reply) {
-    int id = broker.brokerId();
-    context.liveness().onRegistered(id, -1, true, clock.monotonicMs());
-    loop.decide(
-        image -> {
-          BrokerRegistration existing = image.cluster().broker(id);
-          long previous = broker.afterCleanStop() && existing != null ? existing.epoch() : -1;
-          return BrokerRegistering.decideLocal(
-              image,
-              context,
-              BrokerRegistering.request(broker, previous),
-              now -> nextOffset.getAsLong());
-        },
-        new OnRegistered(id, true, reply));
-  }
-
-  /** A broker elsewhere. The reply is its epoch. */
+  /** The reply is the broker epoch. */
   void register(BrokerRegistrationRequestData request, Reply<Long> reply) {
     long nowMs = clock.monotonicMs();
+    if (settings.standalone()) {
+      // The elections of this decision must not wait for its lease.
+      context.liveness().onRegistered(request.brokerId(), -1, true, nowMs);
+    }
     loop.decide(
         image -> {
           if (!settings.clusterId().isEmpty()) {
             RegistrationRules.checkCluster(request, settings.clusterId());
           }
-          return BrokerRegistering.decide(
-              image, context, request, now -> nextOffset.getAsLong(), nowMs);
+          return settings.standalone()
+              ? BrokerRegistering.decideLocal(
+                  image, context, request, now -> nextOffset.getAsLong())
+              : BrokerRegistering.decide(
+                  image, context, request, now -> nextOffset.getAsLong(), nowMs);
         },
-        new OnRegistered(request.brokerId(), false, reply));
+        new OnRegistered(request.brokerId(), reply));
   }
 
   /** Answers once a record that is appended after now has committed. */
@@ -444,12 +434,10 @@ final class ClusterControl {
   /** Goes on after a registration: the run before is dead. */
   private final class OnRegistered implements Reply<BrokerRegistering.Registered> {
     private final int brokerId;
-    private final boolean isLocal;
     private final Reply<Long> reply;
 
-    OnRegistered(int brokerId, boolean isLocal, Reply<Long> reply) {
+    OnRegistered(int brokerId, Reply<Long> reply) {
       this.brokerId = brokerId;
-      this.isLocal = isLocal;
       this.reply = reply;
     }
 
@@ -457,7 +445,9 @@ final class ClusterControl {
     public void succeed(BrokerRegistering.Registered registered) {
       long epoch = registered.brokerEpoch();
       if (registered.isNew()) {
-        context.liveness().onRegistered(brokerId, epoch, isLocal, clock.monotonicMs());
+        context
+            .liveness()
+            .onRegistered(brokerId, epoch, settings.standalone(), clock.monotonicMs());
         context.handovers().onStopped(brokerId);
       }
       reply.succeed(epoch);

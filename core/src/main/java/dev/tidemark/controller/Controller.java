@@ -75,12 +75,6 @@ public final class Controller {
   private Consumer<Leadership> leaderListener = now -> {};
   private @Nullable Throwable bootstrapFailure;
 
-  /** A controller of a cluster whose only broker is in this process. */
-  public Controller(
-      MetadataLog log, MetadataView view, Shard control, Shard data, ControllerConfig settings) {
-    this(log, view, control, data, settings, BrokerControlSettings.defaults(), BrokerProbe.none());
-  }
-
   public Controller(
       MetadataLog log,
       MetadataView view,
@@ -160,18 +154,10 @@ public final class Controller {
   }
 
   /**
-   * Registers a new run of the broker in this process, which may lead at once and sends no
-   * heartbeats. The partitions it leads begin a new leader epoch, because what the run before had
-   * not synced may be gone, unless that run ended in order. The reply is the broker epoch.
-   */
-  public void registerBroker(BrokerIncarnation broker, Reply<Long> reply) {
-    lifecycle.registerLocal(broker, reply);
-  }
-
-  /**
-   * Registers a new run of a broker elsewhere (KIP-631), fenced until its heartbeats say that it
-   * has caught up. The reply is the broker epoch. Fails with Kafka's exceptions for
-   * DUPLICATE_BROKER_REGISTRATION, INCONSISTENT_CLUSTER_ID, INVALID_REGISTRATION,
+   * Registers a new incarnation of a broker (KIP-631), fenced until its heartbeats say that it has
+   * caught up. The broker of a standalone node is unfenced at once; unless it shut down cleanly,
+   * its partitions begin a new leader epoch. The reply is the broker epoch. Fails with Kafka's
+   * exceptions for DUPLICATE_BROKER_REGISTRATION, INCONSISTENT_CLUSTER_ID, INVALID_REGISTRATION,
    * UNSUPPORTED_VERSION.
    */
   public void registerBroker(BrokerRegistrationRequestData request, Reply<Long> reply) {
@@ -234,19 +220,6 @@ public final class Controller {
 
   public void alterConfigs(AlterConfigsRequestData request, Reply<AlterConfigsResponseData> reply) {
     decideConfigs(now -> configAlteration.decide(now, request), reply);
-  }
-
-  /** Notes in which data folder a broker's replica lies from now on; the reply is that folder. */
-  public void assignDirectory(
-      Uuid topicId, int partition, int brokerId, Uuid directoryId, Reply<Uuid> reply) {
-    loop.decide(
-        now -> DirectoryAssignment.decide(now, context, topicId, partition, brokerId, directoryId),
-        reply);
-  }
-
-  /** Begins a new leader epoch of a partition that the broker leads; the reply is the epoch. */
-  public void renewLeadership(Uuid topicId, int partition, int brokerId, Reply<Integer> reply) {
-    loop.decide(now -> LeadershipRenewal.decide(now, topicId, partition, brokerId), reply);
   }
 
   /**

@@ -1,6 +1,5 @@
 package dev.tidemark.controller;
 
-import dev.tidemark.metadata.Refusal;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AssignReplicasToDirsRequestData;
 import org.apache.kafka.common.message.AssignReplicasToDirsResponseData;
@@ -17,27 +16,6 @@ import org.apache.kafka.metadata.Replicas;
  */
 final class DirectoryAssignment {
   private DirectoryAssignment() {}
-
-  /** One replica of the broker in this process. */
-  static Decision<Uuid> decide(
-      MetadataImage image,
-      ElectionContext context,
-      Uuid topicId,
-      int partition,
-      int brokerId,
-      Uuid directoryId) {
-    MetadataDraft draft = context.draft(image);
-    PartitionKey key = new PartitionKey(topicId, partition);
-    PartitionRegistration state = draft.committed(key);
-    if (state == null || !Replicas.contains(state.replicas, brokerId)) {
-      throw new Refusal(
-          Errors.UNKNOWN_TOPIC_OR_PARTITION,
-          "Broker %d has no replica of partition %d of topic id %s."
-              .formatted(brokerId, partition, topicId));
-    }
-    draft.change(key).setDirectory(brokerId, directoryId);
-    return draft.decision(directoryId);
-  }
 
   static Decision<AssignReplicasToDirsResponseData> decide(
       MetadataImage image, ElectionContext context, AssignReplicasToDirsRequestData request) {

@@ -46,6 +46,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>It sends one heartbeat at a time: in the {@link HeartbeatSchedule} of the cluster, and at once
  * when somebody waits for what it says. An acknowledged one renews the {@link LeaderLease}.
+ *
+ * <p>A standalone broker is registered unfenced and sends no heartbeats: no other broker could take
+ * over, and each acknowledgement would be a metadata write, which a full disk rejects.
  */
 public final class BrokerLifecycle implements MetadataListener {
   private static final Logger LOG = LoggerFactory.getLogger(BrokerLifecycle.class);
@@ -174,7 +177,9 @@ public final class BrokerLifecycle implements MetadataListener {
   /** Registers as soon as this node knows metadata of the cluster. */
   public void start() {
     lastAnswerMs = clock.monotonicMs();
-    startLimit = timers.schedule(settings.registrationTimeoutMs(), this::onStartLimit);
+    if (!settings.standalone()) {
+      startLimit = timers.schedule(settings.registrationTimeoutMs(), this::onStartLimit);
+    }
     view.addListener(this);
     goOn();
   }
@@ -237,7 +242,16 @@ public final class BrokerLifecycle implements MetadataListener {
         ApiKeys.BROKER_REGISTRATION,
         request,
         settings.sessionTimeoutMs(),
-        new PeerConnection.Answer() {
+        new LocalController.RejectionListener() {
+          @Override
+          public void onRejected(Throwable cause) {
+            // There is no other controller to wait for.
+            if (settings.standalone() && state == State.REGISTERING) {
+              transitionToGone();
+              owner.onFailed(cause);
+            }
+          }
+
           @Override
           public void onResponse(ApiMessage response) {
             onRegistration((BrokerRegistrationResponseData) response);
@@ -281,7 +295,9 @@ public final class BrokerLifecycle implements MetadataListener {
     lastTrouble = null;
     state = isLoaded ? State.FENCED : State.LOADING;
     goOn();
-    schedule(settings.heartbeatIntervalMs());
+    if (!settings.standalone()) {
+      schedule(settings.heartbeatIntervalMs());
+    }
   }
 
   private void onStartLimit() {
@@ -307,7 +323,11 @@ public final class BrokerLifecycle implements MetadataListener {
     isLoaded = true;
     if (state == State.LOADING) {
       state = State.FENCED;
-      beat();
+      if (settings.standalone()) {
+        follow(false);
+      } else {
+        beat();
+      }
     }
   }
 
@@ -346,7 +366,7 @@ public final class BrokerLifecycle implements MetadataListener {
   }
 
   private void beat() {
-    if (inFlight || brokerEpoch < 0) {
+    if (inFlight || brokerEpoch < 0 || settings.standalone()) {
       beatAgain = inFlight;
       return;
     }
@@ -489,7 +509,7 @@ public final class BrokerLifecycle implements MetadataListener {
    */
   public void leave(Runnable done) {
     whenGone = done;
-    if (state == State.GONE || brokerEpoch < 0) {
+    if (state == State.GONE || brokerEpoch < 0 || settings.standalone()) {
       transitionToGone();
       return;
     }

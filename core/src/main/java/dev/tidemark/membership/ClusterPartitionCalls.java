@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The same as {@link LedPartitionCalls} says, of a controller elsewhere: what it has accepted is
- * replied once the metadata have come here. Owned by the data shard.
+ * Sends {@link LedPartitionCalls} to the active controller, and replies once the local metadata
+ * show the change. Owned by the data shard.
  */
 public final class ClusterPartitionCalls implements LedPartitionCalls, MetadataListener {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterPartitionCalls.class);

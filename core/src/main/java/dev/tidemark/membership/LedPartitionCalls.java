@@ -17,14 +17,12 @@ public interface LedPartitionCalls {
 
   /**
    * Asks to take replicas of this broker out of ISR and ELR. The metadata show whether that was
-   * done; without other brokers there is nothing to do.
+   * done.
    *
    * @param fetchedEpochs by replica, the last leader epoch in which it had a role; -1 for none
    * @param whenAnswered gets the replicas that stay because no other could lead
    */
-  default void withdraw(Map<LogId, Integer> fetchedEpochs, Consumer<List<LogId>> whenAnswered) {
-    whenAnswered.accept(List.of());
-  }
+  void withdraw(Map<LogId, Integer> fetchedEpochs, Consumer<List<LogId>> whenAnswered);
 
   /** Notes the data folder that the partition lies in from now on. */
   void assign(LogId partition, Uuid directoryId, Reply<Uuid> reply);

@@ -30,6 +30,12 @@ final class LocalController {
     this.calls = calls;
   }
 
+  /** Also receives the exception behind an error response, which carries only a code. */
+  interface RejectionListener extends PeerConnection.Answer {
+    /** Called just before the response. */
+    void onRejected(Throwable cause);
+  }
+
   /** Exactly one method of {@code answer} is called, later than this call. */
   void call(ApiKeys api, ApiMessage request, PeerConnection.Answer answer) {
     switch (api) {
@@ -99,6 +105,9 @@ final class LocalController {
 
     @Override
     public void fail(Throwable cause) {
+      if (answer instanceof RejectionListener listener) {
+        listener.onRejected(cause);
+      }
       answer.onResponse(failed(api, Errors.forException(cause)));
     }
   }

@@ -7,6 +7,7 @@ import dev.tidemark.config.ClusterConfig;
 import dev.tidemark.controller.BrokerIncarnation;
 import dev.tidemark.controller.BrokerProbe;
 import dev.tidemark.controller.Controller;
+import dev.tidemark.controller.ControllerCalls;
 import dev.tidemark.controller.ControllerConfig;
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.Dialer;
@@ -84,6 +85,11 @@ final class ControlSide {
 
   Controller controller() {
     return requireNonNull(controller, "the control side is not open");
+  }
+
+  /** Makes the way from the data shard to the controller in this process. */
+  ControllerCalls calls() {
+    return new ControllerCalls(controller(), control, data);
   }
 
   /** The metadata that are committed as far as is known here; empty before the start. */

@@ -1,79 +1,167 @@
 package dev.tidemark.node;
 
+import dev.tidemark.api.ForwardedCreation;
+import dev.tidemark.api.ForwardingHandler;
 import dev.tidemark.api.TopicCreator;
 import dev.tidemark.api.admin.IncrementalAlterConfigsHandler.Alterer;
+import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.controller.ControllerCalls;
+import dev.tidemark.env.Shard;
+import dev.tidemark.membership.ControllerChannel;
+import dev.tidemark.membership.Forwarder;
+import dev.tidemark.membership.KnownController;
+import dev.tidemark.membership.RoutedChannel;
+import dev.tidemark.metadata.Reply;
 import dev.tidemark.network.RequestHandler;
+import dev.tidemark.protocol.PeerConnection;
 import dev.tidemark.transaction.ProducerIds;
+import java.util.function.LongSupplier;
+import org.apache.kafka.common.message.AllocateProducerIdsRequestData;
+import org.apache.kafka.common.message.AllocateProducerIdsResponseData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
+import org.apache.kafka.server.common.ProducerIdsBlock;
 
 /**
- * How a broker's handlers have the active controller decide, be it in this process or in another.
- * Owned by the data shard.
+ * How a broker reaches the active controller, in this process or in another. Owned by the data
+ * shard.
  */
-interface ControllerAccess {
+final class ControllerAccess {
+  private static final long REQUEST_TIMEOUT_MS = 30_000;
+
+  private final int nodeId;
+  private final boolean standalone;
+  private final LongSupplier brokerEpoch;
+  private final KnownController known;
+  private final ControllerCalls calls;
+  private final RoutedChannel requests;
+  private final RoutedChannel forwarding;
+  private final Forwarder forwarder;
+  private final ForwardedCreation creation;
+  private final RequestHandler quorumHere;
+
+  ControllerAccess(
+      BrokerConfig config, ControlSide control, DataShard data, LongSupplier brokerEpoch) {
+    this.nodeId = config.nodeId();
+    this.standalone = config.cluster().isAlone();
+    this.brokerEpoch = brokerEpoch;
+    this.known = control.known();
+    this.calls = control.calls();
+    this.quorumHere = control.quorumFromData();
+    String name = "broker-" + nodeId;
+    Shard shard = data.shard();
+    this.requests = new RoutedChannel(known, calls, data.dialer(), shard, name + "-requests");
+    this.forwarding = new RoutedChannel(known, calls, data.dialer(), shard, name + "-forwarding");
+    this.forwarder = new Forwarder(known, forwarding, shard);
+    this.creation =
+        new ForwardedCreation(forwarder, TopicCreator.of(calls), data.view(), shard.timers(), name);
+    data.view().addListener(creation);
+  }
+
+  /** For requests of replicas: AlterPartition, AssignReplicasToDirs. */
+  ControllerChannel requests() {
+    return requests;
+  }
+
   /** The controller in this process, active or not. */
-  ControllerCalls here();
+  ControllerCalls here() {
+    return calls;
+  }
 
   /**
    * Has a request answered by the active controller; {@code local} asks the one in this process.
    */
-  RequestHandler deciding(RequestHandler local);
+  RequestHandler deciding(RequestHandler local) {
+    return new ForwardingHandler(forwarder, local);
+  }
 
   /**
    * Who answers DescribeQuorum and voter changes; {@code alone} does on a node that is a whole
    * cluster.
    */
-  RequestHandler quorum(RequestHandler alone);
+  RequestHandler quorum(RequestHandler alone) {
+    return standalone ? alone : new ForwardingHandler(forwarder, quorumHere);
+  }
 
-  TopicCreator topicCreator();
+  TopicCreator topicCreator() {
+    return creation;
+  }
 
-  Alterer configAlterer();
+  Alterer configAlterer() {
+    Alterer local = Alterer.of(calls);
+    return (request, asked, reply) ->
+        forwarder.ask(
+            request.header(),
+            new IncrementalAlterConfigsRequest(asked, request.version()),
+            ForwardingHandler.asker(request),
+            () -> request.goOn(() -> local.alter(request, asked, reply)),
+            new Reply<>() {
+              @Override
+              public void succeed(ApiMessage response) {
+                reply.succeed((IncrementalAlterConfigsResponseData) response);
+              }
 
-  ProducerIds.BlockSource producerIdBlocks();
+              @Override
+              public void fail(Throwable cause) {
+                reply.fail(cause);
+              }
+            });
+  }
+
+  ProducerIds.BlockSource producerIdBlocks() {
+    return reply ->
+        requests.send(
+            ApiKeys.ALLOCATE_PRODUCER_IDS,
+            new AllocateProducerIdsRequestData()
+                .setBrokerId(nodeId)
+                .setBrokerEpoch(brokerEpoch.getAsLong()),
+            REQUEST_TIMEOUT_MS,
+            new Allocated(reply));
+  }
+
+  /** Turns the controller's answer into a block; a producer that gets none asks again. */
+  private final class Allocated implements PeerConnection.Answer {
+    private final Reply<ProducerIdsBlock> reply;
+
+    Allocated(Reply<ProducerIdsBlock> reply) {
+      this.reply = reply;
+    }
+
+    @Override
+    public void onResponse(ApiMessage response) {
+      AllocateProducerIdsResponseData ids = (AllocateProducerIdsResponseData) response;
+      if (ids.errorCode() == Errors.NONE.code()) {
+        reply.succeed(new ProducerIdsBlock(nodeId, ids.producerIdStart(), ids.producerIdLen()));
+      } else if (standalone) {
+        reply.fail(Errors.forCode(ids.errorCode()).exception());
+      } else {
+        fail();
+      }
+    }
+
+    @Override
+    public void onFailed(PeerConnection.Failure failure) {
+      fail();
+    }
+
+    private void fail() {
+      reply.fail(
+          Errors.COORDINATOR_LOAD_IN_PROGRESS.exception(
+              "The active controller has given no producer ids; try again"));
+    }
+  }
 
   /** The active controller's id; -1 while none is known. */
-  int activeController();
+  int activeController() {
+    return known.now().nodeId();
+  }
 
-  /** For a node that is a whole cluster: the controller in this process decides. */
-  static ControllerAccess alone(ControllerCalls calls, int nodeId, long brokerEpoch) {
-    return new ControllerAccess() {
-      @Override
-      public ControllerCalls here() {
-        return calls;
-      }
-
-      @Override
-      public RequestHandler deciding(RequestHandler local) {
-        return local;
-      }
-
-      @Override
-      public RequestHandler quorum(RequestHandler alone) {
-        return alone;
-      }
-
-      @Override
-      public TopicCreator topicCreator() {
-        return TopicCreator.of(calls);
-      }
-
-      @Override
-      public Alterer configAlterer() {
-        return Alterer.of(calls);
-      }
-
-      @Override
-      public ProducerIds.BlockSource producerIdBlocks() {
-        return reply ->
-            calls.call(
-                (decider, answer) -> decider.allocateProducerIds(nodeId, brokerEpoch, answer),
-                reply);
-      }
-
-      @Override
-      public int activeController() {
-        return nodeId;
-      }
-    };
+  /** After the last request. */
+  void close() {
+    requests.close();
+    forwarding.close();
   }
 }

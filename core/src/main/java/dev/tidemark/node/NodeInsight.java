@@ -15,18 +15,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeInsight {
   private final Partitions partitions;
-  private final Supplier<MetadataImage> applied;
+  private final DataShard data;
   private final Supplier<MetadataImage> committed;
   private final Supplier<NodeMetrics> metrics;
 
-  NodeInsight(
-      Partitions partitions,
-      Supplier<MetadataImage> applied,
-      Supplier<MetadataImage> committed,
-      Supplier<NodeMetrics> metrics) {
+  NodeInsight(DataShard data, Supplier<MetadataImage> committed, Supplier<NodeMetrics> metrics) {
     this.metrics = metrics;
-    this.partitions = partitions;
-    this.applied = applied;
+    this.partitions = data.partitions();
+    this.data = data;
     this.committed = committed;
   }
 
@@ -47,7 +43,7 @@ public final class NodeInsight {
 
   /** The metadata that its data shard acts upon. */
   public MetadataImage applied() {
-    return applied.get();
+    return data.view().image();
   }
 
   /** The metadata as of the last batch that this node's control shard knows to be committed. */
@@ -58,5 +54,10 @@ public final class NodeInsight {
   /** What it tells those who watch it, once it is ready. */
   public NodeMetrics metrics() {
     return metrics.get();
+  }
+
+  /** How often periodic work has looked at a partition. */
+  public long maintenanceVisits() {
+    return data.maintenanceVisits();
   }
 }

@@ -27,6 +27,13 @@ record PreviousIncarnation(
   @Override
   public void describe(
       BrokerRegistration previous, MetadataImage image, BrokerRegistrationRequestData request) {
+    if (settings.cluster().isAlone()) {
+      // A standalone broker stores no epoch, and begins new leader epochs after every crash.
+      if (folders.stream().allMatch(LogDirectory::cleanStop)) {
+        request.setPreviousBrokerEpoch(previous.epoch());
+      }
+      return;
+    }
     List<LogDirectory> used =
         folders.stream()
             .filter(folder -> previous.directories().contains(folder.directoryId()))

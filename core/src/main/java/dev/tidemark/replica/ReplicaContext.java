@@ -23,46 +23,4 @@ public record ReplicaContext(
     Checkpoints checkpoints,
     LagRule lag,
     FollowerContacts contacts,
-    long lostTailMaxBytes) {
-  private static final BrokerRegistry NOBODY_ELSE =
-      new BrokerRegistry() {
-        @Override
-        public boolean isEligible(int brokerId, long brokerEpoch) {
-          return false;
-        }
-
-        @Override
-        public boolean isAlive(int brokerId) {
-          return false;
-        }
-
-        @Override
-        public long ownEpoch() {
-          return -1;
-        }
-      };
-
-  /** For a broker that is alone in its cluster: nobody else has replicas. */
-  public static ReplicaContext alone(
-      int brokerId, Background background, Timers timers, Clock clock) {
-    return alone(brokerId, background, timers, clock, (log, endOffset) -> {});
-  }
-
-  /** For a standalone broker that keeps checkpoints. */
-  public static ReplicaContext alone(
-      int brokerId, Background background, Timers timers, Clock clock, Checkpoints checkpoints) {
-    return new ReplicaContext(
-        brokerId,
-        background,
-        timers,
-        clock,
-        (proposal, reply) -> {
-          throw new IllegalStateException("A broker that is alone proposes " + proposal);
-        },
-        NOBODY_ELSE,
-        checkpoints,
-        LagRule.defaults(),
-        new FollowerContacts(),
-        0);
-  }
-}
+    long lostTailMaxBytes) {}

@@ -1,54 +1,145 @@
 package dev.tidemark.replication;
 
+import dev.tidemark.config.ReplicationConfig;
 import dev.tidemark.env.Background;
+import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Shard;
+import dev.tidemark.log.LogId;
+import dev.tidemark.membership.ControllerChannel;
+import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.replica.BrokerRegistry;
 import dev.tidemark.replica.Checkpoints;
+import dev.tidemark.replica.FollowerContacts;
+import dev.tidemark.replica.IsrProposals;
 import dev.tidemark.replica.ReplicaContext;
 import dev.tidemark.replica.RoleListener;
+import dev.tidemark.replica.fetch.FollowerFetcher;
+import dev.tidemark.replica.fetch.FollowerThrottle;
 import dev.tidemark.replica.fetch.LedPartitions;
 import dev.tidemark.replica.fetch.ServedSession;
-import org.jspecify.annotations.Nullable;
+import java.util.function.LongSupplier;
+import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.metadata.Replicas;
 
-/** What the replicas on a broker need of the others in its cluster. Owned by the data shard. */
-public interface Replication {
+/** Replication between the brokers of a cluster. Owned by the data shard. */
+public final class Replication {
+  private final int nodeId;
+  private final Shard shard;
+  private final MetadataView view;
+  private final Dialer dialer;
+  private final ReplicationConfig settings;
+  private final BrokerRegistry brokers;
+  private final IsrProposals proposals;
+  private final FollowerContacts contacts = new FollowerContacts();
+  private final ReplicaContext shared;
+  private final ReplicaFetchers fetchers;
+  private final OpenLosses losses;
+  private final ReplicationThrottles throttles;
+
+  /**
+   * @param dialer of the data shard
+   * @param ownEpoch the epoch of this broker's registration
+   */
+  public Replication(
+      int nodeId,
+      Shard shard,
+      MetadataView view,
+      Dialer dialer,
+      ControllerChannel channel,
+      LongSupplier ownEpoch,
+      ReplicationConfig settings) {
+    this.nodeId = nodeId;
+    this.shard = shard;
+    this.view = view;
+    this.dialer = dialer;
+    this.settings = settings;
+    this.throttles = new ReplicationThrottles(nodeId, settings.throttling());
+    throttles.apply(view.image());
+    view.addListener(throttles);
+    this.brokers = new ImageBrokers(view, ownEpoch);
+    this.proposals = new AlterPartitionSender(nodeId, brokers, channel, shard.timers());
+    this.shared = context(shard.background(), (log, endOffset) -> {});
+    this.losses = new OpenLosses(nodeId, shard, view, settings.checkpointIntervalMs());
+    view.addListener(losses);
+    this.fetchers = new ReplicaFetchers(shard.timers(), this::newFetcher, losses::note);
+  }
+
   /**
    * What the replicas in one data folder share.
    *
    * @param slowWork where work on that folder runs
    * @param checkpoints what is written down of the folder's logs
    */
-  ReplicaContext context(Background slowWork, Checkpoints checkpoints);
+  public ReplicaContext context(Background slowWork, Checkpoints checkpoints) {
+    return new ReplicaContext(
+        nodeId,
+        slowWork,
+        shard.timers(),
+        shard.replicaClock(),
+        proposals,
+        brokers,
+        checkpoints,
+        settings.lag(),
+        contacts,
+        settings.lostTailMaxBytes());
+  }
+
+  private FollowerFetcher newFetcher(int leaderId) {
+    RemoteLeaderEndpoint leader =
+        new RemoteLeaderEndpoint(nodeId, leaderId, view, dialer, shard.timers(), settings);
+    FollowerThrottle throttle = new FollowerThrottle(throttles.ofFollowers(), this::isInSync);
+    return new FollowerFetcher(leaderId, settings.fetching(), leader, throttle, shared);
+  }
+
+  private boolean isInSync(LogId id) {
+    PartitionRegistration state = view.partition(id.topicId(), id.partition());
+    return state != null && Replicas.contains(state.isr, nodeId);
+  }
 
   /** Who fetches for followers. */
-  RoleListener followers();
+  public RoleListener followers() {
+    return fetchers;
+  }
 
   /** Where to keep what has to be known after a restart. */
-  void keepIn(Directory folder);
+  public void keepIn(Directory folder) {
+    losses.keepIn(folder);
+  }
 
-  /** What elections on this broker may have cost; null of a broker that is alone. */
-  @Nullable OpenLosses losses();
+  /** What elections on this broker may have cost. */
+  public OpenLosses losses() {
+    return losses;
+  }
 
   /** False of a broker that is alone: nobody else has replicas, and nobody fetches as one. */
-  boolean hasOthers();
-
-  /** True for the inter-broker listener, the only one on which followers may fetch. */
-  boolean servesFollowersOn(String listenerName);
+  public boolean hasOthers() {
+    return !settings.standalone();
+  }
 
   /** For the fetches of one connection of a follower broker. */
-  ServedSession newSession(LedPartitions partitions);
+  public ServedSession newSession(LedPartitions partitions) {
+    return new ServedSession(partitions, settings.serving(), throttles.ofLeaders(), shared);
+  }
 
   /** How often leaders look for followers that lag, at least 1. */
-  long lagCheckIntervalMs();
+  public long lagCheckIntervalMs() {
+    return Math.max(1, settings.lag().timeMaxMs() / 2);
+  }
 
   /** How often high watermarks and recovery points are written down. */
-  long checkpointIntervalMs();
+  public long checkpointIntervalMs() {
+    return settings.checkpointIntervalMs();
+  }
 
   /** Nothing is fetched any more. */
-  void stop();
+  public void stop() {
+    fetchers.stop();
+    losses.stop();
+  }
 
-  /** Of a broker that is alone in its cluster. */
-  static Replication alone(int nodeId, Shard shard) {
-    return new LoneReplication(nodeId, shard);
+  /** True for the inter-broker listener, the only one on which followers may fetch. */
+  public boolean servesFollowersOn(String listenerName) {
+    return hasOthers() && settings.listener().equals(listenerName);
   }
 }

@@ -208,10 +208,10 @@ class BrokerRegistrationTest {
             new Uuid(9, 1),
             List.of(new BrokerIncarnation.Listener("PLAINTEXT", "host9", 9092, (short) 0)),
             Optional.empty(),
-            List.of(new Uuid(9, 2)),
-            true);
+            List.of(new Uuid(9, 2)));
     Answer<Long> epoch = new Answer<>();
-    cluster.controller.registerBroker(lone, epoch);
+    cluster.failOver(ControlledCluster.STANDALONE);
+    cluster.controller.registerBroker(lone.registration(ControlledCluster.CLUSTER_ID, -1), epoch);
     cluster.data.runAll();
     assertThat(epoch.get()).isNotNegative();
     Answer<Integer> gone = new Answer<>();

@@ -36,6 +36,10 @@ import org.apache.kafka.metadata.Replicas;
 
 /** A controller with brokers that do what a test says, in virtual time. */
 final class ControlledCluster {
+  static final BrokerControlSettings DEFAULTS =
+      new BrokerControlSettings("", 9_000, true, true, 300_000, false);
+  static final BrokerControlSettings STANDALONE =
+      new BrokerControlSettings("", 9_000, true, true, 300_000, true);
   static final String CLUSTER_ID = "the-cluster";
   static final long SESSION_MS = 9_000;
   static final int NO_LEADER = -1;
@@ -54,7 +58,7 @@ final class ControlledCluster {
   record Probed(int brokerId, Consumer<BrokerProbe.Outcome> whenDone) {}
 
   ControlledCluster() {
-    controller = newController(BrokerControlSettings.defaults());
+    controller = newController(DEFAULTS);
     start();
   }
 
@@ -70,7 +74,7 @@ final class ControlledCluster {
   /** Another controller takes over; it knows what is in the log and nothing else. */
   void failOver() {
     control.reseed();
-    controller = newController(BrokerControlSettings.defaults());
+    controller = newController(DEFAULTS);
     start();
   }
 
@@ -92,7 +96,8 @@ final class ControlledCluster {
             SESSION_MS,
             settings.fastFencing(),
             settings.autoRebalance(),
-            settings.rebalanceIntervalMs()),
+            settings.rebalanceIntervalMs(),
+            settings.standalone()),
         (broker, whenDone) -> probes.add(new Probed(broker.id(), whenDone)));
   }
 
@@ -119,8 +124,7 @@ final class ControlledCluster {
                     List.of(
                         new BrokerIncarnation.Listener("PLAINTEXT", "host" + id, 9092, (short) 0)),
                     java.util.Optional.ofNullable(racks.get(id)),
-                    List.of(folder(id)),
-                    false),
+                    List.of(folder(id))),
                 -1)
             .setClusterId(CLUSTER_ID);
     return request;

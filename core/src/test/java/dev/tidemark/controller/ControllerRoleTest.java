@@ -75,7 +75,9 @@ class ControllerRoleTest {
             new MetadataView(),
             cluster.control,
             cluster.data,
-            new ControllerConfig(1, 1, OptionalInt.empty(), true, Map.of()));
+            new ControllerConfig(1, 1, OptionalInt.empty(), true, Map.of()),
+            ControlledCluster.DEFAULTS,
+            BrokerProbe.none());
 
     assertThatThrownBy(controller::start)
         .isInstanceOf(IOException.class)

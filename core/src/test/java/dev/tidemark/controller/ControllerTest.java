@@ -47,7 +47,8 @@ class ControllerTest {
     ControllerConfig settings =
         new ControllerConfig(
             1, 3, OptionalInt.empty(), deleteTopicEnable, Map.of("log.retention.hours", "2"));
-    return new Controller(log, view, control, data, settings);
+    return new Controller(
+        log, view, control, data, settings, ControlledCluster.STANDALONE, BrokerProbe.none());
   }
 
   @BeforeEach
@@ -60,12 +61,12 @@ class ControllerTest {
     Answer<Long> answer = new Answer<>();
     controller.registerBroker(
         new BrokerIncarnation(
-            1,
-            incarnation,
-            List.of(new BrokerIncarnation.Listener("PLAINTEXT", "localhost", 9092, (short) 0)),
-            Optional.of("rack-a"),
-            List.of(DIRECTORY),
-            false),
+                1,
+                incarnation,
+                List.of(new BrokerIncarnation.Listener("PLAINTEXT", "localhost", 9092, (short) 0)),
+                Optional.of("rack-a"),
+                List.of(DIRECTORY))
+            .registration("", -1),
         answer);
     data.runAll();
     return answer.get();
@@ -326,7 +327,9 @@ class ControllerTest {
             second,
             control,
             data,
-            new ControllerConfig(1, 1, OptionalInt.empty(), true, Map.of()));
+            new ControllerConfig(1, 1, OptionalInt.empty(), true, Map.of()),
+            ControlledCluster.STANDALONE,
+            BrokerProbe.none());
 
     restarted.start();
     data.runAll();
@@ -353,7 +356,9 @@ class ControllerTest {
             second,
             control,
             data,
-            new ControllerConfig(1, 1, OptionalInt.empty(), true, Map.of()))
+            new ControllerConfig(1, 1, OptionalInt.empty(), true, Map.of()),
+            ControlledCluster.STANDALONE,
+            BrokerProbe.none())
         .start();
     data.runAll();
 

@@ -110,8 +110,7 @@ class ControllersOnRaftTest {
                 new Uuid(id, 1),
                 List.of(new BrokerIncarnation.Listener("PLAINTEXT", "b" + id, 9092, (short) 0)),
                 Optional.empty(),
-                List.of(new Uuid(100, id)),
-                false),
+                List.of(new Uuid(100, id))),
             -1)
         .setClusterId(ControllerNode.CLUSTER);
   }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import org.apache.kafka.common.message.BrokerRegistrationRequestData.Listener;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.writer.ImageWriterOptions;
@@ -35,7 +36,9 @@ class FollowingControllerTest {
             view,
             cluster.control,
             cluster.data,
-            new ControllerConfig(8, 1, OptionalInt.empty(), true, Map.of()))
+            new ControllerConfig(8, 1, OptionalInt.empty(), true, Map.of()),
+            ControlledCluster.DEFAULTS,
+            BrokerProbe.none())
         .start();
     cluster.data.runAll();
   }

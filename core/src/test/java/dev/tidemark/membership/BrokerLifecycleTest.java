@@ -46,7 +46,7 @@ class BrokerLifecycleTest {
         control,
         data,
         new ControllerConfig(9, 1, OptionalInt.empty(), true, Map.of()),
-        new BrokerControlSettings(CLUSTER, 9_000, true, true, 300_000),
+        new BrokerControlSettings(CLUSTER, 9_000, true, true, 300_000, false),
         BrokerProbe.none());
   }
 
@@ -83,9 +83,8 @@ class BrokerLifecycleTest {
             incarnationId,
             List.of(new BrokerIncarnation.Listener("PLAINTEXT", "localhost", 9092, (short) 0)),
             Optional.empty(),
-            List.of(new Uuid(7, 6 + incarnationId.getLeastSignificantBits())),
-            true),
-        new LifecycleConfig(clusterId, ownSessionMs, 2_000, 60_000, "PLAINTEXT"),
+            List.of(new Uuid(7, 6 + incarnationId.getLeastSignificantBits()))),
+        new LifecycleConfig(clusterId, ownSessionMs, 2_000, 60_000, "PLAINTEXT", false),
         new RoutedChannel(known, calls, nobody, data, "broker"),
         known,
         lease,

@@ -10,7 +10,7 @@ class HeartbeatScheduleTest {
 
   private final HeartbeatSchedule rhythm =
       new HeartbeatSchedule(
-          new LifecycleConfig("cluster", 9_000, INTERVAL_MS, 60_000, "PLAINTEXT"));
+          new LifecycleConfig("cluster", 9_000, INTERVAL_MS, 60_000, "PLAINTEXT", false));
 
   @Test
   void aBrokerWaitsForOthersThatWereAnsweredNow() {

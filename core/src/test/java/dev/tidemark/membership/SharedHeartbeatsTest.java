@@ -45,7 +45,7 @@ class SharedHeartbeatsTest {
             control,
             data,
             new ControllerConfig(9, 1, OptionalInt.empty(), true, Map.of()),
-            new BrokerControlSettings(CLUSTER, sessionMs, true, true, 300_000),
+            new BrokerControlSettings(CLUSTER, sessionMs, true, true, 300_000, false),
             BrokerProbe.none());
     controller.start();
     step();
@@ -54,7 +54,9 @@ class SharedHeartbeatsTest {
     for (int id = 1; id <= brokers; id++) {
       lives.add(
           life(
-              id, calls, new LifecycleConfig(CLUSTER, sessionMs, intervalMs, 60_000, "PLAINTEXT")));
+              id,
+              calls,
+              new LifecycleConfig(CLUSTER, sessionMs, intervalMs, 60_000, "PLAINTEXT", false)));
     }
     for (BrokerLifecycle life : lives) {
       pass(intervalMs / (brokers - 1) + 50);
@@ -74,8 +76,7 @@ class SharedHeartbeatsTest {
                 new Uuid(id, 1),
                 List.of(new BrokerIncarnation.Listener("PLAINTEXT", "localhost", 9092, (short) 0)),
                 Optional.empty(),
-                List.of(new Uuid(7, 10 + id)),
-                true),
+                List.of(new Uuid(7, 10 + id))),
             settings,
             new RoutedChannel(known, calls, nobody, data, "broker"),
             known,

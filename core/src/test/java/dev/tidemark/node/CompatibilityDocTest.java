@@ -2,31 +2,18 @@ package dev.tidemark.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.api.ServingLease;
-import dev.tidemark.config.BrokerConfig;
-import dev.tidemark.controller.Controller;
-import dev.tidemark.controller.ControllerCalls;
-import dev.tidemark.controller.ControllerConfig;
-import dev.tidemark.controller.FakeMetadataLog;
-import dev.tidemark.controller.FakeShard;
-import dev.tidemark.env.LogLevels;
-import dev.tidemark.membership.LeaderLease;
-import dev.tidemark.metadata.MetadataView;
-import dev.tidemark.network.HandlerRegistry;
-import dev.tidemark.partition.LogDirMoveAccess;
-import dev.tidemark.partition.Partitions;
-import dev.tidemark.replication.Replication;
+import dev.tidemark.virtual.VirtualClock;
+import dev.tidemark.virtual.VirtualDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.OptionalInt;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersionCollection;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiVersionsRequest;
+import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -51,8 +38,12 @@ class CompatibilityDocTest {
     }
   }
 
-  private static String table() {
-    ApiVersionCollection advertised = registry().advertised();
+  private static String table() throws IOException {
+    ApiVersionCollection advertised =
+        SimBroker.formatted(new VirtualDisk(1), new VirtualClock(0))
+            .call(new ApiVersionsRequest.Builder().build(), ApiVersionsResponse.class)
+            .data()
+            .apiKeys();
     StringBuilder text = new StringBuilder("| API | key | versions |\n|---|---|---|\n");
     List<ApiKeys> missing = new ArrayList<>();
     for (ApiKeys api : ApiKeys.clientApis()) {
@@ -71,40 +62,5 @@ class CompatibilityDocTest {
             (reason, names) ->
                 text.append("| %s | %s |\n".formatted(String.join(", ", names), reason)));
     return text.toString();
-  }
-
-  private static HandlerRegistry registry() {
-    BrokerConfig settings = BrokerConfig.parse(Map.of("node.id", "1", "log.dirs", "unused"));
-    FakeShard shard = new FakeShard();
-    MetadataView view = new MetadataView();
-    ControllerConfig controllerSettings =
-        new ControllerConfig(1, 1, OptionalInt.empty(), true, Map.of());
-    Controller controller =
-        new Controller(new FakeMetadataLog(), view, shard, shard, controllerSettings);
-    HandlerRegistry registry = new HandlerRegistry();
-    new Handlers(settings, shard, view, new Partitions(), LogLevels.none())
-        .register(
-            registry,
-            ControllerAccess.alone(new ControllerCalls(controller, shard, shard), 1, 1),
-            new Handlers.Self(
-                "id",
-                (yes, no) -> yes.run(),
-                List::of,
-                new NoMoves(),
-                Replication.alone(1, shard),
-                new ServingLease(LeaderLease.notNeeded(shard), 1, shard, shard)));
-    return registry;
-  }
-
-  private static final class NoMoves implements LogDirMoveAccess {
-    @Override
-    public Errors move(String topic, int partition, String path) {
-      return Errors.LOG_DIR_NOT_FOUND;
-    }
-
-    @Override
-    public List<FutureReplica> underWay() {
-      return List.of();
-    }
   }
 }

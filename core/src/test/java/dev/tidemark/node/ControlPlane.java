@@ -37,6 +37,7 @@ import dev.tidemark.api.group.SyncGroupHandler;
 import dev.tidemark.api.produce.InitProducerIdHandler;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.controller.BrokerIncarnation;
+import dev.tidemark.controller.BrokerProbe;
 import dev.tidemark.controller.Controller;
 import dev.tidemark.controller.ControllerCalls;
 import dev.tidemark.controller.ControllerConfig;
@@ -101,7 +102,15 @@ public final class ControlPlane {
             settings.defaultReplicationFactor(),
             settings.deleteTopicEnable(),
             settings.texts());
-    Controller controller = new Controller(log, view, control, data, controllerSettings);
+    Controller controller =
+        new Controller(
+            log,
+            view,
+            control,
+            data,
+            controllerSettings,
+            settings.cluster().brokerControl(""),
+            BrokerProbe.none());
     groups =
         new GroupCoordination(
             offsets, view, data, 1, settings.texts(), topic -> 1_000_000, Long.MAX_VALUE);
@@ -170,12 +179,12 @@ public final class ControlPlane {
     }
     controller.registerBroker(
         new BrokerIncarnation(
-            1,
-            new Uuid(1, 1),
-            List.of(new BrokerIncarnation.Listener("PLAINTEXT", "localhost", 9092, (short) 0)),
-            Optional.empty(),
-            List.of(new Uuid(7, 7)),
-            false),
+                1,
+                new Uuid(1, 1),
+                List.of(new BrokerIncarnation.Listener("PLAINTEXT", "localhost", 9092, (short) 0)),
+                Optional.empty(),
+                List.of(new Uuid(7, 7)))
+            .registration("", -1),
         new Reply<>() {
           @Override
           public void succeed(Long result) {}

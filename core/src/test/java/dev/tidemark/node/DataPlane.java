@@ -27,7 +27,7 @@ import dev.tidemark.partition.HostedLogs;
 import dev.tidemark.partition.Partitions;
 import dev.tidemark.protocol.PeerConnection;
 import dev.tidemark.replica.PartitionReplica;
-import dev.tidemark.replication.ClusterReplication;
+import dev.tidemark.replication.Replication;
 import dev.tidemark.virtual.DiskFaults;
 import dev.tidemark.virtual.SimNode;
 import dev.tidemark.virtual.SimShard;
@@ -198,8 +198,7 @@ public final class DataPlane {
               RandomIds.next(data.randomness().fork("incarnation " + runs)),
               List.of(new BrokerIncarnation.Listener(LISTENER, host(), PORT, (short) 0)),
               Optional.of("rack-" + id),
-              List.of(directoryId),
-              true);
+              List.of(directoryId));
       controller.call(
           data,
           (decider, reply) ->
@@ -238,8 +237,8 @@ public final class DataPlane {
       LogDirectory folder = LogDirectory.load(directory, directoryId, "boot");
       MetadataFeed.begin(view, controller.image());
       follows = true;
-      ClusterReplication others =
-          new ClusterReplication(
+      Replication others =
+          new Replication(
               id, data, view, new VirtualDialer(data), this::send, () -> brokerEpoch, replication);
       HostedLogs logs =
           new HostedLogs(

@@ -55,7 +55,7 @@ final class PlaneController {
             control,
             data,
             new ControllerConfig(100, 1, OptionalInt.empty(), true, Map.of()),
-            new BrokerControlSettings("", 9_000, false, false, 300_000),
+            new BrokerControlSettings("", 9_000, false, false, 300_000, false),
             BrokerProbe.none());
     MetadataFeed.forward(
         view, (delta, image) -> followers.forEach(one -> one.accept(delta, image)));

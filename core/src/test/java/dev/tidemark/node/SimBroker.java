@@ -56,7 +56,9 @@ public final class SimBroker {
             control,
             directories(disk, folders),
             lastWords::add,
-            "boot " + disk.powerLosses());
+            "boot " + disk.powerLosses(),
+            NodeControls.none(),
+            NodeDialers.none(data, control));
   }
 
   private static List<Directory> directories(VirtualDisk disk, List<String> folders) {
@@ -119,6 +121,7 @@ public final class SimBroker {
     boolean[] ready = {false};
     started.broker.start(
         List.of(new BrokerIncarnation.Listener("PLAINTEXT", "localhost", 9092, (short) 0)),
+        List.of(),
         outcome(ready, ends));
     started.runAll();
     if (!ready[0]) {
@@ -186,7 +189,7 @@ public final class SimBroker {
 
   /** How often periodic work looked at a partition. */
   public long visits() {
-    return broker.visits();
+    return broker.insight().maintenanceVisits();
   }
 
   /** Lets time pass; timers run. */
@@ -223,7 +226,7 @@ public final class SimBroker {
 
   /** The role of this node in a partition that it hosts. */
   public PartitionLeader leader(String topic) {
-    return Objects.requireNonNull(broker.hosted(topic, 0));
+    return (PartitionLeader) Objects.requireNonNull(broker.insight().replica(topic, 0));
   }
 
   /** Sends a request on a new connection; the answer may come later. */

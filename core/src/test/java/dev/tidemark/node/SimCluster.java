@@ -75,7 +75,8 @@ public final class SimCluster {
           QuotaWindow.defaults(),
           new LagRule(5_000, Long.MAX_VALUE),
           5_000,
-          1 << 20);
+          1 << 20,
+          false);
 
   private static final long WALL_MS = 1_700_000_000_000L;
   private static final long LIMIT_MS = 60_000;

@@ -14,6 +14,8 @@ import dev.tidemark.virtual.VirtualTimers;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.NetworkException;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,6 +37,12 @@ class AssignmentCorrectionsTest {
     folder = LogDirectory.load(new VirtualDisk(1).root(), HERE, "boot");
     LedPartitionCalls calls =
         new LedPartitionCalls() {
+          @Override
+          public void withdraw(
+              Map<LogId, Integer> fetchedEpochs, Consumer<List<LogId>> whenAnswered) {
+            throw new AssertionError(fetchedEpochs);
+          }
+
           @Override
           public void renew(LogId partition, Reply<Integer> reply) {
             throw new AssertionError(partition);

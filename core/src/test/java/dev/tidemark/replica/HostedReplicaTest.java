@@ -39,7 +39,7 @@ class HostedReplicaTest {
         new HostedReplica(
             log,
             0,
-            ReplicaContext.alone(SELF, new HeldBackground(), new VirtualTimers(clock), clock));
+            SingleReplica.context(SELF, new HeldBackground(), new VirtualTimers(clock), clock));
   }
 
   private PartitionReplica apply(int leader, int leaderEpoch) {

@@ -43,7 +43,7 @@ class PartitionLeaderTest {
 
   private PartitionLeader leader(PartitionLog log, int leaderEpoch) {
     return new PartitionLeader(
-        log, leaderEpoch, ReplicaContext.alone(1, background, timers, clock));
+        log, leaderEpoch, SingleReplica.context(1, background, timers, clock));
   }
 
   private void produce(PartitionLeader leader, String... values) throws Exception {

@@ -14,7 +14,7 @@ import dev.tidemark.replica.LagRule;
 import dev.tidemark.replica.fetch.FetcherSettings;
 import dev.tidemark.replica.fetch.QuotaWindow;
 import dev.tidemark.replica.fetch.ServingSettings;
-import dev.tidemark.replication.ClusterReplication;
+import dev.tidemark.replication.Replication;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -47,7 +47,7 @@ public final class OutsideFollower implements AutoCloseable {
   private final ShardNetwork network = new ShardNetwork(shard, NetworkSettings.defaults());
   private final NettyDialer dialer = new NettyDialer(network);
   private final MetadataView view = new MetadataView();
-  private final ClusterReplication replication;
+  private final Replication replication;
   private final HostedReplica replica;
   private final PartitionLog log;
 
@@ -62,7 +62,7 @@ public final class OutsideFollower implements AutoCloseable {
         PartitionLog.open(
             id, directory, LogSettings.defaults(), LogOpening.unknown(), shard.clock());
     replication =
-        new ClusterReplication(
+        new Replication(
             OUTSIDER,
             shard,
             view,
@@ -78,7 +78,8 @@ public final class OutsideFollower implements AutoCloseable {
                 QuotaWindow.defaults(),
                 LagRule.defaults(),
                 5_000,
-                1 << 20));
+                1 << 20,
+                false));
     replica =
         new HostedReplica(
             log,

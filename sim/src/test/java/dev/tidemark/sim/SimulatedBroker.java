@@ -5,6 +5,8 @@ import dev.tidemark.controller.BrokerIncarnation;
 import dev.tidemark.env.Directory;
 import dev.tidemark.logdir.LogDirectories;
 import dev.tidemark.node.Broker;
+import dev.tidemark.node.NodeControls;
+import dev.tidemark.node.NodeDialers;
 import dev.tidemark.virtual.SeededRandomness;
 import dev.tidemark.virtual.SimNode;
 import dev.tidemark.virtual.SimShard;
@@ -53,9 +55,17 @@ final class SimulatedBroker {
     BrokerConfig settings = BrokerConfig.parse(properties);
     Broker broker =
         new Broker(
-            settings, data, control, List.of(folder()), failures::add, "boot " + powerLosses);
+            settings,
+            data,
+            control,
+            List.of(folder()),
+            failures::add,
+            "boot " + powerLosses,
+            NodeControls.none(),
+            NodeDialers.none(data, control));
     broker.start(
         List.of(new BrokerIncarnation.Listener("PLAINTEXT", node.host(), PORT, (short) 0)),
+        List.of(),
         new Broker.Outcome() {
           @Override
           public void onDone() {

@@ -13,7 +13,7 @@ import dev.tidemark.replica.CommittedPartition;
 import dev.tidemark.replica.HeldBackground;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionLeader;
-import dev.tidemark.replica.ReplicaContext;
+import dev.tidemark.replica.SingleReplica;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;
 import dev.tidemark.virtual.VirtualTimers;
@@ -47,7 +47,9 @@ class FetchAttemptReleaseTest {
             clock);
     HostedReplica replica =
         new HostedReplica(
-            log, 0, ReplicaContext.alone(1, new HeldBackground(), new VirtualTimers(clock), clock));
+            log,
+            0,
+            SingleReplica.context(1, new HeldBackground(), new VirtualTimers(clock), clock));
     replica.apply(new CommittedPartition(1, 0, 0, List.of(1), List.of(1)), 1);
     PartitionLeader leader = Objects.requireNonNull(replica.leader());
     leader.append(Batches.transactional(7, 0, 0, clock.wallMs(), "a"), AppendOrigin.COORDINATOR);

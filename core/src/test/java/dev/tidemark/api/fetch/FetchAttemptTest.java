@@ -13,7 +13,7 @@ import dev.tidemark.replica.CommittedPartition;
 import dev.tidemark.replica.HeldBackground;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionLeader;
-import dev.tidemark.replica.ReplicaContext;
+import dev.tidemark.replica.SingleReplica;
 import dev.tidemark.virtual.SeededRandomness;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;
@@ -59,7 +59,9 @@ class FetchAttemptTest {
             clock);
     HostedReplica opened =
         new HostedReplica(
-            log, 0, ReplicaContext.alone(1, new HeldBackground(), new VirtualTimers(clock), clock));
+            log,
+            0,
+            SingleReplica.context(1, new HeldBackground(), new VirtualTimers(clock), clock));
     opened.apply(new CommittedPartition(1, leaderEpoch, 0, List.of(1), List.of(1)), 1);
     partitions.host(opened);
     return Objects.requireNonNull(opened.leader());

@@ -1,0 +1,231 @@
+package dev.tidemark.node;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.api.FreeSpaceCheck;
+import dev.tidemark.api.ServingLease;
+import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.config.LogCleanerConfig;
+import dev.tidemark.env.Connection;
+import dev.tidemark.env.Dialer;
+import dev.tidemark.env.Shard;
+import dev.tidemark.log.LogId;
+import dev.tidemark.log.PartitionLog;
+import dev.tidemark.logdir.LogDirectory;
+import dev.tidemark.logdir.LogDirectorySet;
+import dev.tidemark.maintenance.Checkpoints;
+import dev.tidemark.maintenance.CleanShutdown;
+import dev.tidemark.maintenance.LogCleaner;
+import dev.tidemark.maintenance.Maintenance;
+import dev.tidemark.membership.ClusterPartitionCalls;
+import dev.tidemark.membership.LedPartitionCalls;
+import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.metadata.TopicConfigs;
+import dev.tidemark.metrics.RequestMetrics;
+import dev.tidemark.network.ClientConnection;
+import dev.tidemark.network.ClientErrorLogLimiter;
+import dev.tidemark.network.HandlerRegistry;
+import dev.tidemark.partition.HostedLogs;
+import dev.tidemark.partition.Partitions;
+import dev.tidemark.replication.Replication;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node has on its data shard: the metadata view, the replicas, their periodic work and the
+ * request handlers. Every method runs on that shard.
+ */
+final class DataShard {
+  private final BrokerConfig config;
+  private final Shard shard;
+  private final Dialer dialer;
+  private final Consumer<String> fatalErrorHandler;
+  private final String bootId;
+  private final MetadataView view = new MetadataView();
+  private final Partitions partitions = new Partitions(view);
+  private final HandlerRegistry registry = new HandlerRegistry();
+  private final TopicConfigs topicConfigs;
+  private final RequestMetrics requestMetrics;
+  private final ClientErrorLogLimiter clientErrors;
+  private final Handlers handlers;
+  private final DynamicBrokerConfig dynamicConfig;
+  private @Nullable Storage storage;
+
+  /** What exists once the broker is registered. */
+  private record Storage(
+      HostedLogs logs, Checkpoints checkpoints, Maintenance maintenance, LogCleaner cleaner) {}
+
+  DataShard(
+      BrokerConfig config,
+      Shard shard,
+      Dialer dialer,
+      NodeControls controls,
+      Consumer<String> fatalErrorHandler,
+      String bootId) {
+    this.config = config;
+    this.shard = shard;
+    this.dialer = dialer;
+    this.fatalErrorHandler = fatalErrorHandler;
+    this.bootId = bootId;
+    this.topicConfigs =
+        new TopicConfigs(config.nodeId(), config.texts(), config.producerIdExpirationMs());
+    this.requestMetrics = new RequestMetrics(shard.clock());
+    this.clientErrors = new ClientErrorLogLimiter(shard.clock(), shard.timers());
+    this.handlers = new Handlers(config, shard, view, partitions, controls.logLevels());
+    this.dynamicConfig = new DynamicBrokerConfig(config, controls.connectionBounds());
+  }
+
+  Shard shard() {
+    return shard;
+  }
+
+  Dialer dialer() {
+    return dialer;
+  }
+
+  MetadataView view() {
+    return view;
+  }
+
+  Partitions partitions() {
+    return partitions;
+  }
+
+  Connection.Listener accept(Connection connection) {
+    requireOwner();
+    return new ClientConnection(connection, registry, requestMetrics, clientErrors);
+  }
+
+  NodeMetrics metrics(ControllerMetrics controller) {
+    HostedLogs logs = requireNonNull(storage, "the broker has not started").logs();
+    return new NodeMetrics(partitions, requestMetrics, logs, controller);
+  }
+
+  /** How often periodic work has looked at a partition. */
+  long maintenanceVisits() {
+    return storage == null ? 0 : storage.maintenance().visits() + storage.cleaner().visits();
+  }
+
+  /**
+   * Opens the logs of a registered broker in the background. Then registers the handlers, starts
+   * the periodic work and reports to the broker's lifecycle.
+   */
+  void start(Membership membership, List<LogDirectory> directories, Consumer<Throwable> onFailure) {
+    requireOwner();
+    int nodeId = config.nodeId();
+    ControllerAccess controller = membership.controller();
+    Replication replication =
+        new Replication(
+            nodeId,
+            shard,
+            view,
+            dialer,
+            controller.requests(),
+            membership::brokerEpoch,
+            config.replication(config.cluster().interBrokerListener()));
+    LedPartitionCalls calls =
+        new ClusterPartitionCalls(nodeId, membership::brokerEpoch, view, controller.requests());
+    Storage opening = newStorage(directories, calls, replication);
+    storage = opening;
+    HostedLogs logs = opening.logs();
+    controller.here().onStorageFailure(logs::suspectMetadataFolder);
+    ServingLease lease =
+        new ServingLease(membership.lease(), nodeId, shard.clock(), shard.timers());
+    partitions.serveWhile(lease::isHeld);
+    view.addListener(logs);
+    view.addListener(lease); // after the roles have changed
+    Runnable reportReplicas = membership.watchReplicas(logs, partitions, topicConfigs, calls);
+    dynamicConfig.onCleanerSettings(opening.cleaner()::onSettings);
+    dynamicConfig.apply(view.image());
+    view.addListener(dynamicConfig);
+    FreeSpaceCheck space = new FreeSpaceCheck(nodeId, logs::logDirs, logs::suspectFolders);
+    Handlers.Self self =
+        new Handlers.Self(
+            membership.clusterId(), space, logs::logDirs, logs.moves(), replication, lease);
+    logs.openAll(
+        view.image(),
+        () -> {
+          try {
+            handlers.register(registry, controller, self);
+            opening.maintenance().start();
+            opening.maintenance().limitProducers(config.heap());
+            opening.cleaner().start();
+            reportReplicas.run();
+            membership.life().onLoaded();
+          } catch (RuntimeException e) {
+            onFailure.accept(e);
+          }
+        });
+  }
+
+  private Storage newStorage(
+      List<LogDirectory> directories, LedPartitionCalls calls, Replication replication) {
+    HostedLogs logs =
+        new HostedLogs(
+            config.nodeId(),
+            shard,
+            new LogDirectorySet(directories, directories.size() < config.logDirs().size()),
+            partitions,
+            topicConfigs,
+            view,
+            calls,
+            replication,
+            new DiskOwner());
+    Checkpoints checkpoints = new Checkpoints(partitions, logs, bootId);
+    return new Storage(
+        logs,
+        checkpoints,
+        new Maintenance(
+            shard.inApplicationTime(),
+            partitions,
+            checkpoints,
+            config.logRetentionCheckIntervalMs(),
+            replication),
+        new LogCleaner(shard, partitions, logs, LogCleanerConfig.of(config)));
+  }
+
+  /** Stops the replicas, syncs and closes their logs, and writes the clean shutdown markers. */
+  void stop(long brokerEpoch, Runnable whenClosed) {
+    requireOwner();
+    Storage running = storage;
+    if (running == null) {
+      whenClosed.run();
+      return;
+    }
+    running.maintenance().stop();
+    running.cleaner().stop();
+    List<PartitionLog> unclean = running.logs().stop();
+    handlers.stop();
+    List<PartitionLog> open = new ArrayList<>();
+    partitions.forEach(
+        partition -> {
+          partition.stop();
+          open.add(partition.log());
+        });
+    CleanShutdown shutdown =
+        new CleanShutdown(
+            shard, partitions, running.logs(), running.checkpoints(), brokerEpoch, whenClosed);
+    // The logs pass to another thread, so each sync must have completed on this shard first.
+    running.logs().afterSyncs(() -> shutdown.close(open, unclean));
+  }
+
+  private void requireOwner() {
+    if (!shard.isCurrent()) {
+      throw new IllegalStateException("Shard " + shard.name() + " is used from another thread");
+    }
+  }
+
+  private final class DiskOwner implements HostedLogs.Owner {
+    @Override
+    public void wentOffline(LogId id) {
+      handlers.wentOffline(id);
+    }
+
+    @Override
+    public void cannotGoOn(String why) {
+      fatalErrorHandler.accept(why);
+    }
+  }
+}

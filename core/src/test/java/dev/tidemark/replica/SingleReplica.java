@@ -1,0 +1,45 @@
+package dev.tidemark.replica;
+
+import dev.tidemark.env.Background;
+import dev.tidemark.env.Clock;
+import dev.tidemark.env.Timers;
+
+/** The context of a replica under test that has no followers and no controller. */
+public final class SingleReplica {
+  private static final BrokerRegistry NOBODY_ELSE =
+      new BrokerRegistry() {
+        @Override
+        public boolean isEligible(int brokerId, long brokerEpoch) {
+          return false;
+        }
+
+        @Override
+        public boolean isAlive(int brokerId) {
+          return false;
+        }
+
+        @Override
+        public long ownEpoch() {
+          return -1;
+        }
+      };
+
+  private SingleReplica() {}
+
+  public static ReplicaContext context(
+      int brokerId, Background background, Timers timers, Clock clock) {
+    return new ReplicaContext(
+        brokerId,
+        background,
+        timers,
+        clock,
+        (proposal, reply) -> {
+          throw new AssertionError("A single replica proposes " + proposal);
+        },
+        NOBODY_ELSE,
+        (log, endOffset) -> {},
+        LagRule.defaults(),
+        new FollowerContacts(),
+        0);
+  }
+}
