@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Compacts one log, a bounded step at a time: first the keys of its dirty section are read, then
  * all segments up to there are written anew without the records that a later one of the same key
  * replaces. Steps run off the shard, one after the other; between them the shard takes over each
- * segment that is ready ({@link PartitionLog#adopt}).
+ * segment that is ready ({@link Compaction#adopt}).
  */
 public final class Cleaner {
   private final CleaningPlan plan;

@@ -13,20 +13,102 @@ import org.jspecify.annotations.Nullable;
  * What compaction does to a log on its shard: says what may be compacted, and puts segments that
  * were written anew in the place of the old ones.
  */
-final class Compaction {
+public final class Compaction {
   private final LogState state;
   private final LogReader reader;
+  private final LogUse use;
+  private final LogStatus status;
 
-  Compaction(LogState state, LogReader reader) {
+  Compaction(LogState state, LogReader reader, LogUse use, LogStatus status) {
     this.state = state;
     this.reader = reader;
+    this.use = use;
+    this.status = status;
+  }
+
+  /**
+   * What compaction would find, from {@code firstDirtyOffset} on, which counts only if it lies in
+   * the log; null when there is nothing to do.
+   */
+  public @Nullable DirtySection dirtySection(long firstDirtyOffset, long highWatermark)
+      throws IOException {
+    if (status.isClosedOrFailed() || state.segments.count() == 1) {
+      return null;
+    }
+    try {
+      return dirtySectionBelow(firstDirtyOffset, state.lastStableOffset(highWatermark));
+    } finally {
+      use.noteFiles();
+    }
+  }
+
+  /**
+   * Begins to compact; the cleaner's steps run off this shard. The log must be synced up to {@link
+   * DirtySection#mustBeSyncedTo}.
+   */
+  public Cleaner clean(DirtySection section, CleanerBounds bounds) throws IOException {
+    if (state.flushes.syncedEndOffset() < section.mustBeSyncedTo()) {
+      throw new IllegalStateException(
+          state.id
+              + " is synced up to "
+              + state.flushes.syncedEndOffset()
+              + " only, for "
+              + section);
+    }
+    use.touch();
+    state.cleanEnd.begin(state.logEndOffset);
+    return new Cleaner(plan(section), bounds);
+  }
+
+  /**
+   * Up to where the log was compacted, exclusive, as far as that was told since it was opened; -1
+   * when not known. What was cut and appended again is not compacted.
+   */
+  public long cleanEndOffset() {
+    return state.cleanEnd.offset();
+  }
+
+  /**
+   * All below {@code endOffsetExclusive} was compacted: a cleaner has ended, or had in a run before
+   * and the log has not been compacted since it was opened. Counts only as far as the log was never
+   * shorter since then.
+   */
+  public void noteCompacted(long endOffsetExclusive) {
+    state.cleanEnd.compactedTo(endOffsetExclusive);
+  }
+
+  /**
+   * Whether the log still has the segments that a cleaner is to read; to be asked between its
+   * steps. If not, that it failed says nothing about the log: it is to be abandoned.
+   */
+  public boolean holdsSourcesOf(Cleaner cleaner) {
+    return holds(cleaner.unread());
+  }
+
+  /**
+   * Takes over a segment that a cleaner has ready. The old files are only renamed: see {@link
+   * PartitionLog#takeFilesToDelete}.
+   *
+   * @return false when the log has changed meanwhile; the cleaner is to be abandoned then
+   */
+  public boolean adopt(CleanedSegment cleaned) throws IOException {
+    if (status.isClosedOrFailed()) {
+      return false;
+    }
+    use.touch();
+    try {
+      return swapIn(cleaned);
+    } catch (IOException e) {
+      throw status.failedHalfway("compaction", e);
+    }
   }
 
   /**
    * Whole segments below {@code boundExclusive}, the last stable offset, and below the recovery
    * point: what is compacted was synced.
    */
-  @Nullable DirtySection dirtySection(long firstDirty, long boundExclusive) throws IOException {
+  private @Nullable DirtySection dirtySectionBelow(long firstDirty, long boundExclusive)
+      throws IOException {
     long bound = Math.min(boundExclusive, state.flushes.recoveryPoint());
     boolean known = firstDirty >= state.logStartOffset && firstDirty <= state.logEndOffset;
     long first = known ? firstDirty : state.logStartOffset;
@@ -64,7 +146,7 @@ final class Compaction {
     return lagMs < Long.MAX_VALUE && nowMs - segment.firstMs() > lagMs;
   }
 
-  CleaningPlan plan(DirtySection section) throws IOException {
+  private CleaningPlan plan(DirtySection section) throws IOException {
     List<Source> sources = new ArrayList<>();
     for (int i = 0; i < state.segments.count() - 1; i++) {
       Segment segment = state.segments.get(i);
@@ -98,7 +180,7 @@ final class Compaction {
    *
    * @return false when the log has changed meanwhile: nothing was done
    */
-  boolean adopt(CleanedSegment cleaned) throws IOException {
+  private boolean swapIn(CleanedSegment cleaned) throws IOException {
     int first = indexOf(cleaned.sources());
     if (first < 0) {
       return false;
@@ -131,7 +213,7 @@ final class Compaction {
   }
 
   /** False when one of them was deleted, cut or replaced since the plan was made. */
-  boolean holds(List<Source> sources) {
+  private boolean holds(List<Source> sources) {
     for (Source source : sources) {
       int index = state.segments.floor(source.baseOffset());
       if (index < 0

@@ -10,11 +10,13 @@ import org.jspecify.annotations.Nullable;
  * more appends until it is opened again, because the kernel may have dropped the unsynced pages.
  */
 public final class FlushTask implements Background.Work<Boolean>, Background.Completion<Boolean> {
-  private final PartitionLog log;
+  private final Flushes flushes;
+  private final LogStatus status;
   private final LogFlush flush;
 
-  FlushTask(PartitionLog log, LogFlush flush) {
-    this.log = log;
+  FlushTask(Flushes flushes, LogStatus status, LogFlush flush) {
+    this.flushes = flushes;
+    this.status = status;
     this.flush = flush;
   }
 
@@ -36,6 +38,26 @@ public final class FlushTask implements Background.Work<Boolean>, Background.Com
 
   @Override
   public void onDone(@Nullable Boolean result, @Nullable Throwable failure) {
-    log.flushDone(flush, failure);
+    if (flush.isDone()) {
+      return;
+    }
+    try {
+      if (!flushes.finish(flush, failure) && failure != null) {
+        status.fail("a sync failed, " + failure.getMessage());
+      }
+    } catch (IOException e) {
+      status.fail("closing a file failed, " + e.getMessage());
+    }
+  }
+
+  /** Runs and completes the sync on the calling thread. */
+  void runAndComplete() throws IOException {
+    try {
+      run();
+    } catch (IOException e) {
+      onDone(null, e);
+      throw e;
+    }
+    onDone(true, null);
   }
 }

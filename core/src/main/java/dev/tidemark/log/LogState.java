@@ -51,6 +51,11 @@ final class LogState {
     this.flushes = new Flushes(this);
   }
 
+  long lastStableOffset(long highWatermark) {
+    return Math.max(
+        Math.min(logStartOffset, highWatermark), producers.lastStableOffset(highWatermark));
+  }
+
   PositionCache positions() {
     if (positions == null) {
       positions = new PositionCache();

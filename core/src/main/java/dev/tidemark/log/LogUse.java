@@ -16,16 +16,18 @@ final class LogUse {
   private final PartitionLog log;
   private final LogState state;
   private final Retention retention;
+  private final LogStatus status;
   private @Nullable ActiveLogs logs;
   private ActiveLogs.@Nullable Due due;
   private boolean active;
   private boolean open;
   private boolean lately;
 
-  LogUse(PartitionLog log, LogState state, Retention retention) {
+  LogUse(PartitionLog log, LogState state, Retention retention, LogStatus status) {
     this.log = log;
     this.state = state;
     this.retention = retention;
+    this.status = status;
   }
 
   /** Tells {@code all} of each use from now on, which closes the log's files when it idles. */
@@ -98,7 +100,7 @@ final class LogUse {
       LOG.warn(
           "{} takes no appends any more: {}",
           log.id(),
-          log.failed("closing idle files", e).getMessage());
+          status.failed("closing idle files", e).getMessage());
     }
     open = state.hasOpenFiles();
     return !open;
@@ -123,7 +125,7 @@ final class LogUse {
    * afterwards that was not before.
    */
   long nextDueMs(boolean maySeek) throws IOException {
-    if (!log.allowsRetention()) {
+    if (!status.allows(retention)) {
       return Long.MAX_VALUE;
     }
     boolean wasOpen = state.hasOpenFiles();

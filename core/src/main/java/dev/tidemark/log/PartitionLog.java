@@ -2,12 +2,10 @@ package dev.tidemark.log;
 
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Directory;
-import dev.tidemark.env.Shortage;
 import dev.tidemark.protocol.InflationBudget;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
-import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,14 +21,9 @@ public final class PartitionLog implements AutoCloseable {
   private final Truncation truncation;
   private final Retention retention;
   private final LogUse use;
+  private final LogStatus status;
   private @Nullable LogAppender appender;
-  private @Nullable String failure;
-  private boolean damaged;
-  private boolean inconsistent; // a change of the segments failed halfway
-
-  private @Nullable FailureListener failureListener;
   private @Nullable LogFaults faults;
-  private boolean closed;
 
   private PartitionLog(LogState state) {
     this.state = state;
@@ -38,7 +31,8 @@ public final class PartitionLog implements AutoCloseable {
     this.reader = new LogReader(state);
     this.truncation = new Truncation(state);
     this.retention = new Retention(state);
-    this.use = new LogUse(this, state, retention);
+    this.status = new LogStatus(this);
+    this.use = new LogUse(this, state, retention, status);
   }
 
   /**
@@ -74,7 +68,7 @@ public final class PartitionLog implements AutoCloseable {
 
   /** What {@link #resume} needs; null when the log must be opened by its files next time. */
   public @Nullable LogSummary summary() {
-    return failure == null ? LogSummary.of(state) : null;
+    return failure() == null ? LogSummary.of(state) : null;
   }
 
   public LogId id() {
@@ -112,7 +106,7 @@ public final class PartitionLog implements AutoCloseable {
     try {
       return appender().append(records, leaderEpoch, origin);
     } catch (IOException e) {
-      throw failed("append", e);
+      throw status.failed("append", e);
     }
   }
 
@@ -138,7 +132,7 @@ public final class PartitionLog implements AutoCloseable {
     try {
       return appender().append(checked, leaderEpoch);
     } catch (IOException e) {
-      throw failed("append", e);
+      throw status.failed("append", e);
     }
   }
 
@@ -153,7 +147,7 @@ public final class PartitionLog implements AutoCloseable {
     try {
       return appender().appendReplicated(records);
     } catch (IOException e) {
-      throw failed("append", e);
+      throw status.failed("append", e);
     }
   }
 
@@ -166,51 +160,17 @@ public final class PartitionLog implements AutoCloseable {
 
   private void requireWritable() throws RefusedAppend {
     use.touch();
-    if (closed) {
-      throw new RefusedAppend(Errors.NOT_LEADER_OR_FOLLOWER, "The log " + id() + " is closed.");
-    }
-    if (Shortage.FILE_DESCRIPTORS.explains(failure)) {
-      throw new RefusedAppend(
-          Errors.KAFKA_STORAGE_ERROR,
-          "The log %s is about to be reopened: %s.".formatted(id(), failure));
-    }
-    if (failure != null) {
-      throw new RefusedAppend(
-          Errors.KAFKA_STORAGE_ERROR,
-          damaged
-              ? "The log %s takes no appends since its files are damaged: %s."
-                  .formatted(id(), failure)
-              : "The log %s takes no appends since its disk failed: %s. Free some space or repair the disk; the log is then opened again without a restart."
-                  .formatted(id(), failure));
-    }
+    status.requireWritable();
   }
 
   private void requireOpen() throws IOException {
     use.touch();
-    if (closed) {
-      throw new IOException("The log " + id() + " is closed");
-    }
-  }
-
-  IOException failed(String what, IOException cause) {
-    damaged |= failure == null && cause instanceof CorruptLog;
-    fail(what + " failed, " + cause.getMessage());
-    return cause;
-  }
-
-  private void fail(String why) {
-    if (failure != null || closed) {
-      return;
-    }
-    failure = why;
-    if (failureListener != null) {
-      failureListener.onFailed(this);
-    }
+    status.requireOpen();
   }
 
   /** Whom to tell, once, when this log takes no more appends. */
   public void onFailure(FailureListener listener) {
-    failureListener = listener;
+    status.setListener(listener);
   }
 
   /** Hears of a log that failed. */
@@ -224,7 +184,7 @@ public final class PartitionLog implements AutoCloseable {
 
   /** True when it failed because its files are not as it left them. */
   public boolean isDamaged() {
-    return damaged;
+    return status.isDamaged();
   }
 
   /** Where it is told what fails of what clients ask of this log. */
@@ -239,7 +199,7 @@ public final class PartitionLog implements AutoCloseable {
 
   /** Why the log refuses appends, or null when it does not. */
   public @Nullable String failure() {
-    return failure;
+    return status.failure();
   }
 
   // --- reading ---
@@ -258,10 +218,7 @@ public final class PartitionLog implements AutoCloseable {
     try {
       return reader.read(startOffset, maxBytes, atLeastOneBatch, endOffsetExclusive);
     } catch (IOException e) {
-      if (failureListener != null && !(e instanceof CorruptLog)) {
-        failureListener.onReadFailed(this);
-      }
-      throw e;
+      throw status.readFailed(e);
     }
   }
 
@@ -280,9 +237,7 @@ public final class PartitionLog implements AutoCloseable {
 
   /** The first offset that a reader of committed records must not see; at most the watermark. */
   public long lastStableOffset(long highWatermark) {
-    return Math.max(
-        Math.min(state.logStartOffset, highWatermark),
-        state.producers.lastStableOffset(highWatermark));
+    return state.lastStableOffset(highWatermark);
   }
 
   /** The first record at or after a time, below the end offset; null without one. */
@@ -387,9 +342,9 @@ public final class PartitionLog implements AutoCloseable {
       if (flush.isEmpty()) {
         state.flushes.finish(flush, null);
       }
-      return new FlushTask(this, flush);
+      return new FlushTask(state.flushes, status, flush);
     } catch (IOException e) {
-      throw failed("flush", e);
+      throw status.failed("flush", e);
     } finally {
       use.noteFiles();
     }
@@ -397,14 +352,7 @@ public final class PartitionLog implements AutoCloseable {
 
   /** Syncs here and now; blocks. */
   public void flushAndWait() throws IOException {
-    FlushTask task = flush();
-    try {
-      task.run();
-    } catch (IOException e) {
-      task.onDone(null, e);
-      throw e;
-    }
-    task.onDone(true, null);
+    flush().runAndComplete();
   }
 
   /**
@@ -416,110 +364,25 @@ public final class PartitionLog implements AutoCloseable {
     flushAndWait();
   }
 
-  void flushDone(LogFlush flush, @Nullable Throwable syncFailure) {
-    if (flush.isDone()) {
-      return;
-    }
-    try {
-      if (!state.flushes.finish(flush, syncFailure) && syncFailure != null) {
-        fail("a sync failed, " + syncFailure.getMessage());
-      }
-    } catch (IOException e) {
-      fail("closing a file failed, " + e.getMessage());
-    }
-  }
-
-  // --- compaction ---
-
-  /**
-   * What compaction would find, from {@code firstDirtyOffset} on, which counts only if it lies in
-   * this log; null when there is nothing to do.
-   */
-  public @Nullable DirtySection dirtySection(long firstDirtyOffset, long highWatermark)
-      throws IOException {
-    if (isClosedOrFailed() || state.segments.count() == 1) {
-      return null;
-    }
-    try {
-      return new Compaction(state, reader)
-          .dirtySection(firstDirtyOffset, lastStableOffset(highWatermark));
-    } finally {
-      use.noteFiles();
-    }
-  }
-
-  /**
-   * Begins to compact; the cleaner's steps run off this shard. The log must be synced up to {@link
-   * DirtySection#mustBeSyncedTo}.
-   */
-  public Cleaner clean(DirtySection section, CleanerBounds bounds) throws IOException {
-    if (syncedEndOffset() < section.mustBeSyncedTo()) {
-      throw new IllegalStateException(
-          id() + " is synced up to " + syncedEndOffset() + " only, for " + section);
-    }
-    use.touch();
-    state.cleanEnd.begin(state.logEndOffset);
-    return new Cleaner(new Compaction(state, reader).plan(section), bounds);
-  }
-
-  /**
-   * Up to where this log was compacted, exclusive, as far as that was told since it was opened; -1
-   * when not known. What was cut and appended again is not compacted.
-   */
-  public long cleanEndOffset() {
-    return state.cleanEnd.offset();
-  }
-
-  /**
-   * All below {@code endOffsetExclusive} was compacted: a cleaner has ended, or had in a run before
-   * and this log has not been compacted since it was opened. Counts only as far as the log was
-   * never shorter since then.
-   */
-  public void noteCompacted(long endOffsetExclusive) {
-    state.cleanEnd.compactedTo(endOffsetExclusive);
-  }
-
-  /**
-   * Whether this log still has the segments that a cleaner is to read; to be asked between its
-   * steps. If not, that it failed says nothing about the log: it is to be abandoned.
-   */
-  public boolean holdsSourcesOf(Cleaner cleaner) {
-    return new Compaction(state, reader).holds(cleaner.unread());
-  }
-
-  /**
-   * Takes over a segment that a cleaner has ready. The old files are only renamed: see {@link
-   * #takeFilesToDelete}.
-   *
-   * @return false when the log has changed meanwhile; the cleaner is to be abandoned then
-   */
-  public boolean adopt(CleanedSegment cleaned) throws IOException {
-    if (isClosedOrFailed()) {
-      return false;
-    }
-    use.touch();
-    try {
-      return new Compaction(state, reader).adopt(cleaned);
-    } catch (IOException e) {
-      inconsistent = true;
-      throw failed("compaction", e);
-    }
-  }
-
   // --- growing smaller ---
+
+  /** The operations that the log cleaner runs on this log. */
+  public Compaction compaction() {
+    return new Compaction(state, reader, use, status);
+  }
 
   /**
    * Deletes old segments by the topic's settings and the log start offset; returns how many. Their
    * files are only renamed: see {@link #takeFilesToDelete}.
    */
   public int deleteOldSegments(long highWatermark) throws IOException {
-    if (!allowsRetention()) {
+    if (!status.allows(retention)) {
       return 0;
     }
     try {
-      return retention.deleteOld(highWatermark, failure != null);
+      return retention.deleteOld(highWatermark, status.failure() != null);
     } catch (IOException e) {
-      throw failed("retention", e);
+      throw status.failed("retention", e);
     } finally {
       use.noteFiles();
     }
@@ -543,7 +406,7 @@ public final class PartitionLog implements AutoCloseable {
     try {
       retention.advanceStart(newStart, highWatermark);
     } catch (IOException e) {
-      throw failed("moving the log start", e);
+      throw status.failed("moving the log start", e);
     }
   }
 
@@ -557,8 +420,7 @@ public final class PartitionLog implements AutoCloseable {
     try {
       truncation.truncateTo(offset);
     } catch (IOException e) {
-      inconsistent = true;
-      throw failed("truncation", e);
+      throw status.failedHalfway("truncation", e);
     }
   }
 
@@ -568,8 +430,7 @@ public final class PartitionLog implements AutoCloseable {
     try {
       truncation.truncateFullyAndStartAt(offset);
     } catch (IOException e) {
-      inconsistent = true;
-      throw failed("truncation", e);
+      throw status.failedHalfway("truncation", e);
     }
   }
 
@@ -580,7 +441,7 @@ public final class PartitionLog implements AutoCloseable {
       try {
         state.roll(state.logEndOffset);
       } catch (IOException e) {
-        throw failed("roll", e);
+        throw status.failed("roll", e);
       }
     }
   }
@@ -602,7 +463,7 @@ public final class PartitionLog implements AutoCloseable {
   /** Forgets all but the {@code keep} producers that wrote last, as if the others had expired. */
   public void evictProducers(int keep) throws IOException {
     long offset = state.producers.evictOldest(keep);
-    if (offset >= 0 && !isClosedOrFailed()) {
+    if (offset >= 0 && !status.isClosedOrFailed()) {
       use.touch();
       state.changed = true;
       EvictedProducers.write(state, offset);
@@ -621,25 +482,12 @@ public final class PartitionLog implements AutoCloseable {
     try {
       use.releaseIdleFiles();
     } catch (IOException e) {
-      throw failed("closing idle files", e);
+      throw status.failed("closing idle files", e);
     }
   }
 
   void forgetAppender() {
     appender = null;
-  }
-
-  /** Retention goes on after the disk has filled up, since it is what frees the disk. */
-  boolean allowsRetention() {
-    return !closed
-        && (failure == null
-            || (Shortage.DISK_SPACE.explains(failure)
-                && !inconsistent
-                && !retention.isInterrupted()));
-  }
-
-  boolean isClosedOrFailed() {
-    return closed || failure != null;
   }
 
   /** True once after something changed that a checkpoint tells. */
@@ -657,25 +505,7 @@ public final class PartitionLog implements AutoCloseable {
    *     FlushTask} that runs on another thread, and does the work of one that has yet to run
    */
   public void close(boolean clean) throws IOException {
-    if (closed) {
-      return;
-    }
-    closed = true;
-    try {
-      if (clean) {
-        closeCleanly();
-      }
-    } finally {
-      state.closeFiles();
-    }
-  }
-
-  private void closeCleanly() throws IOException {
-    if (writeOut()) {
-      LogFlush flush = state.flushes.prepare();
-      flush.syncFiles();
-      state.flushes.finish(flush, null);
-    }
+    new LogClosing(state, status).close(clean);
   }
 
   /**
@@ -685,33 +515,12 @@ public final class PartitionLog implements AutoCloseable {
    * @throws IOException also of a log that failed
    */
   public boolean writeOut() throws IOException {
-    if (failure != null) {
-      throw new IOException("The log " + id() + " cannot be closed cleanly: " + failure);
-    }
-    // What they took is no longer dirty, though perhaps not synced, and their files close now.
-    state.flushes.completeAll();
-    if (state.isSaved()) {
-      return false;
-    }
-    Segment active = state.segments.active();
-    if (active.isAnythingDirty()) {
-      active.seal();
-    }
-    if (!state.snapshots.has(state.logEndOffset) && state.isLongWithoutSnapshot()) {
-      state.snapshots.take(state.logEndOffset, state.producers);
-    }
-    state.writeEpochs();
-    state.closeFiles(); // thousands of logs may wait for the same sync
-    return true;
+    return new LogClosing(state, status).writeOut();
   }
 
   /** Closes a log after {@link #writeOut} and a sync of all that is in its folder. */
   public void closeSynced() throws IOException {
-    if (!closed) {
-      closed = true;
-      state.noteSynced();
-      state.closeFiles();
-    }
+    new LogClosing(state, status).closeSynced();
   }
 
   /** Closes it cleanly. */

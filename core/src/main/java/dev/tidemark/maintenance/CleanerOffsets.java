@@ -63,14 +63,14 @@ final class CleanerOffsets {
   long firstDirty(PartitionLog log) {
     Long left = untold.remove(log.id()) ? last.get(log.id()) : null;
     if (left != null) {
-      log.noteCompacted(left);
+      log.compaction().noteCompacted(left);
     }
-    return log.cleanEndOffset();
+    return log.compaction().cleanEndOffset();
   }
 
   void cleaned(PartitionLog log, long endOffset) {
-    log.noteCompacted(endOffset);
-    last.put(log.id(), log.cleanEndOffset());
+    log.compaction().noteCompacted(endOffset);
+    last.put(log.id(), log.compaction().cleanEndOffset());
   }
 
   /** What to write down of a folder; logs that are no more are forgotten. */

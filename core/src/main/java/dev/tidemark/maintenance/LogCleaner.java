@@ -178,7 +178,8 @@ public final class LogCleaner {
       return null;
     }
     try {
-      DirtySection section = log.dirtySection(offsets.firstDirty(log), partition.highWatermark());
+      DirtySection section =
+          log.compaction().dirtySection(offsets.firstDirty(log), partition.highWatermark());
       if (section == null) {
         return null;
       }
@@ -235,7 +236,7 @@ public final class LogCleaner {
     PartitionLog log = one.partition().log();
     CleanerBounds bounds = settings.bounds();
     try {
-      Cleaner cleaner = log.clean(one.section(), bounds);
+      Cleaner cleaner = log.compaction().clean(one.section(), bounds);
       running = cleaner;
       step(one, cleaner);
     } catch (IOException e) {
@@ -273,7 +274,7 @@ public final class LogCleaner {
     PartitionLog log = one.partition().log();
     if (!isCurrent(one.partition())) {
       giveUp(cleaner, 0);
-    } else if (progress == null && !log.holdsSourcesOf(cleaner)) {
+    } else if (progress == null && !log.compaction().holdsSourcesOf(cleaner)) {
       giveUpChanged(log, cleaner); // retention renames what a step was about to read
     } else if (progress == null) {
       quarantine(log.id(), failure == null ? new IOException("no result") : failure);
@@ -289,7 +290,7 @@ public final class LogCleaner {
   private boolean adopt(Candidate one, Cleaner cleaner) {
     PartitionLog log = one.partition().log();
     try {
-      if (log.adopt(cleaner.takeReady())) {
+      if (log.compaction().adopt(cleaner.takeReady())) {
         deleteRemovedFiles(one.partition());
         return true;
       }

@@ -93,7 +93,7 @@ class ActiveLogsTest {
     clock.advanceMs(1000);
     logs.forEach(log -> log.updateSettings(compacted));
     rest();
-    doWithEach(log -> assertThat(log.dirtySection(0, RECORDS)).isNotNull());
+    doWithEach(log -> assertThat(log.compaction().dirtySection(0, RECORDS)).isNotNull());
   }
 
   @Test

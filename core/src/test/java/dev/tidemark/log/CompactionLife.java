@@ -165,18 +165,18 @@ final class CompactionLife {
 
   /** Compacts all there is; between steps the log goes on. */
   void compact() throws Exception {
-    DirtySection section = log.dirtySection(firstDirty, log.logEndOffset());
+    DirtySection section = log.compaction().dirtySection(firstDirty, log.logEndOffset());
     if (section == null) {
       return;
     }
     assertThat(section.endOffsetExclusive())
         .isLessThanOrEqualTo(log.lastStableOffset(log.logEndOffset()));
     flush();
-    Cleaner cleaner = log.clean(section, bounds);
+    Cleaner cleaner = log.compaction().clean(section, bounds);
     Cleaner.Progress progress = cleaner.step(200);
     while (progress != Cleaner.Progress.DONE) {
       if (progress == Cleaner.Progress.SEGMENT_READY) {
-        assertThat(log.adopt(cleaner.takeReady())).isTrue();
+        assertThat(log.compaction().adopt(cleaner.takeReady())).isTrue();
       }
       if (random.nextInt(4) == 0) {
         append();

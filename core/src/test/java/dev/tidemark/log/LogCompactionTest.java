@@ -63,16 +63,16 @@ class LogCompactionTest {
   private boolean compact(long highWatermark, CleanerBounds bounds) throws Exception {
     log.roll();
     log.flushAndWait();
-    DirtySection section = log.dirtySection(firstDirty, highWatermark);
+    DirtySection section = log.compaction().dirtySection(firstDirty, highWatermark);
     if (section == null) {
       return false;
     }
-    Cleaner cleaner = log.clean(section, bounds);
+    Cleaner cleaner = log.compaction().clean(section, bounds);
     for (Cleaner.Progress now = cleaner.step(1 << 20);
         now != Cleaner.Progress.DONE;
         now = cleaner.step(1 << 20)) {
       if (now == Cleaner.Progress.SEGMENT_READY) {
-        assertThat(log.adopt(cleaner.takeReady())).isTrue();
+        assertThat(log.compaction().adopt(cleaner.takeReady())).isTrue();
       }
     }
     firstDirty = cleaner.cleanEndOffset();
@@ -158,10 +158,10 @@ class LogCompactionTest {
     append("b", "2");
     log.roll();
     log.flushAndWait();
-    assertThat(log.dirtySection(-1, 0)).isNull();
-    assertThat(log.dirtySection(-1, 1)).isNull(); // within a segment
-    assertThat(log.dirtySection(-1, 2).endOffsetExclusive()).isEqualTo(2);
-    assertThat(log.dirtySection(-1, 3).endOffsetExclusive()).isEqualTo(3);
+    assertThat(log.compaction().dirtySection(-1, 0)).isNull();
+    assertThat(log.compaction().dirtySection(-1, 1)).isNull(); // within a segment
+    assertThat(log.compaction().dirtySection(-1, 2).endOffsetExclusive()).isEqualTo(2);
+    assertThat(log.compaction().dirtySection(-1, 3).endOffsetExclusive()).isEqualTo(3);
     compact(3);
     assertThat(records()).containsExactly("1 b=1", "2 a=2", "3 b=2");
     compact(4);
@@ -221,7 +221,7 @@ class LogCompactionTest {
     append("a", "2");
     append("a", "3");
     log.advanceLogStartOffset(2, 3);
-    assertThat(log.dirtySection(0, 3)).isNull();
+    assertThat(log.compaction().dirtySection(0, 3)).isNull();
     append("a", "4", "b", "1");
     assertThat(compact()).isTrue();
     assertThat(records()).contains("3 a=4", "4 b=1").doesNotContain("2 a=3");
@@ -262,20 +262,20 @@ class LogCompactionTest {
     log.flushAndWait();
     CleanerBounds tight = new CleanerBounds(24 * 20, 0.9, 256);
     int passes = 0;
-    DirtySection section = log.dirtySection(firstDirty, log.logEndOffset());
+    DirtySection section = log.compaction().dirtySection(firstDirty, log.logEndOffset());
     while (section != null && firstDirty < 200) {
-      Cleaner cleaner = log.clean(section, tight);
+      Cleaner cleaner = log.compaction().clean(section, tight);
       for (Cleaner.Progress now = cleaner.step(100);
           now != Cleaner.Progress.DONE;
           now = cleaner.step(100)) {
         if (now == Cleaner.Progress.SEGMENT_READY) {
-          assertThat(log.adopt(cleaner.takeReady())).isTrue();
+          assertThat(log.compaction().adopt(cleaner.takeReady())).isTrue();
         }
       }
       assertThat(cleaner.cleanEndOffset()).isGreaterThan(firstDirty);
       firstDirty = cleaner.cleanEndOffset();
       passes++;
-      section = log.dirtySection(firstDirty, log.logEndOffset());
+      section = log.compaction().dirtySection(firstDirty, log.logEndOffset());
     }
     assertThat(passes).isGreaterThan(5);
     assertThat(records()).hasSize(50).contains("199 k49=v199", "150 k0=v150");
@@ -328,18 +328,18 @@ class LogCompactionTest {
     append("c", "1");
     append("e", "1");
     compact();
-    log.noteCompacted(firstDirty);
-    assertThat(log.cleanEndOffset()).isEqualTo(4);
+    log.compaction().noteCompacted(firstDirty);
+    assertThat(log.compaction().cleanEndOffset()).isEqualTo(4);
     log.truncateTo(2);
-    assertThat(log.cleanEndOffset()).isEqualTo(2);
+    assertThat(log.compaction().cleanEndOffset()).isEqualTo(2);
     append("d", "1", "d", "2", "a", null);
-    log.noteCompacted(log.cleanEndOffset());
-    assertThat(log.cleanEndOffset()).isEqualTo(2);
-    firstDirty = log.cleanEndOffset();
+    log.compaction().noteCompacted(log.compaction().cleanEndOffset());
+    assertThat(log.compaction().cleanEndOffset()).isEqualTo(2);
+    firstDirty = log.compaction().cleanEndOffset();
     compact();
     assertThat(records()).containsExactly("1 b=1", "3 d=2", "4 a=null");
-    log.noteCompacted(firstDirty);
-    assertThat(log.cleanEndOffset()).isEqualTo(5);
+    log.compaction().noteCompacted(firstDirty);
+    assertThat(log.compaction().cleanEndOffset()).isEqualTo(5);
   }
 
   @Test
@@ -350,8 +350,8 @@ class LogCompactionTest {
     log.close();
     log = fixture.open();
     append("a", "2");
-    log.noteCompacted(2);
-    assertThat(log.cleanEndOffset()).isEqualTo(1);
+    log.compaction().noteCompacted(2);
+    assertThat(log.compaction().cleanEndOffset()).isEqualTo(1);
   }
 
   @Test
@@ -361,13 +361,13 @@ class LogCompactionTest {
     append("a", "1");
     log.roll();
     log.flushAndWait();
-    assertThat(log.dirtySection(-1, 1)).isNull();
+    assertThat(log.compaction().dirtySection(-1, 1)).isNull();
     fixture.clock.advanceMs(1000);
-    assertThat(log.dirtySection(-1, 1)).isNotNull();
-    assertThat(log.dirtySection(-1, 1).overdue()).isFalse();
-    assertThat(log.dirtySection(-1, 1).cleanableRatio()).isEqualTo(1.0);
+    assertThat(log.compaction().dirtySection(-1, 1)).isNotNull();
+    assertThat(log.compaction().dirtySection(-1, 1).overdue()).isFalse();
+    assertThat(log.compaction().dirtySection(-1, 1).cleanableRatio()).isEqualTo(1.0);
     fixture.clock.advanceMs(4001);
-    assertThat(log.dirtySection(-1, 1).overdue()).isTrue();
+    assertThat(log.compaction().dirtySection(-1, 1).overdue()).isTrue();
   }
 
   @Test
@@ -377,15 +377,15 @@ class LogCompactionTest {
     append("b", "1");
     log.roll();
     log.flushAndWait();
-    DirtySection section = log.dirtySection(-1, 2);
-    Cleaner cleaner = log.clean(section, BOUNDS);
+    DirtySection section = log.compaction().dirtySection(-1, 2);
+    Cleaner cleaner = log.compaction().clean(section, BOUNDS);
     log.advanceLogStartOffset(1, 2);
     Cleaner.Progress now = cleaner.step(1 << 20);
     while (now == Cleaner.Progress.MORE) {
       now = cleaner.step(1 << 20);
     }
     assertThat(log.deleteOldSegments(2)).isEqualTo(1);
-    assertThat(log.adopt(cleaner.takeReady())).isFalse();
+    assertThat(log.compaction().adopt(cleaner.takeReady())).isFalse();
     cleaner.abandon();
     assertThat(fixture.folder().list()).noneMatch(name -> name.endsWith(".cleaned"));
     assertThat(records()).containsExactly("1 b=1");
@@ -400,7 +400,7 @@ class LogCompactionTest {
     for (int position = 0; position < 140; position++) {
       boolean leaderEpoch = position % 70 >= 12 && position % 70 < 16; // nothing covers it
       fixture.disk.rot(LogFixture.ID.folderName() + "/00000000000000000000.log", position);
-      Cleaner cleaner = log.clean(log.dirtySection(-1, 2), BOUNDS);
+      Cleaner cleaner = log.compaction().clean(log.compaction().dirtySection(-1, 2), BOUNDS);
       if (!leaderEpoch) {
         assertThatThrownBy(() -> cleaner.step(1 << 20))
             .as("byte %s", position)

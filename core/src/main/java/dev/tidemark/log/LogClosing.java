@@ -1,0 +1,60 @@
+package dev.tidemark.log;
+
+import java.io.IOException;
+
+/** Closes a log. A clean close leaves files that the next opening need not scan. */
+final class LogClosing {
+  private final LogState state;
+  private final LogStatus status;
+
+  LogClosing(LogState state, LogStatus status) {
+    this.state = state;
+    this.status = status;
+  }
+
+  void close(boolean clean) throws IOException {
+    if (!status.transitionToClosed()) {
+      return;
+    }
+    try {
+      if (clean && writeOut()) {
+        LogFlush flush = state.flushes.prepare();
+        flush.syncFiles();
+        state.flushes.finish(flush, null);
+      }
+    } finally {
+      state.closeFiles();
+    }
+  }
+
+  /** Writes in-memory state to files. Returns false if nothing needs a sync. */
+  boolean writeOut() throws IOException {
+    if (status.failure() != null) {
+      throw new IOException(
+          "The log " + state.id + " cannot be closed cleanly: " + status.failure());
+    }
+    // What they took is no longer dirty, though perhaps not synced, and their files close now.
+    state.flushes.completeAll();
+    if (state.isSaved()) {
+      return false;
+    }
+    Segment active = state.segments.active();
+    if (active.isAnythingDirty()) {
+      active.seal();
+    }
+    if (!state.snapshots.has(state.logEndOffset) && state.isLongWithoutSnapshot()) {
+      state.snapshots.take(state.logEndOffset, state.producers);
+    }
+    state.writeEpochs();
+    state.closeFiles(); // thousands of logs may wait for the same sync
+    return true;
+  }
+
+  /** Closes the log after the caller has synced what {@link #writeOut} wrote. */
+  void closeSynced() throws IOException {
+    if (status.transitionToClosed()) {
+      state.noteSynced();
+      state.closeFiles();
+    }
+  }
+}

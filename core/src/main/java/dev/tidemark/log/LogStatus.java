@@ -1,0 +1,110 @@
+package dev.tidemark.log;
+
+import dev.tidemark.env.Shortage;
+import java.io.IOException;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/** Whether a log is open, failed or closed, and what it still allows. Owned by the log's shard. */
+final class LogStatus {
+  private final PartitionLog log;
+  private PartitionLog.@Nullable FailureListener listener;
+  private @Nullable String failure;
+  private boolean damaged;
+  private boolean inconsistent;
+  private boolean closed;
+
+  LogStatus(PartitionLog log) {
+    this.log = log;
+  }
+
+  void setListener(PartitionLog.FailureListener newListener) {
+    listener = newListener;
+  }
+
+  /** The first failure, or null. */
+  @Nullable String failure() {
+    return failure;
+  }
+
+  boolean isDamaged() {
+    return damaged;
+  }
+
+  boolean isClosedOrFailed() {
+    return closed || failure != null;
+  }
+
+  /** Retention continues on a full disk, because it frees space. */
+  boolean allows(Retention retention) {
+    return !closed
+        && (failure == null
+            || (Shortage.DISK_SPACE.explains(failure)
+                && !inconsistent
+                && !retention.isInterrupted()));
+  }
+
+  void requireOpen() throws IOException {
+    if (closed) {
+      throw new IOException("The log " + log.id() + " is closed");
+    }
+  }
+
+  void requireWritable() throws RefusedAppend {
+    if (closed) {
+      throw new RefusedAppend(Errors.NOT_LEADER_OR_FOLLOWER, "The log " + log.id() + " is closed.");
+    }
+    if (Shortage.FILE_DESCRIPTORS.explains(failure)) {
+      throw new RefusedAppend(
+          Errors.KAFKA_STORAGE_ERROR,
+          "The log %s is about to be reopened: %s.".formatted(log.id(), failure));
+    }
+    if (failure != null) {
+      throw new RefusedAppend(
+          Errors.KAFKA_STORAGE_ERROR,
+          damaged
+              ? "The log %s takes no appends since its files are damaged: %s."
+                  .formatted(log.id(), failure)
+              : "The log %s takes no appends since its disk failed: %s. Free some space or repair the disk; the log is then opened again without a restart."
+                  .formatted(log.id(), failure));
+    }
+  }
+
+  /** Fails the log and returns {@code cause} for the caller to throw. */
+  IOException failed(String operation, IOException cause) {
+    damaged |= failure == null && cause instanceof CorruptLog;
+    fail(operation + " failed, " + cause.getMessage());
+    return cause;
+  }
+
+  /** As {@link #failed}, when the segment list may no longer match the files. */
+  IOException failedHalfway(String operation, IOException cause) {
+    inconsistent = true;
+    return failed(operation, cause);
+  }
+
+  void fail(String reason) {
+    if (isClosedOrFailed()) {
+      return;
+    }
+    failure = reason;
+    if (listener != null) {
+      listener.onFailed(log);
+    }
+  }
+
+  /** Reports a failed read, which leaves the log writable, and returns {@code cause}. */
+  IOException readFailed(IOException cause) {
+    if (listener != null && !(cause instanceof CorruptLog)) {
+      listener.onReadFailed(log);
+    }
+    return cause;
+  }
+
+  /** Returns false if the log was closed already. */
+  boolean transitionToClosed() {
+    boolean wasOpen = !closed;
+    closed = true;
+    return wasOpen;
+  }
+}
