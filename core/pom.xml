@@ -62,6 +62,11 @@
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-server</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+      <version>${jackson.version}</version>
+    </dependency>
     <!-- Kafka's group coordinator wants a registry of it. -->
     <dependency>
       <groupId>com.yammer.metrics</groupId>

@@ -1,11 +1,15 @@
 package dev.tidemark.quorum;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import dev.tidemark.env.Directory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -29,36 +33,51 @@ final class QuorumStateFile {
     if (!folder.exists(FILE)) {
       return Optional.empty();
     }
-    String text = new String(folder.readAll(FILE), StandardCharsets.UTF_8);
-    String epoch = field(text, "leaderEpoch");
-    if (epoch == null) {
-      throw new IOException(
-          "%s/%s is damaged: it has no leaderEpoch; restore it from a backup"
-              .formatted(folder.path(), FILE));
-    }
     try {
-      String directoryId = field(text, "votedDirectoryId");
+      Map<String, String> fields = parse(folder.readAll(FILE));
+      String epoch = fields.get("leaderEpoch");
+      if (epoch == null) {
+        throw new IOException(
+            "%s/%s is damaged: it has no leaderEpoch; restore it from a backup"
+                .formatted(folder.path(), FILE));
+      }
+      String directoryId = fields.get("votedDirectoryId");
       return Optional.of(
           new Content(
-              idOf(field(text, "leaderId")),
+              idOf(fields.get("leaderId")),
               Integer.parseInt(epoch),
-              idOf(field(text, "votedId")),
+              idOf(fields.get("votedId")),
               directoryId == null ? Uuid.ZERO_UUID : Uuid.fromString(directoryId)));
+    } catch (JsonProcessingException e) {
+      throw damaged(folder, "it is not valid JSON", e);
     } catch (IllegalArgumentException e) {
-      throw new IOException(
-          "%s/%s is damaged (%s); restore it from a backup"
-              .formatted(folder.path(), FILE, e.getMessage()),
-          e);
+      throw damaged(folder, e.getMessage(), e);
     }
+  }
+
+  private static IOException damaged(Directory folder, @Nullable String reason, Exception cause) {
+    return new IOException(
+        "%s/%s is damaged (%s); restore it from a backup".formatted(folder.path(), FILE, reason),
+        cause);
   }
 
   private static int idOf(@Nullable String value) {
     return value == null ? NONE : Integer.parseInt(value);
   }
 
-  private static @Nullable String field(String text, String name) {
-    Matcher matcher = Pattern.compile("\"" + name + "\"\\s*:\\s*\"?([\\w-]+)\"?").matcher(text);
-    return matcher.find() ? matcher.group(1) : null;
+  /** The top-level fields. Uses the streaming API to keep Jackson Databind out of startup. */
+  private static Map<String, String> parse(byte[] bytes) throws IOException {
+    Map<String, String> fields = new HashMap<>();
+    try (JsonParser json =
+        new JsonFactory().createParser(new String(bytes, StandardCharsets.UTF_8))) {
+      if (json.nextToken() == JsonToken.START_OBJECT) {
+        while (json.nextValue() != JsonToken.END_OBJECT) {
+          fields.put(json.currentName(), json.getText());
+          json.skipChildren();
+        }
+      }
+    }
+    return fields;
   }
 
   /** The last epoch, 0 when there is no file. */
