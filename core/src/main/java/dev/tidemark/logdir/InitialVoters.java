@@ -15,11 +15,7 @@ public sealed interface InitialVoters {
    *
    * @param properties its server.properties, since the format writes the first records
    */
-  record Alone(Map<String, String> properties) implements InitialVoters {
-    public Alone() {
-      this(Map.of());
-    }
-  }
+  record Alone(Map<String, String> properties) implements InitialVoters {}
 
   /** This node votes alone at first; others may join. */
   record Itself(String listenerName, QuorumAddress address) implements InitialVoters {}

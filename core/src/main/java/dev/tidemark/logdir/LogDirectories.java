@@ -33,13 +33,6 @@ public final class LogDirectories {
     return RandomIds.next(randomness).toString();
   }
 
-  /** The same for a node that is a whole cluster. */
-  public static List<LogDirIdentity> format(
-      List<Directory> folders, String clusterId, int nodeId, Randomness randomness, Clock clock)
-      throws IOException {
-    return format(folders, clusterId, nodeId, new InitialVoters.Alone(), randomness, clock);
-  }
-
   /**
    * Makes empty folders the ones of a node of a cluster, and writes what the metadata log begins
    * with into the first folder. Folders that are this node's already are left as they are, so that

@@ -3,7 +3,7 @@ package dev.tidemark.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.tidemark.node.ControlPlane;
+import dev.tidemark.node.SimBroker;
 import dev.tidemark.protocol.ReceivedRequest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -53,7 +53,7 @@ import org.junit.jupiter.api.Test;
 class RequestLimitsTest {
   private static final int OFTEN = 20_000;
 
-  private final ControlPlane plane = new ControlPlane(Map.of());
+  private final SimBroker node = SimBroker.create(Map.of());
 
   private CreateTopicsResponse create(int... partitions) {
     CreateTopicsRequestData data = new CreateTopicsRequestData();
@@ -65,7 +65,7 @@ class RequestLimitsTest {
                   .setNumPartitions(partitions[i])
                   .setReplicationFactor((short) 1));
     }
-    return plane.call(
+    return node.call(
         new CreateTopicsRequest(data, ApiKeys.CREATE_TOPICS.latestVersion()),
         CreateTopicsResponse.class);
   }
@@ -77,7 +77,7 @@ class RequestLimitsTest {
         new MetadataRequestData()
             .setTopics(Collections.nCopies(OFTEN, new MetadataRequestTopic().setName("t0")));
     MetadataResponse answer =
-        plane.call(new MetadataRequest(data, (short) 12), MetadataResponse.class);
+        node.call(new MetadataRequest(data, (short) 12), MetadataResponse.class);
     assertThat(answer.data().topics()).hasSize(1);
   }
 
@@ -93,7 +93,7 @@ class RequestLimitsTest {
                         .setResourceType(ConfigResource.Type.TOPIC.id())
                         .setResourceName("t0")));
     DescribeConfigsResponse answer =
-        plane.call(new DescribeConfigsRequest(data, (short) 4), DescribeConfigsResponse.class);
+        node.call(new DescribeConfigsRequest(data, (short) 4), DescribeConfigsResponse.class);
     assertThat(answer.data().results()).hasSize(1);
   }
 
@@ -104,7 +104,7 @@ class RequestLimitsTest {
     DescribeGroupsRequestData data =
         new DescribeGroupsRequestData().setGroups(Collections.nCopies(OFTEN, "g"));
     DescribeGroupsResponse answer =
-        plane.call(
+        node.call(
             new DescribeGroupsRequest.Builder(data).build((short) 6), DescribeGroupsResponse.class);
     assertThat(answer.data().groups()).hasSize(1);
   }
@@ -113,14 +113,14 @@ class RequestLimitsTest {
   void aRequestMayHaveOnlySoManyNames() {
     List<String> keys = IntStream.range(0, 100_001).mapToObj(i -> "g" + i).toList();
     FindCoordinatorResponse answer =
-        plane.call(
+        node.call(
             new FindCoordinatorRequest.Builder(
                     new FindCoordinatorRequestData().setKeyType((byte) 1).setCoordinatorKeys(keys))
                 .build(),
             FindCoordinatorResponse.class);
     assertThat(answer.errorCounts()).containsOnlyKeys(Errors.INVALID_REQUEST);
     DescribeGroupsResponse groups =
-        plane.call(
+        node.call(
             new DescribeGroupsRequest.Builder(new DescribeGroupsRequestData().setGroups(keys))
                 .build((short) 6),
             DescribeGroupsResponse.class);
@@ -135,7 +135,7 @@ class RequestLimitsTest {
                 Collections.nCopies(
                     OFTEN, new OffsetFetchRequestGroup().setGroupId("g").setTopics(null)));
     OffsetFetchResponse answer =
-        plane.call(
+        node.call(
             OffsetFetchRequest.Builder.forTopicNames(data, false).build((short) 9),
             OffsetFetchResponse.class);
     assertThat(answer.errorCounts()).containsKey(Errors.INVALID_REQUEST);
@@ -148,7 +148,7 @@ class RequestLimitsTest {
     assertThat(create(1_000_000, -2_000_000).errorCounts())
         .as("a negative number makes no room")
         .containsOnlyKeys(Errors.POLICY_VIOLATION);
-    assertThat(plane.view.image().topics().isEmpty()).isTrue();
+    assertThat(node.image().topics().isEmpty()).isTrue();
   }
 
   @Test
@@ -164,7 +164,7 @@ class RequestLimitsTest {
                 .setName("range")
                 .setMetadata(new byte[1_100_000]));
     JoinGroupResponse answer =
-        plane.call(new JoinGroupRequest(data, (short) 9), JoinGroupResponse.class);
+        node.call(new JoinGroupRequest(data, (short) 9), JoinGroupResponse.class);
     assertThat(answer.error()).isEqualTo(Errors.MESSAGE_TOO_LARGE);
   }
 
@@ -178,7 +178,7 @@ class RequestLimitsTest {
   }
 
   private void findCoordinator() {
-    plane.call(
+    node.call(
         new FindCoordinatorRequest.Builder(
                 new FindCoordinatorRequestData()
                     .setKeyType((byte) 0)
@@ -201,7 +201,7 @@ class RequestLimitsTest {
                                     .setPartitionIndex(0)
                                     .setCommittedOffset(3)
                                     .setCommittedMetadata(text)))));
-    return plane.call(
+    return node.call(
         OffsetCommitRequest.Builder.forTopicNames(data).build((short) 9),
         OffsetCommitResponse.class);
   }

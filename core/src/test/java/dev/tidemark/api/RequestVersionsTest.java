@@ -3,11 +3,12 @@ package dev.tidemark.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import dev.tidemark.node.ControlPlane;
-import dev.tidemark.node.ControlPlane.Sent;
+import dev.tidemark.node.SimBroker;
+import dev.tidemark.node.SimExchange;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.IntFunction;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -52,13 +53,30 @@ import org.junit.jupiter.api.Test;
 class RequestVersionsTest {
   private static final byte TOPIC = ConfigResource.Type.TOPIC.id();
 
-  private final ControlPlane plane =
-      new ControlPlane(Map.of("group.initial.rebalance.delay.ms", "0"));
+  /** The server's tests send these over a socket. */
+  private static final Set<ApiKeys> TESTED_ELSEWHERE =
+      Set.of(
+          ApiKeys.API_VERSIONS,
+          ApiKeys.PRODUCE,
+          ApiKeys.FETCH,
+          ApiKeys.LIST_OFFSETS,
+          ApiKeys.OFFSET_FOR_LEADER_EPOCH,
+          ApiKeys.DELETE_RECORDS,
+          ApiKeys.DESCRIBE_PRODUCERS,
+          ApiKeys.DESCRIBE_LOG_DIRS,
+          ApiKeys.ALTER_REPLICA_LOG_DIRS,
+          ApiKeys.UNREGISTER_BROKER,
+          ApiKeys.ADD_RAFT_VOTER,
+          ApiKeys.REMOVE_RAFT_VOTER);
+
+  private final SimBroker node = SimBroker.create(Map.of("group.initial.rebalance.delay.ms", "0"));
 
   @Test
   void every_version_of_every_request_is_answered() {
     Map<ApiKeys, IntFunction<ApiMessage>> samples = samples();
-    assertThat(samples.keySet()).isEqualTo(plane.apis());
+    Set<ApiKeys> expected = node.apis();
+    expected.removeAll(TESTED_ELSEWHERE);
+    assertThat(samples.keySet()).isEqualTo(expected);
     samples.forEach(
         (api, sample) -> {
           for (short version = api.oldestVersion(); version <= api.latestVersion(); version++) {
@@ -74,9 +92,8 @@ class RequestVersionsTest {
                 version,
                 new ByteBufferAccessor(MessageUtil.toByteBufferAccessor(data, version).buffer()))
             .request;
-    Sent sent = plane.send(request);
-    plane.data.advance(10);
-    plane.runAll();
+    SimExchange sent = node.send(request);
+    node.advanceMs(10);
     assertThat(sent.isAnswered()).as(api + " version " + version).isTrue();
     assertThatCode(sent::answer).as(api + " version " + version).doesNotThrowAnyException();
   }

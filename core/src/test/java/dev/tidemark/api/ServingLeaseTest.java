@@ -2,7 +2,6 @@ package dev.tidemark.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.controller.FakeShard;
 import dev.tidemark.membership.GrantedLease;
 import dev.tidemark.metrics.RequestMetrics;
 import dev.tidemark.network.ClientConnection;
@@ -10,7 +9,8 @@ import dev.tidemark.network.ClientErrorLogLimiter;
 import dev.tidemark.network.FakeConnection;
 import dev.tidemark.network.HandlerRegistry;
 import dev.tidemark.network.Request;
-import dev.tidemark.node.ControlPlane;
+import dev.tidemark.virtual.FakeShard;
+import dev.tidemark.virtual.FrameBytes;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.apache.kafka.common.IsolationLevel;
@@ -23,6 +23,7 @@ import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.HeartbeatRequest;
 import org.apache.kafka.common.requests.ListGroupsRequest;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
@@ -37,7 +38,8 @@ class ServingLeaseTest {
 
   private final FakeShard shard = new FakeShard();
   private final GrantedLease granted = new GrantedLease(shard.clock(), SESSION_MS);
-  private final ServingLease lease = new ServingLease(granted.lease(), 1, shard, shard);
+  private final ServingLease lease =
+      new ServingLease(granted.lease(), 1, shard.clock(), shard.timers());
   private final Deque<Request> handled = new ArrayDeque<>();
   private final HandlerRegistry registry = new HandlerRegistry();
   private final FakeConnection peer = new FakeConnection();
@@ -46,7 +48,7 @@ class ServingLeaseTest {
           peer,
           registry,
           new RequestMetrics(shard.clock()),
-          new ClientErrorLogLimiter(shard, shard));
+          new ClientErrorLogLimiter(shard.clock(), shard.timers()));
 
   ServingLeaseTest() {
     new LeasedRegistry(registry, lease)
@@ -154,9 +156,11 @@ class ServingLeaseTest {
     receive(request, 1);
     shard.advance(MARGIN_MS);
 
-    var sent =
-        new ControlPlane.Sent(
-            peer, new RequestHeader(ApiKeys.LIST_GROUPS, request.version(), "test", 1));
-    assertThat(sent.answer().errorCounts()).containsOnlyKeys(Errors.COORDINATOR_NOT_AVAILABLE);
+    assertThat(peer.sent).hasSize(1);
+    AbstractResponse response =
+        AbstractResponse.parseResponse(
+            FrameBytes.take(peer.sent.get(0)).position(Integer.BYTES),
+            new RequestHeader(ApiKeys.LIST_GROUPS, request.version(), "test", 1));
+    assertThat(response.errorCounts()).containsOnlyKeys(Errors.COORDINATOR_NOT_AVAILABLE);
   }
 }

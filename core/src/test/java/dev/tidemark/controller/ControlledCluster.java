@@ -4,6 +4,7 @@ import dev.tidemark.log.EpochStart;
 import dev.tidemark.metadata.BrokerControlSettings;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.ReplicaReport;
+import dev.tidemark.virtual.FakeShard;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.Reply;
 import dev.tidemark.metadata.TopicConfigs;
+import dev.tidemark.virtual.FakeShard;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

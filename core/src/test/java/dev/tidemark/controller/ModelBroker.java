@@ -119,7 +119,7 @@ final class ModelBroker {
 
   /** {@code wantFence}: it gives up what it leads. */
   void heartbeat(boolean wantFence) {
-    long sentMs = cluster.control.monotonicMs();
+    long sentMs = cluster.control.clock().monotonicMs();
     if (wantFence) {
       leaseFromMs = NEVER;
     }
@@ -163,7 +163,8 @@ final class ModelBroker {
   }
 
   boolean hasLease() {
-    return cluster.control.monotonicMs() - leaseFromMs < ControlledCluster.SESSION_MS - MARGIN_MS;
+    return cluster.control.clock().monotonicMs() - leaseFromMs
+        < ControlledCluster.SESSION_MS - MARGIN_MS;
   }
 
   /** Whether it answers as the leader of a partition now. */

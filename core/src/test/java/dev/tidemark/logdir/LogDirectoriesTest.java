@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
@@ -33,7 +34,8 @@ class LogDirectoriesTest {
 
   private List<LogDirIdentity> format(String clusterId, int nodeId, String... names)
       throws IOException {
-    return LogDirectories.format(folders(names), clusterId, nodeId, randomness, clock);
+    return LogDirectories.format(
+        folders(names), clusterId, nodeId, new InitialVoters.Alone(Map.of()), randomness, clock);
   }
 
   private void write(String folder, String name, String text) throws IOException {

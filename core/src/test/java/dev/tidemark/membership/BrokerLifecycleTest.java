@@ -9,11 +9,11 @@ import dev.tidemark.controller.Controller;
 import dev.tidemark.controller.ControllerCalls;
 import dev.tidemark.controller.ControllerConfig;
 import dev.tidemark.controller.FakeMetadataLog;
-import dev.tidemark.controller.FakeShard;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.metadata.BrokerControlSettings;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.Reply;
+import dev.tidemark.virtual.FakeShard;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +34,7 @@ class BrokerLifecycleTest {
   private final FakeShard control = new FakeShard();
   private final MetadataView view = new MetadataView();
   private final KnownController known = new KnownController();
-  private final LeaderLease lease = LeaderLease.needed(data, 9_000);
+  private final LeaderLease lease = LeaderLease.needed(data.clock(), 9_000);
   private final List<String> told = new ArrayList<>();
   private int ownSessionMs = 9_000;
   private Controller controller = newController();
@@ -117,7 +117,7 @@ class BrokerLifecycleTest {
   }
 
   private boolean isHeld() {
-    return lease.isHeld(data.monotonicMs());
+    return lease.isHeld(data.clock().monotonicMs());
   }
 
   private BrokerLifecycle running() {

@@ -9,10 +9,10 @@ import dev.tidemark.controller.Controller;
 import dev.tidemark.controller.ControllerCalls;
 import dev.tidemark.controller.ControllerConfig;
 import dev.tidemark.controller.FakeMetadataLog;
-import dev.tidemark.controller.FakeShard;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.metadata.BrokerControlSettings;
 import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.virtual.FakeShard;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,7 +67,7 @@ class SharedHeartbeatsTest {
 
   private BrokerLifecycle life(int id, ControllerCalls calls, LifecycleConfig settings) {
     Dialer nobody = (host, port, timeoutMs, attempt) -> attempt.onUnreachable("no network");
-    LeaderLease lease = LeaderLease.needed(data, settings.sessionTimeoutMs());
+    LeaderLease lease = LeaderLease.needed(data.clock(), settings.sessionTimeoutMs());
     leases.add(lease);
     BrokerLifecycle life =
         new BrokerLifecycle(
@@ -119,7 +119,9 @@ class SharedHeartbeatsTest {
     long before = log.state().logEndOffset();
     for (int passed = 0; passed < MINUTE_MS; passed += STEP_MS) {
       pass(STEP_MS);
-      assertThat(leases).as("after %d ms", passed).allMatch(one -> one.isHeld(data.monotonicMs()));
+      assertThat(leases)
+          .as("after %d ms", passed)
+          .allMatch(one -> one.isHeld(data.clock().monotonicMs()));
     }
     return log.state().logEndOffset() - before;
   }
@@ -159,7 +161,7 @@ class SharedHeartbeatsTest {
     for (int passed = 0; passed < MINUTE_MS; passed += 100) {
       hasty.beatNow();
       pass(100);
-      assertThat(leases).allMatch(one -> one.isHeld(data.monotonicMs() + 3_500));
+      assertThat(leases).allMatch(one -> one.isHeld(data.clock().monotonicMs() + 3_500));
     }
   }
 

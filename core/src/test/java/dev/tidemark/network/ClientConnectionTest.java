@@ -2,8 +2,8 @@ package dev.tidemark.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.controller.FakeShard;
 import dev.tidemark.metrics.RequestMetrics;
+import dev.tidemark.virtual.FakeShard;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -35,7 +35,8 @@ class ClientConnectionTest {
           .add(ApiKeys.API_VERSIONS, request -> request.answer(new ApiVersionsResponseData()));
   private boolean slow;
   private final FakeShard shard = new FakeShard();
-  private final ClientErrorLogLimiter mistakes = new ClientErrorLogLimiter(shard, shard);
+  private final ClientErrorLogLimiter mistakes =
+      new ClientErrorLogLimiter(shard.clock(), shard.timers());
   private final FakeConnection peer = new FakeConnection();
   private final ClientConnection connection =
       new ClientConnection(peer, handlers, new RequestMetrics(shard.clock()), mistakes);

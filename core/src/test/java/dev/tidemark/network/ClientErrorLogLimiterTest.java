@@ -2,8 +2,8 @@ package dev.tidemark.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.controller.FakeShard;
 import dev.tidemark.network.ClientErrorLogLimiter.Kind;
+import dev.tidemark.virtual.FakeShard;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -12,7 +12,7 @@ class ClientErrorLogLimiterTest {
   private final FakeShard shard = new FakeShard();
   private final List<Integer> leftOut = new ArrayList<>();
   private final ClientErrorLogLimiter mistakes =
-      new ClientErrorLogLimiter(shard, shard, (kind, count) -> leftOut.add(count));
+      new ClientErrorLogLimiter(shard.clock(), shard.timers(), (kind, count) -> leftOut.add(count));
 
   private int told(Kind kind, int times) {
     int told = 0;

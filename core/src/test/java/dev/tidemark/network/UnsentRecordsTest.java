@@ -2,10 +2,10 @@ package dev.tidemark.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.controller.FakeShard;
 import dev.tidemark.env.FileSlice;
 import dev.tidemark.metrics.RequestMetrics;
 import dev.tidemark.protocol.FileRecords;
+import dev.tidemark.virtual.FakeShard;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -49,7 +49,7 @@ class UnsentRecordsTest {
             peer,
             handlers,
             new RequestMetrics(shard.clock()),
-            new ClientErrorLogLimiter(shard, shard));
+            new ClientErrorLogLimiter(shard.clock(), shard.timers()));
     connection.onFrame(
         peer, peer.frame(new FetchRequest(new FetchRequestData(), VERSION_WITHOUT_SESSIONS), 1));
   }

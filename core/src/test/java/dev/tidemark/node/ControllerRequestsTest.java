@@ -7,7 +7,6 @@ import dev.tidemark.controller.Controller;
 import dev.tidemark.controller.ControllerCalls;
 import dev.tidemark.controller.ControllerConfig;
 import dev.tidemark.controller.FakeMetadataLog;
-import dev.tidemark.controller.FakeShard;
 import dev.tidemark.env.OutboundFrame;
 import dev.tidemark.metadata.BrokerControlSettings;
 import dev.tidemark.metadata.MetadataView;
@@ -16,6 +15,7 @@ import dev.tidemark.network.ClientConnection;
 import dev.tidemark.network.ClientErrorLogLimiter;
 import dev.tidemark.network.FakeConnection;
 import dev.tidemark.network.HandlerRegistry;
+import dev.tidemark.virtual.FakeShard;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,7 +81,10 @@ class ControllerRequestsTest {
 
   private ClientConnection newConnection() {
     return new ClientConnection(
-        peer, registry, new RequestMetrics(data.clock()), new ClientErrorLogLimiter(data, data));
+        peer,
+        registry,
+        new RequestMetrics(data.clock()),
+        new ClientErrorLogLimiter(data.clock(), data.timers()));
   }
 
   private void runAll() {
@@ -257,7 +260,7 @@ class ControllerRequestsTest {
 
   @Test
   void none_of_it_is_on_client_listeners() {
-    assertThat(new ControlPlane(Map.of()).apis())
+    assertThat(SimBroker.create(Map.of()).apis())
         .doesNotContain(
             ApiKeys.BROKER_REGISTRATION,
             ApiKeys.BROKER_HEARTBEAT,

@@ -2,7 +2,6 @@ package dev.tidemark.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.env.ConnectionBounds;
 import dev.tidemark.metadata.BrokerKeys;
 import dev.tidemark.metadata.TopicConfigs;
@@ -21,6 +20,7 @@ import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.CreateTopicsRequest;
 import org.apache.kafka.common.requests.CreateTopicsResponse;
@@ -28,6 +28,7 @@ import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
 import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
 import org.apache.kafka.common.requests.IncrementalAlterConfigsResponse;
+import org.apache.kafka.common.requests.ListGroupsRequest;
 import org.apache.kafka.coordinator.group.GroupConfig;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -36,7 +37,9 @@ import org.junit.jupiter.api.Test;
 class DynamicConfigsTest {
   private static final Map<String, String> PROPERTIES = Map.of("max.connections", "70");
 
-  private ControlPlane plane = new ControlPlane(PROPERTIES);
+  private final FakeLogLevels logLevels = new FakeLogLevels();
+  private SimBroker node =
+      SimBroker.create(PROPERTIES, new NodeControls(logLevels, ConnectionBounds.none()));
 
   private Errors alter(
       ConfigResource.Type type, String name, OpType operation, String key, @Nullable String value) {
@@ -65,7 +68,7 @@ class DynamicConfigsTest {
                 .setValue(value));
     data.resources().mustAdd(resource);
     IncrementalAlterConfigsResponse answer =
-        plane.call(
+        node.call(
             new IncrementalAlterConfigsRequest.Builder(data).build(),
             IncrementalAlterConfigsResponse.class);
     return Errors.forCode(answer.data().responses().get(0).errorCode());
@@ -89,8 +92,8 @@ class DynamicConfigsTest {
                         .setResourceType(type.id())
                         .setConfigurationKeys(List.of(key))
                         .setResourceName(name)));
-    return plane
-        .call(new DescribeConfigsRequest.Builder(data).build(), DescribeConfigsResponse.class)
+    return node.call(
+            new DescribeConfigsRequest.Builder(data).build(), DescribeConfigsResponse.class)
         .data()
         .results()
         .get(0)
@@ -102,7 +105,7 @@ class DynamicConfigsTest {
     ConfigResource.Type broker = ConfigResource.Type.BROKER;
     assertThat(alter(broker, "", OpType.SET, "max.connections", "80")).isEqualTo(Errors.NONE);
     assertThat(alter(broker, "1", OpType.SET, "max.connections", "90")).isEqualTo(Errors.NONE);
-    plane = plane.restarted(PROPERTIES);
+    node = node.killedAndStarted();
     assertThat(synonyms(broker, "1", "max.connections"))
         .containsExactly(
             "2 max.connections=90",
@@ -116,22 +119,22 @@ class DynamicConfigsTest {
   @Test
   void limits_of_connections_follow_the_configs_and_fall_back_to_the_file() {
     List<String> told = new ArrayList<>();
-    DynamicBrokerConfig live =
-        new DynamicBrokerConfig(
-            BrokerConfig.parse(PROPERTIES),
-            new ConnectionBounds() {
-              @Override
-              public void maxConnections(int count) {
-                told.add("all " + count);
-              }
+    node =
+        SimBroker.create(
+            PROPERTIES,
+            new NodeControls(
+                logLevels,
+                new ConnectionBounds() {
+                  @Override
+                  public void maxConnections(int count) {
+                    told.add("all " + count);
+                  }
 
-              @Override
-              public void maxConnectionsPerIp(int count) {
-                told.add("ip " + count);
-              }
-            });
-    plane.view.addListener(live);
-    live.apply(plane.view.image());
+                  @Override
+                  public void maxConnectionsPerIp(int count) {
+                    told.add("ip " + count);
+                  }
+                }));
     ConfigResource.Type broker = ConfigResource.Type.BROKER;
     alter(broker, "", OpType.SET, "max.connections.per.ip", "5");
     alter(broker, "1", OpType.SET, "max.connections", "60");
@@ -146,9 +149,9 @@ class DynamicConfigsTest {
     ConfigResource.Type logger = ConfigResource.Type.BROKER_LOGGER;
     String name = "dev.tidemark.log";
     assertThat(alter(logger, "1", OpType.SET, name, "DEBUG", true)).isEqualTo(Errors.NONE);
-    assertThat(plane.logLevels.levels()).containsEntry(name, "INFO");
+    assertThat(logLevels.levels()).containsEntry(name, "INFO");
     assertThat(alter(logger, "1", OpType.SET, name, "DEBUG")).isEqualTo(Errors.NONE);
-    assertThat(plane.logLevels.levels()).containsEntry(name, "DEBUG");
+    assertThat(logLevels.levels()).containsEntry(name, "DEBUG");
     assertThat(describe(logger, "1", name))
         .singleElement()
         .satisfies(config -> assertThat(config.value()).isEqualTo("DEBUG"));
@@ -157,16 +160,16 @@ class DynamicConfigsTest {
     assertThat(alter(logger, "1", OpType.APPEND, name, "INFO")).isEqualTo(Errors.INVALID_REQUEST);
     assertThat(alter(logger, "1", OpType.DELETE, "root", null)).isEqualTo(Errors.INVALID_REQUEST);
     assertThat(alter(logger, "2", OpType.SET, name, "INFO")).isEqualTo(Errors.INVALID_REQUEST);
-    assertThat(plane.logLevels.levels()).containsEntry(name, "DEBUG");
+    assertThat(logLevels.levels()).containsEntry(name, "DEBUG");
     assertThat(alter(logger, "1", OpType.DELETE, name, null)).isEqualTo(Errors.NONE);
-    assertThat(plane.logLevels.levels()).containsEntry(name, "INFO");
+    assertThat(logLevels.levels()).containsEntry(name, "INFO");
   }
 
   @Test
   void client_metrics_are_kept_told_and_checked() {
     ConfigResource.Type metrics = ConfigResource.Type.CLIENT_METRICS;
     assertThat(alter(metrics, "sub", OpType.SET, "interval.ms", "60000")).isEqualTo(Errors.NONE);
-    plane = plane.restarted(PROPERTIES);
+    node = node.killedAndStarted();
     assertThat(describe(metrics, "sub", "interval.ms").get(0).value()).isEqualTo("60000");
     assertThat(alter(metrics, "sub", OpType.SET, "interval.ms", "1"))
         .isEqualTo(Errors.INVALID_REQUEST);
@@ -186,7 +189,8 @@ class DynamicConfigsTest {
 
   @Test
   void blanks_and_control_characters_around_a_value_are_no_part_of_it() {
-    plane.groups.coordinator(); // it applies the configs of groups from now on
+    // Starts the coordinator, which applies the configs of groups from now on.
+    node.send(new ListGroupsRequest.Builder(new ListGroupsRequestData()).build());
     createTopic("t");
     List<String> set = new ArrayList<>();
     set.addAll(setPadded(ConfigResource.Type.TOPIC, "t", TopicKeys.reported(Set.of())));
@@ -195,7 +199,7 @@ class DynamicConfigsTest {
     assertThat(set)
         .contains("segment.bytes", "producer.id.expiration.ms", "consumer.session.timeout.ms");
     TopicSettings settings =
-        new TopicConfigs(1, PROPERTIES, 1).of(plane.view.image(), "t"); // as a partition has them
+        new TopicConfigs(1, PROPERTIES, 1).of(node.image(), "t"); // as a partition has them
     assertThat(settings.log().producerIdExpirationMs()).isEqualTo(86_400_000);
     assertThat(settings.log().segmentBytes()).isEqualTo(1 << 30);
     assertThat(describe(ConfigResource.Type.GROUP, "g", "consumer.session.timeout.ms").get(0))
@@ -263,17 +267,16 @@ class DynamicConfigsTest {
                 .setNumPartitions(1)
                 .setReplicationFactor((short) 1));
     CreateTopicsResponse answer =
-        plane.call(new CreateTopicsRequest.Builder(data).build(), CreateTopicsResponse.class);
+        node.call(new CreateTopicsRequest.Builder(data).build(), CreateTopicsResponse.class);
     assertThat(answer.data().topics().find(name).errorCode()).isZero();
   }
 
   @Test
   void theFirstActiveControllerSeedsMinIsrFromItsFile() {
-    ControlPlane seeded = new ControlPlane(Map.of("min.insync.replicas", "1"));
+    SimBroker seeded = SimBroker.create(Map.of("min.insync.replicas", "1"));
 
     assertThat(
             seeded
-                .view
                 .image()
                 .configs()
                 .configMapForResource(new ConfigResource(ConfigResource.Type.BROKER, "")))

@@ -4,26 +4,39 @@ import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.HeapBudget;
 import dev.tidemark.controller.BrokerIncarnation;
 import dev.tidemark.env.Directory;
+import dev.tidemark.log.AppendOrigin;
+import dev.tidemark.log.RefusedAppend;
+import dev.tidemark.logdir.InitialVoters;
 import dev.tidemark.logdir.LogDirectories;
 import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.virtual.DiskFaults;
+import dev.tidemark.virtual.FakeShard;
 import dev.tidemark.virtual.SeededRandomness;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.ApiVersionsRequest;
+import org.apache.kafka.common.requests.ApiVersionsResponse;
+import org.apache.kafka.image.MetadataImage;
 
 /** A whole broker on a virtual disk and a virtual clock, spoken to in frames. */
 public final class SimBroker {
   private final VirtualDisk disk;
   private final VirtualClock clock;
-  private final ManualShard data;
-  private final ManualShard control;
+  private final FakeShard data;
+  private final FakeShard control;
   private final Broker broker;
 
   private final List<String> folders;
@@ -35,15 +48,16 @@ public final class SimBroker {
       VirtualClock clock,
       List<String> folders,
       Map<String, String> properties,
-      HeapBudget heap) {
+      HeapBudget heap,
+      NodeControls controls) {
     this.folders = folders;
     this.properties = properties;
     this.disk = disk;
     this.clock = clock;
     // Another run must not draw the ids of the one before.
     long run = disk.faults().changes();
-    this.data = new ManualShard(clock, 2 * run);
-    this.control = new ManualShard(clock, 2 * run + 1);
+    this.data = new FakeShard(clock, 2 * run);
+    this.control = new FakeShard(clock, 2 * run + 1);
     Map<String, String> all = new TreeMap<>(properties);
     all.put("node.id", "1");
     all.put("log.dirs", String.join(",", folders));
@@ -57,12 +71,39 @@ public final class SimBroker {
             directories(disk, folders),
             lastWords::add,
             "boot " + disk.powerLosses(),
-            NodeControls.none(),
+            controls,
             NodeDialers.none(data, control));
   }
 
   private static List<Directory> directories(VirtualDisk disk, List<String> folders) {
     return folders.stream().map(name -> disk.root().directory(name)).toList();
+  }
+
+  /**
+   * Starts a broker on a disk and a clock of its own. Its controller writes the first metadata
+   * records.
+   */
+  public static SimBroker create(Map<String, String> properties) {
+    return create(properties, NodeControls.none());
+  }
+
+  /** The same with a process that its configs change, until it is restarted. */
+  static SimBroker create(Map<String, String> properties, NodeControls controls) {
+    VirtualDisk disk = new VirtualDisk(1);
+    VirtualClock clock = new VirtualClock(1_000_000);
+    List<String> folders = List.of("data");
+    try {
+      LogDirectories.format(
+          directories(disk, folders),
+          "cluster",
+          1,
+          new InitialVoters.Unknown(),
+          new SeededRandomness(1),
+          clock);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return start(new SimBroker(disk, clock, folders, properties, HeapBudget.UNLIMITED, controls));
   }
 
   /** Formats the disk and starts a broker on it. */
@@ -86,7 +127,12 @@ public final class SimBroker {
       VirtualDisk disk, VirtualClock clock, List<String> folders, Map<String, String> properties)
       throws IOException {
     LogDirectories.format(
-        directories(disk, folders), "cluster", 1, new SeededRandomness(folders.size()), clock);
+        directories(disk, folders),
+        "cluster",
+        1,
+        new InitialVoters.Alone(properties),
+        new SeededRandomness(folders.size()),
+        clock);
     return started(disk, clock, folders, properties);
   }
 
@@ -107,20 +153,33 @@ public final class SimBroker {
 
   private static SimBroker started(
       VirtualDisk disk, VirtualClock clock, List<String> folders, Map<String, String> properties) {
-    return start(new SimBroker(disk, clock, folders, properties, HeapBudget.UNLIMITED));
+    return start(
+        new SimBroker(disk, clock, folders, properties, HeapBudget.UNLIMITED, NodeControls.none()));
   }
 
   /** The broker stops in order; a new one starts with this heap. */
   public SimBroker restartedWith(HeapBudget heap) {
     stop();
-    return start(new SimBroker(disk, clock, folders, properties, heap));
+    return start(new SimBroker(disk, clock, folders, properties, heap, NodeControls.none()));
+  }
+
+  /** The broker shuts down; a new one starts and advertises this host. */
+  SimBroker restartedAdvertising(String host) {
+    stop();
+    return start(
+        new SimBroker(disk, clock, folders, properties, HeapBudget.UNLIMITED, NodeControls.none()),
+        host);
   }
 
   private static SimBroker start(SimBroker started) {
+    return start(started, "localhost");
+  }
+
+  private static SimBroker start(SimBroker started, String host) {
     List<Throwable> ends = new ArrayList<>();
     boolean[] ready = {false};
     started.broker.start(
-        List.of(new BrokerIncarnation.Listener("PLAINTEXT", "localhost", 9092, (short) 0)),
+        List.of(new BrokerIncarnation.Listener("PLAINTEXT", host, 9092, (short) 0)),
         List.of(),
         outcome(ready, ends));
     started.runAll();
@@ -196,8 +255,8 @@ public final class SimBroker {
   public void advanceMs(long ms) {
     for (long passed = 0; passed < ms; passed += 100) {
       clock.advanceMs(Math.min(100, ms - passed));
-      data.virtualTimers().advanceMs(0);
-      control.virtualTimers().advanceMs(0);
+      data.timers().advanceMs(0);
+      control.timers().advanceMs(0);
       runAll();
     }
   }
@@ -221,7 +280,7 @@ public final class SimBroker {
 
   /** How many timers wait on the data shard. */
   public int timers() {
-    return data.virtualTimers().size();
+    return data.timers().size();
   }
 
   /** The role of this node in a partition that it hosts. */
@@ -249,7 +308,40 @@ public final class SimBroker {
   }
 
   /** Sends a request on a new connection; the answer has to come without time passing. */
-  <R extends AbstractResponse> R call(AbstractRequest request, Class<R> type) {
+  public <R extends AbstractResponse> R call(AbstractRequest request, Class<R> type) {
     return send(request).answer(type);
+  }
+
+  public VirtualClock clock() {
+    return clock;
+  }
+
+  public DiskFaults faults() {
+    return disk.faults();
+  }
+
+  /** The metadata that the broker has applied. */
+  public MetadataImage image() {
+    return broker.insight().applied();
+  }
+
+  /** The APIs that it advertises. */
+  public Set<ApiKeys> apis() {
+    Set<ApiKeys> apis = EnumSet.noneOf(ApiKeys.class);
+    call(new ApiVersionsRequest.Builder().build(), ApiVersionsResponse.class)
+        .data()
+        .apiKeys()
+        .forEach(api -> apis.add(ApiKeys.forId(api.apiKey())));
+    return apis;
+  }
+
+  /** Appends to an internal topic, as a coordinator does. */
+  public void appendInternal(String topic, int partition, MemoryRecords records) {
+    try {
+      ((PartitionLeader) broker.insight().replica(topic, partition))
+          .append(records.buffer(), AppendOrigin.COORDINATOR);
+    } catch (IOException | RefusedAppend e) {
+      throw new AssertionError(e);
+    }
   }
 }

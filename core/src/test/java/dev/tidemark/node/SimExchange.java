@@ -11,12 +11,14 @@ import java.util.List;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.jspecify.annotations.Nullable;
 
 /** One request to a {@link SimBroker}, on a connection of its own, and its answer once it comes. */
 public final class SimExchange implements Connection {
   private final RequestHeader header;
   private final List<OutboundFrame> sent = new ArrayList<>();
   private final Connection.Listener broker;
+  private @Nullable AbstractResponse response;
 
   /** Sends the request; the broker's shards have yet to run. */
   SimExchange(Connection.Acceptor acceptor, AbstractRequest request) {
@@ -36,6 +38,14 @@ public final class SimExchange implements Connection {
     }
     ByteBuffer answer = FrameBytes.take(sent.remove(0)).position(4);
     return type.cast(AbstractResponse.parseResponse(answer, header));
+  }
+
+  /** The response, which must be there and may be read again. */
+  public AbstractResponse answer() {
+    if (response == null) {
+      response = answer(AbstractResponse.class);
+    }
+    return response;
   }
 
   /** The client is gone. */

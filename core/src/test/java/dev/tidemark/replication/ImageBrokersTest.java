@@ -2,7 +2,6 @@ package dev.tidemark.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.controller.MetadataFeed;
 import dev.tidemark.metadata.MetadataView;
 import org.apache.kafka.common.metadata.RegisterBrokerRecord;
 import org.apache.kafka.image.MetadataDelta;
@@ -22,7 +21,7 @@ class ImageBrokersTest {
             .setBrokerEpoch(9)
             .setFenced(fenced)
             .setInControlledShutdown(stopping));
-    MetadataFeed.publish(view, delta, delta.apply(MetadataProvenance.EMPTY));
+    view.publish(delta, delta.apply(MetadataProvenance.EMPTY));
   }
 
   @Test

@@ -60,7 +60,8 @@ public final class ClusterNode {
 
   /**
    * @param roles process.roles
-   * @param controllers ids of the first voters, whose hosts are n1, n2 and so on
+   * @param controllers ids of the first voters, whose hosts are n1, n2 and so on; none for a
+   *     standalone node
    */
   ClusterNode(
       int id,
@@ -80,18 +81,20 @@ public final class ClusterNode {
     if (roles.contains("broker")) {
       listeners.add("PLAINTEXT://" + host + ":" + PORT);
     }
-    if (roles.contains("controller")) {
+    if (roles.contains("controller") && !controllers.isEmpty()) {
       listeners.add("CONTROLLER://" + host + ":" + CONTROLLER_PORT);
     }
     properties.put("process.roles", roles);
     properties.put("node.id", String.valueOf(id));
     properties.put("log.dirs", "data");
     properties.put("listeners", String.join(",", listeners));
-    properties.put("controller.listener.names", "CONTROLLER");
-    properties.put(
-        "controller.quorum.bootstrap.servers",
-        String.join(
-            ",", controllers.stream().map(one -> "n" + one + ":" + CONTROLLER_PORT).toList()));
+    if (!controllers.isEmpty()) {
+      properties.put("controller.listener.names", "CONTROLLER");
+      properties.put(
+          "controller.quorum.bootstrap.servers",
+          String.join(
+              ",", controllers.stream().map(one -> "n" + one + ":" + CONTROLLER_PORT).toList()));
+    }
     properties.putAll(more);
     this.voters = roles.contains("controller") ? voters : new InitialVoters.Unknown();
     format();
@@ -183,7 +186,9 @@ public final class ClusterNode {
     if (settings.cluster().isBroker()) {
       network.bind(data, PORT);
     }
-    if (settings.cluster().isController()) {
+    boolean hasControllerListener =
+        settings.cluster().isController() && !settings.cluster().isAlone();
+    if (hasControllerListener) {
       network.bind(control, CONTROLLER_PORT);
       started.whenControllerServes(
           () ->
@@ -191,9 +196,7 @@ public final class ClusterNode {
     }
     started.start(
         settings.cluster().isBroker() ? List.of(address("PLAINTEXT", PORT)) : List.of(),
-        settings.cluster().isController()
-            ? List.of(address("CONTROLLER", CONTROLLER_PORT))
-            : List.of(),
+        hasControllerListener ? List.of(address("CONTROLLER", CONTROLLER_PORT)) : List.of(),
         new Broker.Outcome() {
           @Override
           public void onDone() {

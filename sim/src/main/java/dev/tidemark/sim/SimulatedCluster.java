@@ -97,6 +97,21 @@ public final class SimulatedCluster {
     return this;
   }
 
+  /** Formats node 1 as the whole cluster. */
+  SimulatedCluster standalone(Map<String, String> more) throws IOException {
+    nodes.put(
+        1,
+        new ClusterNode(
+            1,
+            newMachine("n1"),
+            network,
+            "broker,controller",
+            List.of(),
+            new InitialVoters.Alone(more),
+            more));
+    return this;
+  }
+
   /** Values that the seed gives for one purpose. */
   public SeededRandomness randomness(String purpose) {
     return new SeededRandomness(seed).fork(purpose);

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.virtual.Scheduler;
 import dev.tidemark.virtual.SimNode;
-import dev.tidemark.virtual.Trace;
 import dev.tidemark.virtual.VirtualNetwork;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** A whole broker and its clients in virtual time, over a virtual network. */
@@ -19,20 +19,20 @@ class SimulatedBrokerTest {
 
   /** Two producers, a kill and a cut; what was acknowledged, in the order of the producers. */
   private long run(long seed, List<List<Long>> acknowledged) throws IOException {
-    Scheduler scheduler = new Scheduler(new Trace(lines::add));
-    VirtualNetwork network = new VirtualNetwork(scheduler, seed);
-    SimNode machine = new SimNode("b1", network, seed, WALL_MS, 0);
-    SimulatedBroker broker = new SimulatedBroker(machine, network);
-    broker.start();
-    assertThat(scheduler.runUntil(broker::isReady, 10_000)).as("ready").isTrue();
+    SimulatedCluster cluster =
+        new SimulatedCluster(seed, lines::add).standalone(Map.of()).startAll();
+    Scheduler scheduler = cluster.scheduler;
+    VirtualNetwork network = cluster.network;
+    ClusterNode broker = cluster.node(1);
     SimNode c1 = new SimNode("c1", network, seed, WALL_MS, 100);
     SimNode c2 = new SimNode("c2", network, seed, WALL_MS, -100);
-    SimulatedProducer first = new SimulatedProducer(c1, network, "b1", "t");
-    SimulatedProducer second = new SimulatedProducer(c2, network, "b1", "t");
+    SimulatedProducer first = new SimulatedProducer(c1, network, "n1", "t");
+    SimulatedProducer second = new SimulatedProducer(c2, network, "n1", "t");
     scheduler.runForMs(300);
     broker.kill();
+    broker.start();
     scheduler.runForMs(300);
-    network.cut("c1", "b1");
+    network.cut("c1", "n1");
     int before = second.offsets().size();
     scheduler.runForMs(300);
     assertThat(second.offsets().size()).as("the other client goes on").isGreaterThan(before);

@@ -45,7 +45,7 @@ final class SimulatedProducer implements VirtualNetwork.Attempt, Connection.List
 
   /** Writes to topic t of b1. */
   SimulatedProducer(SimNode node, VirtualNetwork network, short acks) {
-    this(node, network, "b1", "t", acks);
+    this(node, network, "n1", "t", acks);
   }
 
   private SimulatedProducer(
@@ -64,7 +64,7 @@ final class SimulatedProducer implements VirtualNetwork.Attempt, Connection.List
   }
 
   private void connect() {
-    network.connect(shard, host, SimulatedBroker.PORT, this);
+    network.connect(shard, host, ClusterNode.PORT, this);
   }
 
   @Override

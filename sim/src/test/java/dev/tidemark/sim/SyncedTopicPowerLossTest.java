@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.virtual.Scheduler;
 import dev.tidemark.virtual.SimNode;
-import dev.tidemark.virtual.Trace;
 import dev.tidemark.virtual.VirtualNetwork;
 import java.io.IOException;
 import java.util.List;
@@ -36,16 +35,15 @@ class SyncedTopicPowerLossTest {
 
   /** An offset that was acknowledged and lost would be given to another record. */
   private static void assertNothingAcknowledgedIsLost(short acks, long seed) throws IOException {
-    Scheduler scheduler = new Scheduler(new Trace(line -> {}));
-    VirtualNetwork network = new VirtualNetwork(scheduler, seed);
-    SimNode machine = new SimNode("b1", network, seed, WALL_MS, 0);
-    SimulatedBroker broker = new SimulatedBroker(machine, network, SYNCING);
-    broker.start();
-    assertThat(scheduler.runUntil(broker::isReady, LONG_MS)).as("ready").isTrue();
+    SimulatedCluster cluster = new SimulatedCluster(seed, null).standalone(SYNCING).startAll();
+    Scheduler scheduler = cluster.scheduler;
+    VirtualNetwork network = cluster.network;
+    ClusterNode broker = cluster.node(1);
     List<Long> before = new SimulatedProducer(client(network, "c1", seed), network, acks).offsets();
     assertThat(scheduler.runUntil(() -> before.size() == 5 + seed, LONG_MS)).isTrue();
     long last = before.get(before.size() - 1); // both producers go on after it
     broker.powerLoss();
+    broker.start();
 
     List<Long> after = new SimulatedProducer(client(network, "c2", seed), network, acks).offsets();
     assertThat(scheduler.runUntil(() -> !after.isEmpty(), LONG_MS)).isTrue();

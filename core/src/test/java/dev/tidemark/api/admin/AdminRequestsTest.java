@@ -2,7 +2,7 @@ package dev.tidemark.api.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.node.ControlPlane;
+import dev.tidemark.node.SimBroker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,11 +44,11 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class AdminRequestsTest {
-  private final ControlPlane plane =
-      new ControlPlane(Map.of("num.partitions", "2", "log.retention.hours", "3"));
+  private final SimBroker node =
+      SimBroker.create(Map.of("num.partitions", "2", "log.retention.hours", "3"));
 
   private MetadataResponseData metadata(short version, MetadataRequestData data) {
-    return plane.call(new MetadataRequest(data, version), MetadataResponse.class).data();
+    return node.call(new MetadataRequest(data, version), MetadataResponse.class).data();
   }
 
   private static MetadataRequestData named(boolean mayCreate, String... names) {
@@ -89,18 +89,18 @@ class AdminRequestsTest {
         .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
     assertThat(error(metadata((short) 12, named(true, "not good")).topics().iterator().next()))
         .isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
-    ControlPlane strict = new ControlPlane(Map.of("auto.create.topics.enable", "false"));
+    SimBroker strict = SimBroker.create(Map.of("auto.create.topics.enable", "false"));
     MetadataResponse answer =
         strict.call(new MetadataRequest(named(true, "no"), (short) 12), MetadataResponse.class);
     assertThat(answer.errors()).containsEntry("no", Errors.UNKNOWN_TOPIC_OR_PARTITION);
-    assertThat(strict.view.image().topics().isEmpty()).isTrue();
+    assertThat(strict.image().topics().isEmpty()).isTrue();
   }
 
   @Test
   void topics_are_found_by_id_and_all_are_listed_by_name() {
     create("b", 1);
     create("a", 1);
-    Uuid id = Objects.requireNonNull(plane.view.image().topics().getTopic("b")).id();
+    Uuid id = Objects.requireNonNull(node.image().topics().getTopic("b")).id();
     MetadataRequestData byId =
         new MetadataRequestData()
             .setTopics(
@@ -127,7 +127,7 @@ class AdminRequestsTest {
                 .setNumPartitions(partitions)
                 .setReplicationFactor((short) -1));
     CreateTopicsResponse answer =
-        plane.call(
+        node.call(
             new CreateTopicsRequest(data, ApiKeys.CREATE_TOPICS.latestVersion()),
             CreateTopicsResponse.class);
     assertThat(answer.errorCounts()).containsOnlyKeys(Errors.NONE);
@@ -144,8 +144,7 @@ class AdminRequestsTest {
             .setTopics(topics)
             .setResponsePartitionLimit(limit)
             .setCursor(cursor);
-    return plane
-        .call(
+    return node.call(
             new DescribeTopicPartitionsRequest(
                 data, ApiKeys.DESCRIBE_TOPIC_PARTITIONS.latestVersion()),
             DescribeTopicPartitionsResponse.class)
@@ -188,14 +187,14 @@ class AdminRequestsTest {
   @Test
   void the_cluster_is_described_to_clients_but_controllers_are_elsewhere() {
     DescribeClusterResponse answer =
-        plane.call(
+        node.call(
             new DescribeClusterRequest.Builder(new DescribeClusterRequestData()).build(),
             DescribeClusterResponse.class);
     assertThat(answer.data().clusterId()).isEqualTo("cluster");
     assertThat(answer.nodes()).containsOnlyKeys(1);
 
     DescribeClusterResponse controllers =
-        plane.call(
+        node.call(
             new DescribeClusterRequest.Builder(
                     new DescribeClusterRequestData().setEndpointType((byte) 2))
                 .build(),
@@ -213,8 +212,8 @@ class AdminRequestsTest {
                     new DescribeConfigsRequestData.DescribeConfigsResource()
                         .setResourceType(type.id())
                         .setResourceName(name)));
-    return plane
-        .call(new DescribeConfigsRequest.Builder(data).build(), DescribeConfigsResponse.class)
+    return node.call(
+            new DescribeConfigsRequest.Builder(data).build(), DescribeConfigsResponse.class)
         .data()
         .results()
         .get(0);
@@ -285,7 +284,7 @@ class AdminRequestsTest {
             new IncrementalAlterConfigsRequestData.AlterableConfig().setName(key).setValue(value));
     data.resources().mustAdd(resource);
     IncrementalAlterConfigsResponse answer =
-        plane.call(
+        node.call(
             new IncrementalAlterConfigsRequest.Builder(data).build(),
             IncrementalAlterConfigsResponse.class);
     assertThat(answer.data().responses().get(0).errorCode()).isZero();
@@ -300,8 +299,7 @@ class AdminRequestsTest {
   }
 
   private InitProducerIdResponseData initProducerId(@Nullable String transactionalId) {
-    return plane
-        .call(
+    return node.call(
             new InitProducerIdRequest.Builder(
                     new InitProducerIdRequestData()
                         .setTransactionalId(transactionalId)

@@ -2,7 +2,7 @@ package dev.tidemark.api.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.node.ControlPlane;
+import dev.tidemark.node.SimBroker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 
 /** What clients ask of the cluster as a whole. */
 class ClusterRequestsTest {
-  private ControlPlane plane = new ControlPlane(Map.of());
+  private SimBroker node = SimBroker.create(Map.of());
 
   @BeforeEach
   void createTopic() {
@@ -51,7 +51,7 @@ class ClusterRequestsTest {
                 .setNumPartitions(2)
                 .setReplicationFactor((short) 1));
     CreateTopicsResponse answer =
-        plane.call(
+        node.call(
             new CreateTopicsRequest(data, ApiKeys.CREATE_TOPICS.latestVersion()),
             CreateTopicsResponse.class);
     assertThat(answer.errorCounts()).containsOnlyKeys(Errors.NONE);
@@ -66,12 +66,12 @@ class ClusterRequestsTest {
                 .setMaxVersionLevel((short) level)
                 .setUpgradeType(type.code()));
     UpdateFeaturesResponse answer =
-        plane.call(new UpdateFeaturesRequest(data, (short) 2), UpdateFeaturesResponse.class);
+        node.call(new UpdateFeaturesRequest(data, (short) 2), UpdateFeaturesResponse.class);
     return answer.topLevelError().error();
   }
 
   private short level(String feature) {
-    return plane.view.image().features().finalizedVersions().getOrDefault(feature, (short) 0);
+    return node.image().features().finalizedVersions().getOrDefault(feature, (short) 0);
   }
 
   @Test
@@ -79,7 +79,7 @@ class ClusterRequestsTest {
     assertThat(update("transaction.version", 1, UpgradeType.SAFE_DOWNGRADE, false))
         .isEqualTo(Errors.NONE);
     assertThat(level("transaction.version")).isEqualTo((short) 1);
-    plane = plane.restarted(Map.of());
+    node = node.killedAndStarted();
     assertThat(level("transaction.version")).isEqualTo((short) 1);
     assertThat(update("transaction.version", 2, UpgradeType.UPGRADE, false)).isEqualTo(Errors.NONE);
     assertThat(level("transaction.version")).isEqualTo((short) 2);
@@ -110,8 +110,7 @@ class ClusterRequestsTest {
 
   private ElectLeadersResponseData elect(
       ElectionType type, @Nullable List<TopicPartition> partitions) {
-    return plane
-        .call(
+    return node.call(
             new ElectLeadersRequest.Builder(type, partitions, 1000).build(),
             ElectLeadersResponse.class)
         .data();
@@ -154,7 +153,7 @@ class ClusterRequestsTest {
                                     .setPartitionIndex(partition)
                                     .setReplicas(replicas)))));
     AlterPartitionReassignmentsResponse answer =
-        plane.call(
+        node.call(
             new AlterPartitionReassignmentsRequest.Builder(data).build(),
             AlterPartitionReassignmentsResponse.class);
     return Errors.forCode(answer.data().responses().get(0).partitions().get(0).errorCode());
@@ -181,7 +180,7 @@ class ClusterRequestsTest {
             voter -> {
               assertThat(voter.replicaId()).isEqualTo(1);
               assertThat(voter.logEndOffset()).isEqualTo(partition.highWatermark()).isPositive();
-              assertThat(voter.lastCaughtUpTimestamp()).isEqualTo(plane.data.clock().wallMs());
+              assertThat(voter.lastCaughtUpTimestamp()).isEqualTo(node.clock().wallMs());
             });
     assertThat(answer.nodes().find(1)).isNotNull();
     assertThat(quorum("t", 0).topics().get(0).partitions().get(0).errorCode())
@@ -189,8 +188,7 @@ class ClusterRequestsTest {
   }
 
   private DescribeQuorumResponseData quorum(String topic, int partition) {
-    return plane
-        .call(
+    return node.call(
             new DescribeQuorumRequest.Builder(
                     DescribeQuorumRequest.singletonRequest(new TopicPartition(topic, partition)))
                 .build(),
@@ -204,7 +202,7 @@ class ClusterRequestsTest {
       codes.add(type.id());
     }
     ListConfigResourcesResponse answer =
-        plane.call(
+        node.call(
             new ListConfigResourcesRequest.Builder(
                     new ListConfigResourcesRequestData().setResourceTypes(codes))
                 .build(),

@@ -7,7 +7,7 @@ import static dev.tidemark.api.group.GroupClient.assigned;
 import static dev.tidemark.api.group.GroupClient.joined;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.node.ControlPlane.Sent;
+import dev.tidemark.node.SimExchange;
 import java.util.List;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.JoinGroupResponseData.JoinGroupResponseMember;
@@ -23,12 +23,12 @@ class ClassicGroupTest {
 
   /** Two members that have joined, the leader first. */
   private List<JoinGroupResponseData> pair() {
-    Sent one = groups.joinAnew();
-    Sent other = groups.joinAnew();
+    SimExchange one = groups.joinAnew();
+    SimExchange other = groups.joinAnew();
     return complete(one, other);
   }
 
-  private List<JoinGroupResponseData> complete(Sent one, Sent other) {
+  private List<JoinGroupResponseData> complete(SimExchange one, SimExchange other) {
     for (int i = 0; i < 5 && !(one.isAnswered() && other.isAnswered()); i++) {
       groups.advance(INITIAL_DELAY_MS);
     }
@@ -42,9 +42,9 @@ class ClassicGroupTest {
   }
 
   private void syncPair(JoinGroupResponseData leader, JoinGroupResponseData other) {
-    Sent waiting = groups.sync(other);
+    SimExchange waiting = groups.sync(other);
     assertThat(waiting.isAnswered()).as("before the leader has decided").isFalse();
-    Sent decided = groups.sync(leader, leader.memberId(), "0", other.memberId(), "1");
+    SimExchange decided = groups.sync(leader, leader.memberId(), "0", other.memberId(), "1");
     assertThat(assigned(decided)).isEqualTo("0");
     assertThat(assigned(waiting)).isEqualTo("1");
     assertThat(groups.state()).isEqualTo("Stable");
@@ -122,7 +122,7 @@ class ClassicGroupTest {
   void a_member_that_joins_later_makes_the_others_join_again() {
     JoinGroupResponseData first = groups.joinAlone();
     groups.sync(first, first.memberId(), "0 1");
-    Sent second = groups.joinAnew();
+    SimExchange second = groups.joinAnew();
     assertThat(second.isAnswered()).isFalse();
     assertThat(groups.heartbeat(first)).isEqualTo(Errors.REBALANCE_IN_PROGRESS);
     List<JoinGroupResponseData> members = complete(groups.join(first.memberId()), second);
@@ -136,7 +136,7 @@ class ClassicGroupTest {
     List<JoinGroupResponseData> members = pair();
     JoinGroupResponseData leader = members.get(0);
     JoinGroupResponseData other = members.get(1);
-    Sent decided = groups.sync(leader, leader.memberId(), "0", other.memberId(), "1");
+    SimExchange decided = groups.sync(leader, leader.memberId(), "0", other.memberId(), "1");
     assertThat(assigned(decided)).isEqualTo("0");
     for (long passedMs = 0; passedMs < REBALANCE_MS; passedMs += 5_000) {
       groups.heartbeat(leader);
@@ -150,7 +150,7 @@ class ClassicGroupTest {
   @Test
   void a_leader_that_never_decides_does_not_hold_up_the_group() {
     List<JoinGroupResponseData> members = pair();
-    Sent waiting = groups.sync(members.get(1));
+    SimExchange waiting = groups.sync(members.get(1));
     for (long passedMs = 0; passedMs < REBALANCE_MS; passedMs += 5_000) {
       groups.heartbeat(members.get(0));
       groups.advance(5_000);
@@ -162,8 +162,8 @@ class ClassicGroupTest {
 
   @Test
   void a_static_member_that_comes_back_fences_the_one_before_and_disturbs_nobody() {
-    Sent one = groups.join(NOW, "", "static");
-    Sent other = groups.joinAnew();
+    SimExchange one = groups.join(NOW, "", "static");
+    SimExchange other = groups.joinAnew();
     List<JoinGroupResponseData> members = complete(one, other);
     syncPair(members.get(0), members.get(1));
     JoinGroupResponseData before = joined(one);
@@ -182,8 +182,8 @@ class ClassicGroupTest {
   @Test
   void an_old_client_leads_a_group_with_a_static_member() {
     // KAFKA-14422
-    Sent old = groups.join(BEFORE_MEMBER_IDS, "", null);
-    Sent fixed = groups.join(NOW, "", "static");
+    SimExchange old = groups.join(BEFORE_MEMBER_IDS, "", null);
+    SimExchange fixed = groups.join(NOW, "", "static");
     List<JoinGroupResponseData> members = complete(old, fixed);
     JoinGroupResponseData leader = members.get(0);
     assertThat(leader.leader()).isEqualTo(joined(old).memberId());

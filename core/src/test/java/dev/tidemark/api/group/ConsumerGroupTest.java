@@ -37,7 +37,7 @@ class ConsumerGroupTest {
 
   private DescribedGroup described() {
     return groups
-        .plane()
+        .node()
         .call(
             new ConsumerGroupDescribeRequest.Builder(
                     new ConsumerGroupDescribeRequestData().setGroupIds(List.of("c")))
@@ -163,6 +163,6 @@ class ConsumerGroupTest {
   }
 
   private String memberIdOf(ConsumerGroupHeartbeatRequest request) {
-    return groups.plane().call(request, ConsumerGroupHeartbeatResponse.class).data().memberId();
+    return groups.node().call(request, ConsumerGroupHeartbeatResponse.class).data().memberId();
   }
 }

@@ -77,7 +77,7 @@ final class ConsumerMember {
             .setSubscribedTopicNames(withEpoch == 0 ? List.of("orders") : null)
             .setTopicPartitions(owned());
     return groups
-        .plane()
+        .node()
         .call(
             new ConsumerGroupHeartbeatRequest.Builder(data).build(),
             ConsumerGroupHeartbeatResponse.class)

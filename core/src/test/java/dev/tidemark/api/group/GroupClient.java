@@ -2,13 +2,12 @@ package dev.tidemark.api.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.node.ControlPlane;
-import dev.tidemark.node.ControlPlane.Sent;
+import dev.tidemark.node.SimBroker;
+import dev.tidemark.node.SimExchange;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
@@ -71,33 +70,44 @@ final class GroupClient {
           "group.initial.rebalance.delay.ms",
           "" + INITIAL_DELAY_MS);
 
-  private final Map<String, String> properties;
-  private ControlPlane plane;
+  /** The partition of group "g". */
+  private static final int OFFSETS_PARTITION = "g".hashCode() % 4;
+
+  private SimBroker node;
 
   GroupClient() {
     this(PROPERTIES);
   }
 
   GroupClient(Map<String, String> properties) {
-    this.properties = properties;
-    this.plane = new ControlPlane(properties);
+
+    this.node = SimBroker.create(properties);
     createTopic();
     findCoordinator("g");
   }
 
-  ControlPlane plane() {
-    return plane;
+  SimBroker node() {
+    return node;
   }
 
   /** A new run on what the one before has left. */
   void restart() {
-    plane = plane.restarted(properties);
+    node = node.killedAndStarted();
+  }
+
+  /** Restarts the broker while the offsets partitions cannot be opened. */
+  void restartWithoutOffsets() {
+    setOffsetsReadable(false);
+    restart();
+  }
+
+  void setOffsetsReadable(boolean readable) {
+    node.faults().failUnder(readable ? null : "/data/__consumer_offsets");
   }
 
   /** Lets time pass. */
   void advance(long ms) {
-    plane.data.advance(ms);
-    plane.runAll();
+    node.advanceMs(ms);
   }
 
   void createTopic() {
@@ -109,11 +119,11 @@ final class GroupClient {
                 .setName("orders")
                 .setNumPartitions(2)
                 .setReplicationFactor((short) 1));
-    plane.send(new CreateTopicsRequest(request, ApiKeys.CREATE_TOPICS.latestVersion()));
+    node.send(new CreateTopicsRequest(request, ApiKeys.CREATE_TOPICS.latestVersion()));
   }
 
   void deleteTopic() {
-    plane.send(
+    node.send(
         new DeleteTopicsRequest.Builder(
                 new DeleteTopicsRequestData().setTopicNames(List.of("orders")))
             .build((short) 5));
@@ -122,19 +132,28 @@ final class GroupClient {
   /** Appends the record that Tidemark 0.1.0 wrote for a commit by name. Visible after a restart. */
   void commitWithoutTopicId(long offset) {
     var key = new OffsetCommitKey().setGroup("g").setTopic("orders");
-    var value =
-        new OffsetCommitValue().setOffset(offset).setCommitTimestamp(plane.data.clock().wallMs());
+    var value = new OffsetCommitValue().setOffset(offset).setCommitTimestamp(node.clock().wallMs());
     var record =
         new SimpleRecord(
             MessageUtil.toCoordinatorTypePrefixedBytes(key),
             MessageUtil.toVersionPrefixedBytes((short) 4, value));
-    plane.offsets.append(
-        new TopicPartition("__consumer_offsets", plane.groups.coordinator().partitionFor("g")),
-        MemoryRecords.withRecords(Compression.NONE, record).buffer());
+    node.appendInternal(
+        "__consumer_offsets",
+        OFFSETS_PARTITION,
+        MemoryRecords.withRecords(Compression.NONE, record));
+  }
+
+  int offsetsLeaderEpoch() {
+    return node.image()
+        .topics()
+        .getTopic("__consumer_offsets")
+        .partitions()
+        .get(OFFSETS_PARTITION)
+        .leaderEpoch;
   }
 
   Uuid ordersId() {
-    return Objects.requireNonNull(plane.view.image().topics().getTopic("orders")).id();
+    return Objects.requireNonNull(node.image().topics().getTopic("orders")).id();
   }
 
   FindCoordinatorResponseData.Coordinator findCoordinator(String group) {
@@ -142,8 +161,7 @@ final class GroupClient {
   }
 
   FindCoordinatorResponseData.Coordinator findCoordinator(int keyType, String key) {
-    return plane
-        .call(
+    return node.call(
             new FindCoordinatorRequest.Builder(
                     new FindCoordinatorRequestData()
                         .setKeyType((byte) keyType)
@@ -157,12 +175,12 @@ final class GroupClient {
 
   // --- members of a classic group ---
 
-  Sent join(String memberId) {
+  SimExchange join(String memberId) {
     return join(ApiKeys.JOIN_GROUP.latestVersion(), memberId, null);
   }
 
   /** {@code instanceId} is that of a static member, or null. */
-  Sent join(short version, String memberId, String instanceId) {
+  SimExchange join(short version, String memberId, String instanceId) {
     JoinGroupRequestData data =
         new JoinGroupRequestData()
             .setGroupId("g")
@@ -176,15 +194,15 @@ final class GroupClient {
             new JoinGroupRequestProtocol()
                 .setName("range")
                 .setMetadata("meta".getBytes(StandardCharsets.UTF_8)));
-    return plane.send(new JoinGroupRequest(data, version));
+    return node.send(new JoinGroupRequest(data, version));
   }
 
-  static JoinGroupResponseData joined(Sent join) {
+  static JoinGroupResponseData joined(SimExchange join) {
     return ((JoinGroupResponse) join.answer()).data();
   }
 
   /** Joins as one who has to ask for an id first; the answer comes when the group is complete. */
-  Sent joinAnew() {
+  SimExchange joinAnew() {
     JoinGroupResponseData first = joined(join(""));
     assertThat(Errors.forCode(first.errorCode())).isEqualTo(Errors.MEMBER_ID_REQUIRED);
     return join(first.memberId());
@@ -192,14 +210,14 @@ final class GroupClient {
 
   /** Joins an empty group. */
   JoinGroupResponseData joinAlone() {
-    Sent join = joinAnew();
+    SimExchange join = joinAnew();
     assertThat(join.isAnswered()).isFalse();
     advance(INITIAL_DELAY_MS);
     return joined(join);
   }
 
   /** Syncs as the leader does: of each member id and its assignment in turn; none as others do. */
-  Sent sync(JoinGroupResponseData member, String... assignments) {
+  SimExchange sync(JoinGroupResponseData member, String... assignments) {
     SyncGroupRequestData data =
         new SyncGroupRequestData()
             .setGroupId("g")
@@ -214,11 +232,11 @@ final class GroupClient {
                   .setMemberId(assignments[i])
                   .setAssignment(assignments[i + 1].getBytes(StandardCharsets.UTF_8)));
     }
-    return plane.send(new SyncGroupRequest(data, ApiKeys.SYNC_GROUP.latestVersion()));
+    return node.send(new SyncGroupRequest(data, ApiKeys.SYNC_GROUP.latestVersion()));
   }
 
   /** What a sync was answered: the assignment, or the error. */
-  static String assigned(Sent sync) {
+  static String assigned(SimExchange sync) {
     SyncGroupResponse answer = (SyncGroupResponse) sync.answer();
     Errors error = Errors.forCode(answer.data().errorCode());
     return error == Errors.NONE
@@ -227,8 +245,7 @@ final class GroupClient {
   }
 
   Errors heartbeat(JoinGroupResponseData member) {
-    return plane
-        .call(
+    return node.call(
             new HeartbeatRequest.Builder(
                     new HeartbeatRequestData()
                         .setGroupId("g")
@@ -242,8 +259,7 @@ final class GroupClient {
   Errors leave(JoinGroupResponseData member) {
     LeaveGroupRequestData.MemberIdentity identity =
         new LeaveGroupRequestData.MemberIdentity().setMemberId(member.memberId());
-    return plane
-        .call(
+    return node.call(
             new LeaveGroupRequest.Builder("g", List.of(identity)).build(), LeaveGroupResponse.class)
         .error();
   }
@@ -251,8 +267,7 @@ final class GroupClient {
   // --- groups ---
 
   String state() {
-    return plane
-        .call(
+    return node.call(
             new DescribeGroupsRequest.Builder(
                     new DescribeGroupsRequestData().setGroups(List.of("g")))
                 .build(),
@@ -264,8 +279,7 @@ final class GroupClient {
   }
 
   Errors delete() {
-    return plane
-        .call(
+    return node.call(
             new DeleteGroupsRequest.Builder(
                     new DeleteGroupsRequestData().setGroupsNames(List.of("g")))
                 .build(),
@@ -274,7 +288,7 @@ final class GroupClient {
   }
 
   List<String> list() {
-    return plane
+    return node
         .call(
             new ListGroupsRequest.Builder(new ListGroupsRequestData()).build(),
             ListGroupsResponse.class)
@@ -289,8 +303,7 @@ final class GroupClient {
 
   List<OffsetCommitResponseTopic> commit(
       short version, String topic, Uuid topicId, int partition, long offset) {
-    return plane
-        .call(
+    return node.call(
             new OffsetCommitRequest(
                 new OffsetCommitRequestData()
                     .setGroupId("g")
@@ -322,8 +335,7 @@ final class GroupClient {
 
   OffsetFetchResponseGroup fetch(
       short version, List<OffsetFetchRequestData.OffsetFetchRequestTopics> topics) {
-    return plane
-        .call(
+    return node.call(
             OffsetFetchRequest.Builder.forTopicIdsOrNames(
                     new OffsetFetchRequestData()
                         .setGroups(

@@ -3,7 +3,7 @@ package dev.tidemark.api.group;
 import static dev.tidemark.api.group.GroupClient.offset;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.node.ControlPlane.Sent;
+import dev.tidemark.node.SimExchange;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.common.message.JoinGroupResponseData;
@@ -18,7 +18,7 @@ class GroupCoordinatorTest {
   void the_first_group_creates_the_offsets_topic() {
     assertThat(groups.findCoordinator("g").nodeId()).isEqualTo(1);
     assertThat(groups.findCoordinator("g").port()).isEqualTo(9092);
-    var topics = groups.plane().view.image().topics();
+    var topics = groups.node().image().topics();
     var topic = Objects.requireNonNull(topics.getTopic("__consumer_offsets"));
     assertThat(topic.partitions()).hasSize(4);
   }
@@ -44,24 +44,22 @@ class GroupCoordinatorTest {
   @Test
   void a_group_is_told_to_wait_until_its_partition_is_open() {
     groups.commit("orders", 42);
-    groups.restart();
-    groups.plane().offsets.setOpen(false);
+    groups.restartWithoutOffsets();
     groups.findCoordinator("g");
     assertThat(groups.fetch("orders").errorCode())
         .isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS.code());
 
-    groups.plane().offsets.setOpen(true);
-    groups.advance(20);
+    groups.setOffsetsReadable(true);
+    groups.advance(10_000);
     assertThat(offset(groups.fetch("orders"))).isEqualTo(42);
   }
 
   @Test
   void a_stopped_coordinator_ends_what_waits_for_it() {
-    Sent waiting = groups.joinAnew();
+    SimExchange waiting = groups.joinAnew();
     assertThat(waiting.isAnswered()).isFalse();
 
-    groups.plane().groups.stop();
-    groups.plane().runAll();
+    groups.node().stop();
     assertThat(waiting.isAnswered()).isTrue();
   }
 
@@ -79,9 +77,10 @@ class GroupCoordinatorTest {
   @Test
   void offsets_of_a_topic_deleted_while_no_coordinator_was_active_are_deleted() {
     groups.commit("orders", 50);
-    groups.plane().groups.stop();
+    groups.restartWithoutOffsets();
     groups.deleteTopic();
     groups.createTopic();
+    groups.setOffsetsReadable(true);
     groups.restart();
     groups.findCoordinator("g");
 
@@ -101,13 +100,12 @@ class GroupCoordinatorTest {
     groups.findCoordinator("g");
     assertThat(offset(groups.fetch("orders"))).isEqualTo(50);
 
-    groups.restart();
-    groups.plane().offsets.setOpen(false);
+    groups.restartWithoutOffsets();
     groups.deleteTopic();
     groups.createTopic();
-    groups.plane().offsets.setOpen(true);
+    groups.setOffsetsReadable(true);
     groups.findCoordinator("g");
-    groups.advance(20);
+    groups.advance(10_000);
     assertThat(offset(groups.fetch("orders"))).isEqualTo(-1);
 
     groups.restart();
@@ -119,13 +117,16 @@ class GroupCoordinatorTest {
   void a_failed_load_is_retried_in_the_same_leader_epoch() {
     groups.commit("orders", 42);
     groups.restart();
-    groups.plane().offsets.failNextRead();
+    int epoch = groups.offsetsLeaderEpoch();
+    groups.setOffsetsReadable(false);
     groups.findCoordinator("g");
     assertThat(groups.fetch("orders").errorCode()).isNotZero();
+    groups.setOffsetsReadable(true);
 
     groups.advance(10_000);
 
     assertThat(offset(groups.fetch("orders"))).isEqualTo(42);
+    assertThat(groups.offsetsLeaderEpoch()).isEqualTo(epoch);
   }
 
   @Test
@@ -136,6 +137,6 @@ class GroupCoordinatorTest {
 
     assertThat(coordinator.errorCode()).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE.code());
     assertThat(coordinator.errorMessage()).contains("offsets.topic.replication.factor");
-    assertThat(client.plane().view.image().topics().getTopic("__consumer_offsets")).isNull();
+    assertThat(client.node().image().topics().getTopic("__consumer_offsets")).isNull();
   }
 }

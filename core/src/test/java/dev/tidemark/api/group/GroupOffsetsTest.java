@@ -64,7 +64,7 @@ class GroupOffsetsTest {
                         .setTopics(null)));
     List<OffsetFetchResponseGroup> answered =
         groups
-            .plane()
+            .node()
             .call(
                 OffsetFetchRequest.Builder.forTopicIdsOrNames(data, false).build((short) 9),
                 OffsetFetchResponse.class)
@@ -91,7 +91,7 @@ class GroupOffsetsTest {
   void the_offsets_of_a_deleted_topic_go_with_it() {
     groups.commit("orders", 42);
     groups.deleteTopic();
-    assertThat(groups.plane().view.image().topics().getTopic("orders")).isNull();
+    assertThat(groups.node().image().topics().getTopic("orders")).isNull();
     assertThat(offset(groups.fetch("orders"))).isEqualTo(-1);
 
     groups.createTopic();
@@ -115,7 +115,7 @@ class GroupOffsetsTest {
                             .setPartitionIndex(9))));
     OffsetDeleteResponse deleted =
         groups
-            .plane()
+            .node()
             .call(new OffsetDeleteRequest.Builder(data).build(), OffsetDeleteResponse.class);
 
     assertThat(deleted.errorCounts()).containsEntry(Errors.UNKNOWN_TOPIC_OR_PARTITION, 1);

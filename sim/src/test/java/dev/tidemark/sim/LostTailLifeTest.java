@@ -1,8 +1,7 @@
-package dev.tidemark.partition;
+package dev.tidemark.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.node.SimCluster;
 import dev.tidemark.protocol.LostTailField;
 import dev.tidemark.protocol.StoredRecords;
 import dev.tidemark.replica.LostTailEntry;
@@ -24,8 +23,8 @@ class LostTailLifeTest {
   private static final long WRITTEN_MS = 1_000;
 
   /** Broker 1 acknowledged two records with acks=1 that broker 2, which leads now, never got. */
-  static SimCluster afterAFailover(long seed) throws IOException {
-    SimCluster cluster = new SimCluster(seed, 3);
+  static ClusterDriver afterAFailover(long seed) throws IOException {
+    ClusterDriver cluster = new ClusterDriver(seed, 3);
     cluster.create("t", List.of(1, 2), "min.insync.replicas", "1");
     assertThat(cluster.produceAll(1, "t", "safe")).isEqualTo(Errors.NONE);
     cluster.cut(1, 2);
@@ -37,7 +36,12 @@ class LostTailLifeTest {
   }
 
   private static LostTailField.Answer ask(
-      SimCluster cluster, int broker, ApiKeys api, int version, ApiMessage request, String words) {
+      ClusterDriver cluster,
+      int broker,
+      ApiKeys api,
+      int version,
+      ApiMessage request,
+      String words) {
     LostTailField.ask(request, words);
     return (LostTailField.Answer)
         Objects.requireNonNull(
@@ -45,17 +49,17 @@ class LostTailLifeTest {
                 cluster.send(broker, api, (short) version, request, LostTailField::answerIn)));
   }
 
-  static LostTailField.Answer read(SimCluster cluster, int broker, String words) {
+  static LostTailField.Answer read(ClusterDriver cluster, int broker, String words) {
     DescribeLogDirsRequestData none = new DescribeLogDirsRequestData();
     return ask(cluster, broker, ApiKeys.DESCRIBE_LOG_DIRS, 4, none, words);
   }
 
-  static LostTailField.Answer change(SimCluster cluster, int broker, String words) {
+  static LostTailField.Answer change(ClusterDriver cluster, int broker, String words) {
     AlterReplicaLogDirsRequestData none = new AlterReplicaLogDirsRequestData();
     return ask(cluster, broker, ApiKeys.ALTER_REPLICA_LOG_DIRS, 2, none, words);
   }
 
-  static List<LostTailEntry> list(SimCluster cluster, int broker) {
+  static List<LostTailEntry> list(ClusterDriver cluster, int broker) {
     List<String> lines = read(cluster, broker, "list").text().lines().toList();
     assertThat(lines.get(0)).isEqualTo("" + (lines.size() - 1));
     return lines.stream().skip(1).map(LostTailEntry::parse).toList();
@@ -63,7 +67,7 @@ class LostTailLifeTest {
 
   @Test
   void itIsUnconfirmedAtTheNewLeaderAndThenExactAtTheOldOne() throws IOException {
-    SimCluster cluster = afterAFailover(1);
+    ClusterDriver cluster = afterAFailover(1);
     LostTailEntry open = list(cluster, 2).get(0);
     assertThat(list(cluster, 2)).hasSize(1);
     assertThat(open.state()).isEqualTo(State.UNCONFIRMED);
@@ -91,7 +95,7 @@ class LostTailLifeTest {
 
   @Test
   void itsRecordsAreReadAndItIsDropped() throws IOException {
-    SimCluster cluster = afterAFailover(2);
+    ClusterDriver cluster = afterAFailover(2);
     cluster.broker(1).start();
     cluster.await(() -> cluster.isr("t").size() == 2);
     LostTailEntry exact = list(cluster, 1).get(0);
@@ -119,7 +123,7 @@ class LostTailLifeTest {
 
   @Test
   void anUnconfirmedOneOutlivesARestartOfTheNewLeader() throws IOException {
-    SimCluster cluster = afterAFailover(3);
+    ClusterDriver cluster = afterAFailover(3);
     List<LostTailEntry> before = list(cluster, 2);
     restart(cluster, 2);
     assertThat(list(cluster, 2)).isEqualTo(before).hasSize(1);
@@ -129,7 +133,7 @@ class LostTailLifeTest {
     assertThat(list(cluster, 2)).as("after it was dropped").isEmpty();
   }
 
-  private static void restart(SimCluster cluster, int leader) {
+  private static void restart(ClusterDriver cluster, int leader) {
     cluster.runForMs(WRITTEN_MS);
     cluster.broker(leader).kill();
     cluster.await(() -> cluster.state("t").leader == -1);
@@ -139,7 +143,7 @@ class LostTailLifeTest {
 
   @Test
   void theOldestMakeRoomAlsoAfterARestart() throws IOException {
-    SimCluster cluster = new SimCluster(7, 3);
+    ClusterDriver cluster = new ClusterDriver(7, 3);
     cluster.create("t", List.of(1, 2), "min.insync.replicas", "1");
     assertThat(cluster.produceAll(1, "t", "safe")).isEqualTo(Errors.NONE);
     StringBuilder file = new StringBuilder();
@@ -165,7 +169,7 @@ class LostTailLifeTest {
 
   @Test
   void itIsSettledAlsoWhenTheOldLeaderComesBackToAThirdOne() throws IOException {
-    SimCluster cluster = new SimCluster(4, 3);
+    ClusterDriver cluster = new ClusterDriver(4, 3);
     cluster.create("t", List.of(1, 2, 3), "min.insync.replicas", "1");
     assertThat(cluster.produceAll(1, "t", "a")).isEqualTo(Errors.NONE);
     cluster.broker(1).kill();
@@ -183,13 +187,24 @@ class LostTailLifeTest {
     cluster.broker(1).start();
     cluster.await(() -> cluster.isr("t").size() == 3);
     cluster.await(
-        () -> cluster.broker(2).image().topics().getTopic("t").partitions().get(0).isr.length == 3);
+        () ->
+            cluster
+                    .broker(2)
+                    .insight()
+                    .applied()
+                    .topics()
+                    .getTopic("t")
+                    .partitions()
+                    .get(0)
+                    .isr
+                    .length
+                == 3);
     assertThat(list(cluster, 2)).isEmpty();
   }
 
   @Test
   void itIsExactAlsoWhenItsSuccessorHasDeletedItsRecordsOfThoseOffsets() throws Exception {
-    SimCluster cluster = afterAFailover(9);
+    ClusterDriver cluster = afterAFailover(9);
     assertThat(cluster.produceAll(2, "t", "d", "e", "f")).isEqualTo(Errors.NONE);
     assertThat(cluster.produceAll(2, "t", "g")).isEqualTo(Errors.NONE);
     cluster.leader(2, "t").log().advanceLogStartOffset(4, 5);
@@ -205,7 +220,7 @@ class LostTailLifeTest {
   /** KAFKA-20554: who is no replica any more deletes its log and has nothing to compare. */
   @Test
   void itStaysUnconfirmedWhenAReassignmentTakesTheOldLeaderAway() throws IOException {
-    SimCluster cluster = new SimCluster(8, 3);
+    ClusterDriver cluster = new ClusterDriver(8, 3);
     cluster.create("t", List.of(1, 2, 3), "min.insync.replicas", "1");
     assertThat(cluster.produceAll(1, "t", "safe")).isEqualTo(Errors.NONE);
     cluster.cut(1, 2);
@@ -222,7 +237,7 @@ class LostTailLifeTest {
     assertThat(listed.get(0).ofBroker()).isEqualTo(1);
     assertThat(listed.get(0).startOffset()).isEqualTo(1);
     cluster.heal();
-    cluster.await(() -> cluster.broker(1).role("t", 0) == null);
+    cluster.await(() -> cluster.role(1, "t") == null);
     assertThat(cluster.produceAll(2, "t", "e")).isEqualTo(Errors.NONE);
     assertThat(cluster.read(2, "t")).containsExactly("safe", "e");
     assertThat(list(cluster, 2)).isEqualTo(listed);
@@ -230,7 +245,7 @@ class LostTailLifeTest {
 
   @Test
   void itStaysUnconfirmedWhereTheOldLeaderComesBackWithoutItsLog() throws IOException {
-    SimCluster cluster = afterAFailover(10);
+    ClusterDriver cluster = afterAFailover(10);
     List<LostTailEntry> listed = list(cluster, 2);
     cluster.reassign("t", List.of(3, 2));
     cluster.await(() -> cluster.isr("t").size() == 2);
@@ -246,16 +261,16 @@ class LostTailLifeTest {
 
   @Test
   void withItsTopicItIsForgotten() throws IOException {
-    SimCluster cluster = afterAFailover(5);
+    ClusterDriver cluster = afterAFailover(5);
     assertThat(list(cluster, 2)).hasSize(1);
     cluster.delete("t");
-    cluster.await(() -> cluster.broker(2).role("t", 0) == null);
+    cluster.await(() -> cluster.role(2, "t") == null);
     assertThat(list(cluster, 2)).isEmpty();
   }
 
   @Test
   void whatIsNotUnderstoodIsRefusedAndChangesNothing() throws IOException {
-    SimCluster cluster = afterAFailover(6);
+    ClusterDriver cluster = afterAFailover(6);
     String place = "t 0 " + list(cluster, 2).get(0).name();
     assertThat(read(cluster, 2, "drop " + place).done()).as("in a call that reads").isFalse();
     assertThat(change(cluster, 2, "list").text()).contains("does not understand 'list'");

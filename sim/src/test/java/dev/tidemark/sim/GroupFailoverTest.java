@@ -1,8 +1,7 @@
-package dev.tidemark.api.group;
+package dev.tidemark.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.node.SimCluster;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -23,11 +22,11 @@ class GroupFailoverTest {
   private static final int MAX_TRIES = 200;
   private static final String OFFSETS = Topic.GROUP_METADATA_TOPIC_NAME;
 
-  private static Errors commit(SimCluster cluster, int broker, long offset) {
+  private static Errors commit(ClusterDriver cluster, int broker, long offset) {
     return (Errors) Objects.requireNonNull(cluster.answer(sendCommit(cluster, broker, offset)));
   }
 
-  private static SimCluster.Exchange sendCommit(SimCluster cluster, int broker, long offset) {
+  private static ClusterDriver.Exchange sendCommit(ClusterDriver cluster, int broker, long offset) {
     OffsetCommitRequestData request =
         new OffsetCommitRequestData()
             .setGroupId("g")
@@ -56,7 +55,7 @@ class GroupFailoverTest {
   }
 
   /** The offset, or the error. */
-  private static Object committed(SimCluster cluster, int broker) {
+  private static Object committed(ClusterDriver cluster, int broker) {
     OffsetFetchRequestData request =
         new OffsetFetchRequestData()
             .setGroupId("g")
@@ -78,7 +77,7 @@ class GroupFailoverTest {
                 })));
   }
 
-  private static void commitOnceLoaded(SimCluster cluster, int broker, long offset) {
+  private static void commitOnceLoaded(ClusterDriver cluster, int broker, long offset) {
     Errors error = Errors.COORDINATOR_LOAD_IN_PROGRESS;
     for (int i = 0; i < MAX_TRIES && error == Errors.COORDINATOR_LOAD_IN_PROGRESS; i++) {
       error = commit(cluster, broker, offset);
@@ -87,7 +86,7 @@ class GroupFailoverTest {
     assertThat(error).isEqualTo(Errors.NONE);
   }
 
-  private static Object committedOnceLoaded(SimCluster cluster, int broker) {
+  private static Object committedOnceLoaded(ClusterDriver cluster, int broker) {
     Object answer = Errors.COORDINATOR_LOAD_IN_PROGRESS;
     for (int i = 0; i < MAX_TRIES && answer == Errors.COORDINATOR_LOAD_IN_PROGRESS; i++) {
       answer = committed(cluster, broker);
@@ -98,7 +97,7 @@ class GroupFailoverTest {
 
   @Test
   void whatAGroupCommittedIsKnownToTheNextCoordinatorAndTheLastOneGivesItUp() throws IOException {
-    SimCluster cluster = new SimCluster(1, 3);
+    ClusterDriver cluster = new ClusterDriver(1, 3);
     cluster.create("t", List.of(1, 2, 3));
     cluster.create(OFFSETS, List.of(1, 2, 3), "min.insync.replicas", "2");
     commitOnceLoaded(cluster, 1, 41);
@@ -121,7 +120,7 @@ class GroupFailoverTest {
   @Test
   void aCommitThatIsUnderWayWhenTheLeadershipIsLostFailsAndIsUnknownToTheNextCoordinator()
       throws IOException {
-    SimCluster cluster = new SimCluster(2, 3);
+    ClusterDriver cluster = new ClusterDriver(2, 3);
     cluster.create("t", List.of(1, 2, 3));
     cluster.create(OFFSETS, List.of(1, 2, 3), "min.insync.replicas", "2");
     commitOnceLoaded(cluster, 1, 41);
@@ -133,7 +132,7 @@ class GroupFailoverTest {
 
     cluster.cut(2, 1);
     cluster.cut(2, 3);
-    SimCluster.Exchange underWay = sendCommit(cluster, 2, 43);
+    ClusterDriver.Exchange underWay = sendCommit(cluster, 2, 43);
     cluster.runForMs(50);
     assertThat(underWay.isAnswered()).isFalse();
     cluster.elect(OFFSETS);
@@ -146,7 +145,7 @@ class GroupFailoverTest {
 
   @Test
   void groupsLoadWhileTheHighWatermarkIsBehindTheLogEnd() throws IOException {
-    SimCluster cluster = new SimCluster(3, 3);
+    ClusterDriver cluster = new ClusterDriver(3, 3);
     cluster.create("t", List.of(1, 2, 3));
     cluster.create(OFFSETS, List.of(1, 2, 3), "min.insync.replicas", "3");
     commitOnceLoaded(cluster, 1, 41);

@@ -1,36 +1,39 @@
-package dev.tidemark.node;
+package dev.tidemark.virtual;
 
 import dev.tidemark.env.Background;
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Randomness;
 import dev.tidemark.env.Shard;
-import dev.tidemark.env.Timers;
-import dev.tidemark.virtual.DiskFaults;
-import dev.tidemark.virtual.SeededRandomness;
-import dev.tidemark.virtual.VirtualClock;
-import dev.tidemark.virtual.VirtualTimers;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A shard on the test's own thread: events wait in a queue, slow work is an event too. */
-final class ManualShard implements Shard, Background {
+/**
+ * A shard that a test steps by hand: events and background work wait in one queue and take no time.
+ * For timing and interleavings drawn from a seed, use {@link SimShard}.
+ */
+public final class FakeShard implements Shard, Background {
   private final ArrayDeque<Runnable> events = new ArrayDeque<>();
   private final Map<String, ArrayDeque<Runnable>> waiting = new TreeMap<>();
   private @Nullable String heldQueues;
   private final VirtualClock clock;
   private final VirtualTimers timers;
-  private final Randomness randomness;
+  private Randomness randomness;
 
-  ManualShard(VirtualClock clock, long seed) {
+  /** A shard with a clock of its own. */
+  public FakeShard() {
+    this(new VirtualClock(1_000_000), 42);
+  }
+
+  public FakeShard(VirtualClock clock, long seed) {
     this.clock = clock;
     this.timers = new VirtualTimers(clock);
     this.randomness = new SeededRandomness(seed);
   }
 
   /** Runs one event; false when there is none. */
-  boolean runNext() {
+  public boolean runNext() {
     Runnable event = events.poll();
     if (event == null) {
       return false;
@@ -39,17 +42,36 @@ final class ManualShard implements Shard, Background {
     return true;
   }
 
-  VirtualTimers virtualTimers() {
-    return timers;
+  /** Runs events, and those they cause, until none is left. */
+  public void runAll() {
+    while (!events.isEmpty()) {
+      events.remove().run();
+    }
+  }
+
+  /** Lets time pass. Each timer runs when it is due, followed by the events it causes. */
+  public void advance(long ms) {
+    long endMs = clock.monotonicMs() + ms;
+    runAll();
+    while (timers.size() > 0 && timers.untilNextMs() <= endMs - clock.monotonicMs()) {
+      timers.runNext();
+      runAll();
+    }
+    clock.advanceMs(endMs - clock.monotonicMs());
+  }
+
+  /** Draws other random values from now on, as a new process would. */
+  public void reseed() {
+    randomness = randomness.fork("next process");
   }
 
   /** Work of queues whose name begins so waits from now on. */
-  void hold(String queues) {
+  public void hold(String queues) {
     heldQueues = queues;
   }
 
   /** What was held, or hung at a disk, becomes events, each queue in its order. */
-  void release() {
+  public void release() {
     heldQueues = null;
     waiting.values().forEach(events::addAll);
     waiting.clear();
@@ -86,7 +108,7 @@ final class ManualShard implements Shard, Background {
 
   @Override
   public String name() {
-    return "sim";
+    return "fake";
   }
 
   @Override
@@ -105,7 +127,7 @@ final class ManualShard implements Shard, Background {
   }
 
   @Override
-  public Timers timers() {
+  public VirtualTimers timers() {
     return timers;
   }
 

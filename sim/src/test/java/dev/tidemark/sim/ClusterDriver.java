@@ -1,29 +1,25 @@
-package dev.tidemark.node;
+package dev.tidemark.sim;
 
-import dev.tidemark.config.ReplicationConfig;
-import dev.tidemark.controller.Controller;
-import dev.tidemark.metadata.Reply;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.tidemark.node.NodeInsight;
 import dev.tidemark.protocol.PeerConnection;
-import dev.tidemark.replica.LagRule;
 import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.replica.PartitionLeader;
-import dev.tidemark.replica.fetch.FetcherSettings;
-import dev.tidemark.replica.fetch.QuotaWindow;
-import dev.tidemark.replica.fetch.ServingSettings;
-import dev.tidemark.virtual.Scheduler;
-import dev.tidemark.virtual.SimNode;
+import dev.tidemark.replica.PartitionReplica;
+import dev.tidemark.virtual.DiskFaults;
 import dev.tidemark.virtual.SimShard;
-import dev.tidemark.virtual.Trace;
 import dev.tidemark.virtual.VirtualDialer;
-import dev.tidemark.virtual.VirtualNetwork;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
@@ -65,95 +61,136 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/** Brokers 1 to n, a controller and a client, each on a machine of its own, in virtual time. */
-public final class SimCluster {
-  public static final ReplicationConfig REPLICATION =
-      new ReplicationConfig(
-          DataPlane.LISTENER,
-          FetcherSettings.defaults(),
-          ServingSettings.defaults(),
-          QuotaWindow.defaults(),
-          new LagRule(5_000, Long.MAX_VALUE),
-          5_000,
-          1 << 20,
-          false);
+/**
+ * A test's client and operator for single-partition topics on a {@link SimulatedCluster} of brokers
+ * 1 to n and one controller.
+ */
+final class ClusterDriver {
+  static final long CHECKPOINT_INTERVAL_MS = 5_000;
 
+  private static final Map<String, String> DEFAULTS =
+      Map.of(
+          "replica.lag.time.max.ms",
+          "5000",
+          "replica.high.watermark.checkpoint.interval.ms",
+          String.valueOf(CHECKPOINT_INTERVAL_MS),
+          "tidemark.lost.tail.max.bytes",
+          "1048576",
+          "tidemark.fencing.fast",
+          "off",
+          "auto.leader.rebalance.enable",
+          "false");
   private static final long WALL_MS = 1_700_000_000_000L;
   private static final long LIMIT_MS = 60_000;
 
-  private final VirtualNetwork network;
-  private final Trace trace = new Trace(null);
-  private final Scheduler scheduler = new Scheduler(trace);
-  private final TreeMap<Integer, DataPlane> brokers = new TreeMap<>();
-  private final PlaneController controller;
+  private final SimulatedCluster cluster;
+  private final ClusterNode controller;
   private final SimShard client;
   private final Map<Integer, PeerConnection> connections = new TreeMap<>();
 
-  public SimCluster(long seed, int count) throws IOException {
+  ClusterDriver(long seed, int count) throws IOException {
     this(seed, count, Map.of());
   }
 
-  public SimCluster(long seed, int count, Map<String, String> settings) throws IOException {
-    network = new VirtualNetwork(scheduler, seed);
-    controller = new PlaneController(new SimNode("controller", network, seed, WALL_MS, 0));
-    scheduler.runForMs(100);
-    for (int id = 1; id <= count; id++) {
-      SimNode machine = new SimNode("b" + id, network, seed, WALL_MS, 0);
-      DataPlane broker = new DataPlane(id, machine, network, controller, REPLICATION, settings);
-      brokers.put(id, broker);
-      broker.start();
+  ClusterDriver(long seed, int count, Map<String, String> settings) throws IOException {
+    List<String> roles = new ArrayList<>(Collections.nCopies(count, "broker"));
+    roles.add("controller");
+    List<Map<String, String>> configs = new ArrayList<>();
+    for (int id = 1; id <= roles.size(); id++) {
+      Map<String, String> config = new TreeMap<>(DEFAULTS);
+      config.putAll(settings);
+      config.put("broker.rack", "rack-" + id);
+      configs.add(config);
     }
-    client = new SimNode("client", network, seed, WALL_MS, 0).newShard("client");
-    await(() -> brokers.keySet().stream().allMatch(this::isUnfenced));
+    cluster = new SimulatedCluster(seed, null).formatted(roles, configs).startAll();
+    controller = cluster.node(roles.size());
+    client = cluster.newMachine("driver").newShard("client");
   }
 
-  public long traceHash() {
-    return trace.hash();
+  long traceHash() {
+    return cluster.scheduler.trace().hash();
   }
 
-  public void await(BooleanSupplier condition) {
-    if (!scheduler.runUntil(condition, LIMIT_MS)) {
-      List<String> failures = new ArrayList<>();
-      brokers.values().forEach(broker -> failures.addAll(broker.failures()));
-      throw new AssertionError("it did not come to that; failures: " + failures);
+  void await(BooleanSupplier condition) {
+    cluster.await("the condition", condition);
+  }
+
+  /** Waits until a broker has applied what the controller has committed by now. */
+  void awaitMetadata(int id) {
+    long offset = controller.insight().committed().offset();
+    await(() -> broker(id).insight().applied().offset() >= offset);
+  }
+
+  void runForMs(long ms) {
+    cluster.scheduler.runForMs(ms);
+  }
+
+  ClusterNode broker(int id) {
+    return cluster.node(id);
+  }
+
+  DiskFaults faults(int id) {
+    return broker(id).machine().disk().faults();
+  }
+
+  /** A broker's role in partition 0; null if it has none or is down. */
+  @Nullable PartitionReplica role(int id, String topic) {
+    NodeInsight insight = broker(id).insight();
+    return insight == null ? null : insight.replica(topic, 0);
+  }
+
+  boolean hasDirectory(int id, String topic) {
+    try {
+      return broker(id).folder().exists(topic + "-0");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
-  public void runForMs(long ms) {
-    scheduler.runForMs(ms);
-  }
-
-  public DataPlane broker(int id) {
-    return Objects.requireNonNull(brokers.get(id));
+  /**
+   * Makes a broker's next access to a partition's directory slow; the result tells if it has begun.
+   */
+  BooleanSupplier delayNextAccess(int id, String topic, long delayMs) {
+    AtomicBoolean begun = new AtomicBoolean();
+    broker(id)
+        .machine()
+        .denyAccess(
+            path -> {
+              if (path.endsWith("/" + topic + "-0") && !begun.getAndSet(true)) {
+                cluster.scheduler.spend(delayMs * 1_000_000);
+              }
+              return false;
+            });
+    return begun::get;
   }
 
   /** From now on a broker's disk takes so long for each byte that a sync of a file writes. */
-  public void slowDown(int id, long nsPerByte) {
-    broker(id).faults().syncCost(bytes -> scheduler.spend(bytes * nsPerByte));
+  void slowDown(int id, long nsPerByte) {
+    faults(id).syncCost(bytes -> cluster.scheduler.spend(bytes * nsPerByte));
   }
 
-  public long nowMs() {
-    return scheduler.nowNs() / 1_000_000;
+  long nowMs() {
+    return cluster.scheduler.nowNs() / 1_000_000;
   }
 
   /** Nothing gets from one broker to another any more, and nothing back, until it is healed. */
-  public void cut(int one, int other) {
-    network.cut(broker(one).host(), broker(other).host());
+  void cut(int one, int other) {
+    cluster.network.cut(broker(one).host(), broker(other).host());
   }
 
-  public void heal() {
-    network.heal();
+  void heal() {
+    cluster.network.heal();
   }
 
-  public boolean isUnfenced(int id) {
-    var registration = controller.image().cluster().broker(id);
+  boolean isUnfenced(int id) {
+    var registration = controller.insight().committed().cluster().broker(id);
     return broker(id).isReady() && registration != null && !registration.fenced();
   }
 
   // --- topics ---
 
   /** Creates a topic of one partition with these replicas; {@code configs} are keys and values. */
-  public void create(String topic, List<Integer> replicas, String... configs) {
+  void create(String topic, List<Integer> replicas, String... configs) {
     CreatableTopic creatable = new CreatableTopic().setName(topic);
     creatable.setNumPartitions(-1).setReplicationFactor((short) -1);
     creatable
@@ -166,30 +203,13 @@ public final class SimCluster {
     }
     CreateTopicsRequestData request = new CreateTopicsRequestData();
     request.topics().add(creatable);
-    List<Errors> answers = new ArrayList<>();
-    controller.call(
-        client,
-        (decider, reply) -> decider.createTopics(request, reply),
-        new Reply<CreateTopicsResponseData>() {
-          @Override
-          public void succeed(CreateTopicsResponseData answer) {
-            answers.add(Errors.forCode(answer.topics().iterator().next().errorCode()));
-          }
-
-          @Override
-          public void fail(Throwable cause) {
-            answers.add(Errors.forException(cause));
-          }
-        });
-    await(() -> !answers.isEmpty());
-    if (answers.get(0) != Errors.NONE) {
-      throw new AssertionError("create " + topic + ": " + answers);
-    }
-    await(() -> replicas.stream().allMatch(id -> broker(id).role(topic, 0) != null));
+    var response = (CreateTopicsResponseData) callController(request);
+    assertThat(Errors.forCode(response.topics().find(topic).errorCode())).isEqualTo(Errors.NONE);
+    await(() -> replicas.stream().allMatch(id -> role(id, topic) != null));
   }
 
   /** Has partition 0 move to these replicas. */
-  public void reassign(String topic, List<Integer> replicas) {
+  void reassign(String topic, List<Integer> replicas) {
     AlterPartitionReassignmentsRequestData request = new AlterPartitionReassignmentsRequestData();
     request
         .topics()
@@ -199,44 +219,27 @@ public final class SimCluster {
                 .setPartitions(
                     List.of(
                         new ReassignablePartition().setPartitionIndex(0).setReplicas(replicas))));
-    List<Errors> answers = new ArrayList<>();
-    controller.call(
-        client,
-        (decider, reply) -> decider.alterPartitionReassignments(request, reply),
-        new Reply<AlterPartitionReassignmentsResponseData>() {
-          @Override
-          public void succeed(AlterPartitionReassignmentsResponseData answer) {
-            answers.add(Errors.forCode(answer.responses().get(0).partitions().get(0).errorCode()));
-          }
-
-          @Override
-          public void fail(Throwable cause) {
-            answers.add(Errors.forException(cause));
-          }
-        });
-    await(() -> !answers.isEmpty());
-    if (answers.get(0) != Errors.NONE) {
-      throw new AssertionError("reassign " + topic + ": " + answers);
-    }
+    var response = (AlterPartitionReassignmentsResponseData) callController(request);
+    assertThat(Errors.forCode(response.responses().get(0).partitions().get(0).errorCode()))
+        .isEqualTo(Errors.NONE);
   }
 
   /** Gives partition 0 back to its preferred leader. */
-  public void elect(String topic) {
+  void elect(String topic) {
     TopicPartitionsCollection topics = new TopicPartitionsCollection();
     topics.add(new TopicPartitions().setTopic(topic).setPartitions(List.of(0)));
     ElectLeadersRequestData request =
         new ElectLeadersRequestData().setTopicPartitions(topics).setTimeoutMs(10_000);
-    var unused =
-        this.<ElectLeadersResponseData>decide(
-            (decider, reply) -> decider.electLeaders(request, reply));
+    assertThat(((ElectLeadersResponseData) callController(request)).errorCode()).isZero();
   }
 
   /** Deletes a topic; what is on the disks goes later. */
-  public void delete(String topic) {
-    DeleteTopicsRequestData request = new DeleteTopicsRequestData().setTopicNames(List.of(topic));
-    var unused =
-        this.<DeleteTopicsResponseData>decide(
-            (decider, reply) -> decider.deleteTopics(request, reply));
+  void delete(String topic) {
+    DeleteTopicsRequestData request =
+        new DeleteTopicsRequestData()
+            .setTopics(List.of(new DeleteTopicsRequestData.DeleteTopicState().setName(topic)));
+    var response = (DeleteTopicsResponseData) callController(request);
+    assertThat(Errors.forCode(response.responses().find(topic).errorCode())).isEqualTo(Errors.NONE);
   }
 
   /**
@@ -244,8 +247,7 @@ public final class SimCluster {
    *
    * @return the error
    */
-  public Errors configure(
-      ConfigResource.Type type, String name, String key, @Nullable String value) {
+  Errors configure(ConfigResource.Type type, String name, String key, @Nullable String value) {
     AlterConfigsResource resource =
         new AlterConfigsResource().setResourceType(type.id()).setResourceName(name);
     OpType operation = value == null ? OpType.DELETE : OpType.SET;
@@ -255,47 +257,31 @@ public final class SimCluster {
             new AlterableConfig().setName(key).setConfigOperation(operation.id()).setValue(value));
     IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
     request.resources().mustAdd(resource);
-    var answer =
-        this.<IncrementalAlterConfigsResponseData>decide(
-            (decider, reply) -> decider.incrementalAlterConfigs(request, reply));
+    var answer = (IncrementalAlterConfigsResponseData) callController(request);
     return Errors.forCode(answer.responses().get(0).errorCode());
   }
 
-  private <T> T decide(BiConsumer<Controller, Reply<T>> call) {
-    List<T> answers = new ArrayList<>();
-    List<Throwable> failures = new ArrayList<>();
-    controller.call(
-        client,
-        call,
-        new Reply<T>() {
-          @Override
-          public void succeed(T answer) {
-            answers.add(answer);
-          }
-
-          @Override
-          public void fail(Throwable cause) {
-            failures.add(cause);
-          }
-        });
-    await(() -> answers.size() + failures.size() > 0);
-    failures.forEach(
-        cause -> {
-          throw new AssertionError("the controller failed", cause);
-        });
-    return answers.get(0);
+  private ApiMessage callController(ApiMessage request) {
+    ApiKeys api = ApiKeys.forId(request.apiKey());
+    SimulatedCluster.Sent sent =
+        cluster.send(
+            controller.id(), ClusterNode.CONTROLLER_PORT, api, api.latestVersion(), request);
+    await(() -> !sent.isPending());
+    return Objects.requireNonNull(sent.answer(), "no response to " + api);
   }
 
   /** What the controller says of partition 0. */
-  public PartitionRegistration state(String topic) {
-    return Objects.requireNonNull(controller.image().topics().getTopic(topic)).partitions().get(0);
+  PartitionRegistration state(String topic) {
+    return Objects.requireNonNull(controller.insight().committed().topics().getTopic(topic))
+        .partitions()
+        .get(0);
   }
 
-  public Uuid topicId(String topic) {
-    return Objects.requireNonNull(controller.image().topics().getTopic(topic)).id();
+  Uuid topicId(String topic) {
+    return Objects.requireNonNull(controller.insight().committed().topics().getTopic(topic)).id();
   }
 
-  public List<Integer> isr(String topic) {
+  List<Integer> isr(String topic) {
     List<Integer> isr = new ArrayList<>();
     for (int id : state(topic).isr) {
       isr.add(id);
@@ -303,31 +289,30 @@ public final class SimCluster {
     return isr;
   }
 
-  public PartitionLeader leader(int id, String topic) {
-    return (PartitionLeader) Objects.requireNonNull(broker(id).role(topic, 0));
+  PartitionLeader leader(int id, String topic) {
+    return (PartitionLeader) Objects.requireNonNull(role(id, topic));
   }
 
-  public boolean leads(int id, String topic) {
-    return broker(id).role(topic, 0) instanceof PartitionLeader;
+  boolean leads(int id, String topic) {
+    return role(id, topic) instanceof PartitionLeader;
   }
 
-  public boolean follows(int id, String topic, int leader) {
-    return broker(id).role(topic, 0) instanceof PartitionFollower follower
-        && follower.leaderId() == leader;
+  boolean follows(int id, String topic, int leader) {
+    return role(id, topic) instanceof PartitionFollower follower && follower.leaderId() == leader;
   }
 
-  public long highWatermark(int id, String topic) {
-    return Objects.requireNonNull(broker(id).role(topic, 0)).highWatermark();
+  long highWatermark(int id, String topic) {
+    return Objects.requireNonNull(role(id, topic)).highWatermark();
   }
 
-  public long endOffset(int id, String topic) {
-    return Objects.requireNonNull(broker(id).role(topic, 0)).log().logEndOffset();
+  long endOffset(int id, String topic) {
+    return Objects.requireNonNull(role(id, topic)).log().logEndOffset();
   }
 
   // --- a client ---
 
   /** An answer, once it is there. */
-  public static final class Exchange implements PeerConnection.Answer {
+  static final class Exchange implements PeerConnection.Answer {
     private final List<Object> answers = new ArrayList<>();
     private final Function<ApiMessage, Object> take;
 
@@ -345,7 +330,7 @@ public final class SimCluster {
       answers.add(failure);
     }
 
-    public boolean isAnswered() {
+    boolean isAnswered() {
       return !answers.isEmpty();
     }
 
@@ -355,7 +340,7 @@ public final class SimCluster {
   }
 
   /** Sends a request; {@code take} reads its answer while its memory is there. */
-  public Exchange send(
+  Exchange send(
       int broker,
       ApiKeys api,
       short version,
@@ -373,23 +358,23 @@ public final class SimCluster {
                             client.timers(),
                             "client",
                             broker(id).host(),
-                            DataPlane.PORT))
+                            ClusterNode.PORT))
                 .send(api, version, request, LIMIT_MS, exchange));
     return exchange;
   }
 
   /** The client closes its connection to a broker, whatever it still waits for. */
-  public void hangUp(int broker) {
+  void hangUp(int broker) {
     client.execute(() -> Objects.requireNonNull(connections.remove(broker)).close());
   }
 
-  public @Nullable Object answer(Exchange exchange) {
+  @Nullable Object answer(Exchange exchange) {
     await(exchange::isAnswered);
     return exchange.answer();
   }
 
   /** For partition 0, by the topic's name. */
-  public static ProduceRequestData produceRequest(
+  static ProduceRequestData produceRequest(
       String topic, int acks, int timeoutMs, String... values) {
     SimpleRecord[] records = new SimpleRecord[values.length];
     for (int i = 0; i < values.length; i++) {
@@ -416,7 +401,7 @@ public final class SimCluster {
   }
 
   /** Writes values to partition 0 at a broker; the answer is the error. */
-  public Exchange produce(int broker, String topic, int acks, int timeoutMs, String... values) {
+  Exchange produce(int broker, String topic, int acks, int timeoutMs, String... values) {
     return produce(broker, produceRequest(topic, acks, timeoutMs, values));
   }
 
@@ -439,12 +424,12 @@ public final class SimCluster {
   }
 
   /** Writes with acks=all and waits for the answer. */
-  public @Nullable Object produceAll(int broker, String topic, String... values) {
+  @Nullable Object produceAll(int broker, String topic, String... values) {
     return answer(produce(broker, topic, -1, 5_000, values));
   }
 
   /** Writes a value as an idempotent producer's next one, with acks=all; waits for the answer. */
-  public @Nullable Object produceNext(int broker, String topic, int sequence, String value) {
+  @Nullable Object produceNext(int broker, String topic, int sequence, String value) {
     SimpleRecord record = new SimpleRecord(WALL_MS, value.getBytes(StandardCharsets.UTF_8));
     MemoryRecords records =
         MemoryRecords.withIdempotentRecords(Compression.NONE, 9, (short) 0, sequence, record);
@@ -452,10 +437,9 @@ public final class SimCluster {
   }
 
   /** What a fetch of partition 0 was answered. */
-  public record Fetched(
-      Errors error, long highWatermark, int preferredReplica, List<String> values) {}
+  record Fetched(Errors error, long highWatermark, int preferredReplica, List<String> values) {}
 
-  public Exchange fetch(int broker, String topic, long offset, int maxWaitMs, String rack) {
+  Exchange fetch(int broker, String topic, long offset, int maxWaitMs, String rack) {
     FetchRequestData data =
         new FetchRequestData()
             .setReplicaId(-1)
@@ -494,7 +478,7 @@ public final class SimCluster {
   }
 
   /** All values that can be read at a broker, which must lead or follow. */
-  public List<String> read(int broker, String topic) {
+  List<String> read(int broker, String topic) {
     List<String> all = new ArrayList<>();
     while (true) {
       Fetched part = (Fetched) answer(fetch(broker, topic, all.size(), 0, ""));
@@ -509,7 +493,7 @@ public final class SimCluster {
   }
 
   /** The answer to ListOffsets; its error or its offset. */
-  public @Nullable Object offset(int broker, String topic, long timestamp) {
+  @Nullable Object offset(int broker, String topic, long timestamp) {
     ListOffsetsRequestData data = new ListOffsetsRequestData().setReplicaId(-1);
     data.topics()
         .add(

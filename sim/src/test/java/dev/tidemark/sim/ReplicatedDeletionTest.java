@@ -1,9 +1,8 @@
-package dev.tidemark.replication;
+package dev.tidemark.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.node.SimCluster;
-import dev.tidemark.node.SimCluster.Exchange;
+import dev.tidemark.sim.ClusterDriver.Exchange;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -22,15 +21,15 @@ class ReplicatedDeletionTest {
 
   private record Deleted(Errors error, long lowWatermark) {}
 
-  private static SimCluster withThreeRecords(long seed) throws IOException {
-    SimCluster cluster = new SimCluster(seed, 3);
+  private static ClusterDriver withThreeRecords(long seed) throws IOException {
+    ClusterDriver cluster = new ClusterDriver(seed, 3);
     cluster.create("t", ALL, "min.insync.replicas", "1");
     assertThat(cluster.produceAll(1, "t", "a", "b", "c")).isEqualTo(Errors.NONE);
     cluster.await(() -> ALL.stream().allMatch(id -> cluster.highWatermark(id, "t") == 3));
     return cluster;
   }
 
-  private static Exchange delete(SimCluster cluster, long offset, int timeoutMs) {
+  private static Exchange delete(ClusterDriver cluster, long offset, int timeoutMs) {
     DeleteRecordsRequestData data = new DeleteRecordsRequestData().setTimeoutMs(timeoutMs);
     data.topics()
         .add(
@@ -49,13 +48,13 @@ class ReplicatedDeletionTest {
         });
   }
 
-  private static long start(SimCluster cluster, int broker) {
-    return Objects.requireNonNull(cluster.broker(broker).role("t", 0)).log().logStartOffset();
+  private static long start(ClusterDriver cluster, int broker) {
+    return Objects.requireNonNull(cluster.role(broker, "t")).log().logStartOffset();
   }
 
   @Test
   void itIsAnsweredSoonWhenAllReplicasHaveMovedTheirStart() throws IOException {
-    SimCluster cluster = withThreeRecords(1);
+    ClusterDriver cluster = withThreeRecords(1);
     assertThat(cluster.answer(delete(cluster, 2, 300))).isEqualTo(new Deleted(Errors.NONE, 2));
     assertThat(start(cluster, 2)).isEqualTo(2);
     assertThat(start(cluster, 3)).isEqualTo(2);
@@ -64,21 +63,21 @@ class ReplicatedDeletionTest {
 
   @Test
   void itWaitsForAReplicaThatHangs() throws IOException {
-    SimCluster cluster = withThreeRecords(2);
-    cluster.broker(3).freeze();
+    ClusterDriver cluster = withThreeRecords(2);
+    cluster.broker(3).machine().freeze();
     Exchange deletion = delete(cluster, -1, LONG_MS);
     cluster.await(() -> start(cluster, 2) == 3);
     cluster.runForMs(1_000);
     assertThat(deletion.isAnswered()).isFalse();
-    cluster.broker(3).wake();
+    cluster.broker(3).machine().wake();
     assertThat(cluster.answer(deletion)).isEqualTo(new Deleted(Errors.NONE, 3));
     assertThat(start(cluster, 3)).isEqualTo(3);
   }
 
   @Test
   void aClientThatIsGoneLeavesNothingThatWaits() throws IOException {
-    SimCluster cluster = withThreeRecords(6);
-    cluster.broker(3).freeze();
+    ClusterDriver cluster = withThreeRecords(6);
+    cluster.broker(3).machine().freeze();
     int before = cluster.leader(1, "t").observers();
     Exchange unused = delete(cluster, 3, Integer.MAX_VALUE);
     cluster.await(() -> start(cluster, 2) == 3);
@@ -91,18 +90,18 @@ class ReplicatedDeletionTest {
 
   @Test
   void itIsToldThatItsTimeIsOverAndIsCarriedOutAllTheSame() throws IOException {
-    SimCluster cluster = withThreeRecords(3);
-    cluster.broker(3).freeze();
+    ClusterDriver cluster = withThreeRecords(3);
+    cluster.broker(3).machine().freeze();
     assertThat(cluster.answer(delete(cluster, 2, 400)))
         .isEqualTo(new Deleted(Errors.REQUEST_TIMED_OUT, 0));
-    cluster.broker(3).wake();
+    cluster.broker(3).machine().wake();
     cluster.await(() -> ALL.stream().allMatch(id -> start(cluster, id) == 2));
   }
 
   @Test
   void aBrokerThatIsFencedHoldsItUpNoLonger() throws IOException {
-    SimCluster cluster = withThreeRecords(4);
-    cluster.broker(3).freeze();
+    ClusterDriver cluster = withThreeRecords(4);
+    cluster.broker(3).machine().freeze();
     Exchange deletion = delete(cluster, 3, LONG_MS);
     cluster.await(() -> !cluster.isUnfenced(3));
     assertThat(cluster.answer(deletion)).isEqualTo(new Deleted(Errors.NONE, 3));
@@ -111,8 +110,8 @@ class ReplicatedDeletionTest {
 
   @Test
   void aLeaderThatLeadsNoMoreSaysSo() throws IOException {
-    SimCluster cluster = withThreeRecords(5);
-    cluster.broker(3).freeze();
+    ClusterDriver cluster = withThreeRecords(5);
+    cluster.broker(3).machine().freeze();
     Exchange deletion = delete(cluster, 3, LONG_MS);
     cluster.await(() -> start(cluster, 2) == 3);
     cluster.reassign("t", List.of(2, 3));
@@ -121,10 +120,10 @@ class ReplicatedDeletionTest {
 
   @Test
   void waitsForAnEligibleReplicaThatIsDown() throws IOException {
-    SimCluster cluster = new SimCluster(7, 2);
+    ClusterDriver cluster = new ClusterDriver(7, 2);
     cluster.create("t", List.of(1, 2), "min.insync.replicas", "2");
     assertThat(cluster.produceAll(1, "t", "a", "b")).isEqualTo(Errors.NONE);
-    cluster.broker(2).freeze();
+    cluster.broker(2).machine().freeze();
     cluster.await(() -> !cluster.isUnfenced(2));
     assertThat(cluster.state("t").elr).containsExactly(2);
 
@@ -132,7 +131,7 @@ class ReplicatedDeletionTest {
     cluster.runForMs(2_000);
     assertThat(deletion.isAnswered()).isFalse();
 
-    cluster.broker(2).wake();
+    cluster.broker(2).machine().wake();
     assertThat(cluster.answer(deletion)).isEqualTo(new Deleted(Errors.NONE, 1));
   }
 }

@@ -1,8 +1,7 @@
-package dev.tidemark.api;
+package dev.tidemark.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.node.SimCluster;
 import java.io.IOException;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
@@ -22,14 +21,14 @@ class CurrentLeadersTest {
   /** What an answer says of partition 0's leader, and where the brokers are that it names. */
   private record Told(Errors error, int leader, int epoch, List<String> hosts) {}
 
-  private static Told produce(SimCluster cluster, int broker, String topic, int version) {
+  private static Told produce(ClusterDriver cluster, int broker, String topic, int version) {
     return told(
         cluster.answer(
             cluster.send(
                 broker,
                 ApiKeys.PRODUCE,
                 (short) version,
-                SimCluster.produceRequest(topic, -1, 9_000, "a"),
+                ClusterDriver.produceRequest(topic, -1, 9_000, "a"),
                 response -> {
                   ProduceResponseData answer = (ProduceResponseData) response;
                   var part = answer.responses().iterator().next().partitionResponses().get(0);
@@ -42,7 +41,7 @@ class CurrentLeadersTest {
   }
 
   private static Told fetch(
-      SimCluster cluster, int broker, Uuid topicId, int leaderEpoch, int version) {
+      ClusterDriver cluster, int broker, Uuid topicId, int leaderEpoch, int version) {
     FetchRequestData data =
         new FetchRequestData().setMaxBytes(1 << 20).setMaxWaitMs(0).setSessionEpoch(-1);
     data.topics()
@@ -80,7 +79,7 @@ class CurrentLeadersTest {
 
   @Test
   void aProducerAtAFollowerIsToldTheLeaderAndWhereItIs() throws IOException {
-    SimCluster cluster = new SimCluster(1, 3);
+    ClusterDriver cluster = new ClusterDriver(1, 3);
     cluster.create("t", ALL);
     cluster.await(() -> cluster.follows(2, "t", 1));
     int epoch = cluster.state("t").leaderEpoch;
@@ -96,7 +95,7 @@ class CurrentLeadersTest {
 
   @Test
   void aConsumerWithAnOldEpochIsToldTheNewOne() throws IOException {
-    SimCluster cluster = new SimCluster(3, 3);
+    ClusterDriver cluster = new ClusterDriver(3, 3);
     cluster.create("t", ALL);
     cluster.await(() -> cluster.follows(2, "t", 1));
     Uuid topicId = cluster.topicId("t");

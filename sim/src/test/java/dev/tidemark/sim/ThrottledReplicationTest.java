@@ -1,8 +1,7 @@
-package dev.tidemark.replication;
+package dev.tidemark.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.node.SimCluster;
 import java.io.IOException;
 import java.util.List;
 import org.apache.kafka.common.config.ConfigResource;
@@ -19,8 +18,8 @@ class ThrottledReplicationTest {
 
   private static final String VALUE = "x".repeat(80_000);
 
-  private static SimCluster withRecords(long seed) throws IOException {
-    SimCluster cluster = new SimCluster(seed, 3);
+  private static ClusterDriver withRecords(long seed) throws IOException {
+    ClusterDriver cluster = new ClusterDriver(seed, 3);
     cluster.create("t", List.of(1), "min.insync.replicas", "1");
     for (int i = 0; i < RECORDS; i++) {
       assertThat(cluster.produceAll(1, "t", VALUE)).isEqualTo(Errors.NONE);
@@ -28,18 +27,18 @@ class ThrottledReplicationTest {
     return cluster;
   }
 
-  private static void rate(SimCluster cluster, String side, @Nullable String bytesPerSecond) {
+  private static void rate(ClusterDriver cluster, String side, @Nullable String bytesPerSecond) {
     String key = side + ".replication.throttled.rate";
     assertThat(cluster.configure(ConfigResource.Type.BROKER, "", key, bytesPerSecond))
         .isEqualTo(Errors.NONE);
   }
 
-  private static void replicas(SimCluster cluster, String side, @Nullable String list) {
+  private static void replicas(ClusterDriver cluster, String side, @Nullable String list) {
     String key = side + ".replication.throttled.replicas";
     assertThat(cluster.configure(ConfigResource.Type.TOPIC, "t", key, list)).isEqualTo(Errors.NONE);
   }
 
-  private static void awaitCaughtUp(SimCluster cluster) {
+  private static void awaitCaughtUp(ClusterDriver cluster) {
     cluster.await(() -> cluster.isr("t").containsAll(List.of(1, 2)));
     assertThat(cluster.endOffset(2, "t")).isEqualTo(RECORDS);
   }
@@ -48,7 +47,7 @@ class ThrottledReplicationTest {
   @ParameterizedTest
   @CsvSource({"leader, *", "leader, 0:1", "follower, *", "follower, 0:2"})
   void aMoveTakesAsLongAsTheRateMakesIt(String side, String list) throws IOException {
-    SimCluster cluster = withRecords(1);
+    ClusterDriver cluster = withRecords(1);
     rate(cluster, side, "200000");
     replicas(cluster, side, list);
     cluster.reassign("t", List.of(1, 2));
@@ -62,7 +61,7 @@ class ThrottledReplicationTest {
   @ParameterizedTest
   @CsvSource({"leader, 0:2", "leader, 1:1", "follower, 0:1", "follower, 1:2"})
   void whatIsNotListedMovesAtOnce(String side, String list) throws IOException {
-    SimCluster cluster = withRecords(2);
+    ClusterDriver cluster = withRecords(2);
     rate(cluster, side, "1000");
     replicas(cluster, side, list);
     cluster.reassign("t", List.of(1, 2));
@@ -73,7 +72,7 @@ class ThrottledReplicationTest {
   @ParameterizedTest
   @CsvSource({"leader", "follower"})
   void aThrottleThatIsLiftedHoldsNobodyBack(String side) throws IOException {
-    SimCluster cluster = withRecords(3);
+    ClusterDriver cluster = withRecords(3);
     rate(cluster, side, "1000");
     replicas(cluster, side, "*");
     cluster.reassign("t", List.of(1, 2));
@@ -87,7 +86,7 @@ class ThrottledReplicationTest {
   @ParameterizedTest
   @CsvSource({"leader", "follower"})
   void aTopicThatIsThrottledNoMoreGoesOn(String side) throws IOException {
-    SimCluster cluster = withRecords(4);
+    ClusterDriver cluster = withRecords(4);
     rate(cluster, side, "1000");
     replicas(cluster, side, "*");
     cluster.reassign("t", List.of(1, 2));
@@ -101,7 +100,7 @@ class ThrottledReplicationTest {
   @ParameterizedTest
   @CsvSource({"leader", "follower"})
   void replicasInSyncAreNotThrottled(String side) throws IOException {
-    SimCluster cluster = new SimCluster(5, 2);
+    ClusterDriver cluster = new ClusterDriver(5, 2);
     cluster.create("t", List.of(1, 2), "min.insync.replicas", "2");
     rate(cluster, side, "1000");
     replicas(cluster, side, "*");
@@ -114,7 +113,7 @@ class ThrottledReplicationTest {
 
   @Test
   void whoStartsKnowsItsThrottleBeforeItFetches() throws IOException {
-    SimCluster cluster = withRecords(6);
+    ClusterDriver cluster = withRecords(6);
     rate(cluster, "follower", "1000");
     replicas(cluster, "follower", "0:2");
     cluster.broker(2).kill();

@@ -1,8 +1,7 @@
-package dev.tidemark.replication;
+package dev.tidemark.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.node.SimCluster;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +16,7 @@ class ReplicatedBrokersTest {
 
   @Test
   void recordsThatAllHaveAreAcknowledgedAndReadable() throws IOException {
-    SimCluster cluster = new SimCluster(1, 3);
+    ClusterDriver cluster = new ClusterDriver(1, 3);
     cluster.create("t", ALL, "min.insync.replicas", "2");
     assertThat(cluster.produceAll(1, "t", "a", "b")).isEqualTo(Errors.NONE);
     assertThat(cluster.endOffset(2, "t")).isEqualTo(2);
@@ -29,7 +28,7 @@ class ReplicatedBrokersTest {
 
   @Test
   void whatWasAcknowledgedSurvivesTheLeaderAndItRejoinsByTruncating() throws IOException {
-    SimCluster cluster = new SimCluster(2, 3);
+    ClusterDriver cluster = new ClusterDriver(2, 3);
     cluster.create("t", ALL, "min.insync.replicas", "2");
     assertThat(cluster.produceAll(1, "t", "a", "b")).isEqualTo(Errors.NONE);
     cluster.cut(1, 2);
@@ -50,16 +49,16 @@ class ReplicatedBrokersTest {
 
   @Test
   void tooFewInSyncReplicasRefuseAcksAllAndReturnWhenTheyAreBack() throws IOException {
-    SimCluster cluster = new SimCluster(3, 3);
+    ClusterDriver cluster = new ClusterDriver(3, 3);
     cluster.create("t", ALL, "min.insync.replicas", "3");
     assertThat(cluster.produceAll(1, "t", "a")).isEqualTo(Errors.NONE);
-    cluster.broker(3).freeze();
+    cluster.broker(3).machine().freeze();
     var waiting = cluster.produce(1, "t", -1, 50_000, "b");
     assertThat(cluster.answer(waiting)).isEqualTo(Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
     assertThat(cluster.isr("t")).containsExactly(1, 2);
     assertThat(cluster.produceAll(1, "t", "c")).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
     assertThat(cluster.read(1, "t")).containsExactly("a");
-    cluster.broker(3).wake();
+    cluster.broker(3).machine().wake();
     cluster.await(() -> cluster.isr("t").size() == 3);
     cluster.await(() -> cluster.highWatermark(1, "t") == 2);
     assertThat(cluster.produceAll(1, "t", "d")).isEqualTo(Errors.NONE);
@@ -69,13 +68,13 @@ class ReplicatedBrokersTest {
   @Test
   void theFirstBatchOfAProducerIsNotOvertakenWhenInSyncReplicasWereTooFewForItOnly()
       throws IOException {
-    SimCluster cluster = new SimCluster(17, 3);
+    ClusterDriver cluster = new ClusterDriver(17, 3);
     cluster.create("t", ALL, "min.insync.replicas", "3");
-    cluster.broker(3).freeze();
+    cluster.broker(3).machine().freeze();
     var waiting = cluster.produce(1, "t", -1, 50_000, "a"); // the ISR shrinks for it
     assertThat(cluster.answer(waiting)).isEqualTo(Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
     assertThat(cluster.produceNext(1, "t", 0, "b")).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
-    cluster.broker(3).wake();
+    cluster.broker(3).machine().wake();
     cluster.await(() -> cluster.isr("t").size() == 3);
     cluster.await(() -> cluster.highWatermark(1, "t") == 1);
     assertThat(cluster.produceNext(1, "t", 1, "c")).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
@@ -86,15 +85,15 @@ class ReplicatedBrokersTest {
 
   @Test
   void aLeaderWhoseDiskIsFullHandsOverAtOnceAndFollowsOnceThereIsRoom() throws IOException {
-    SimCluster cluster = new SimCluster(11, 3);
+    ClusterDriver cluster = new ClusterDriver(11, 3);
     cluster.create("t", ALL, "min.insync.replicas", "2");
     assertThat(cluster.produceAll(1, "t", "a")).isEqualTo(Errors.NONE);
-    cluster.broker(1).faults().capacityBytes(0);
+    cluster.faults(1).capacityBytes(0);
     assertThat(cluster.produceAll(1, "t", "b")).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
     cluster.await(() -> cluster.leads(2, "t"));
     assertThat(cluster.produceAll(2, "t", "b")).isEqualTo(Errors.NONE);
     assertThat(cluster.isr("t")).containsExactly(2, 3);
-    cluster.broker(1).faults().capacityBytes(Long.MAX_VALUE);
+    cluster.faults(1).capacityBytes(Long.MAX_VALUE);
     cluster.await(() -> cluster.isr("t").size() == 3);
     cluster.await(() -> cluster.highWatermark(1, "t") == 2);
     assertThat(cluster.read(1, "t")).containsExactly("a", "b");
@@ -103,24 +102,26 @@ class ReplicatedBrokersTest {
   /** As the balancer does: the preferred replica is in sync until it has lagged for a while. */
   @Test
   void aReplicaWhoseDiskIsFullWithdrawsAsLeaderAndAsFollower() throws IOException {
-    SimCluster cluster = new SimCluster(12, 3);
+    ClusterDriver cluster = new ClusterDriver(12, 3);
     cluster.create("t", ALL, "min.insync.replicas", "2");
     for (int time = 0; time < 2; time++) {
       cluster.await(() -> cluster.leads(1, "t"));
-      cluster.broker(1).faults().capacityBytes(0);
+      cluster.faults(1).capacityBytes(0);
       assertThat(cluster.produceAll(1, "t", "refused")).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
       cluster.await(() -> cluster.leads(2, "t"));
-      cluster.broker(1).faults().capacityBytes(Long.MAX_VALUE);
+      cluster.faults(1).capacityBytes(Long.MAX_VALUE);
       cluster.await(() -> cluster.isr("t").size() == 3);
 
-      cluster.broker(1).faults().capacityBytes(0);
+      // A withdrawal names the partition epoch, and a full disk stops the metadata log too.
+      cluster.awaitMetadata(1);
+      cluster.faults(1).capacityBytes(0);
       var written = cluster.produce(2, "t", 1, 1_000, "a");
       assertThat(cluster.answer(written)).isEqualTo(Errors.NONE);
       cluster.runForMs(200);
       assertThat(cluster.isr("t")).doesNotContain(1);
       cluster.await(() -> cluster.leads(2, "t"));
       assertThat(cluster.produceAll(2, "t", "b")).isEqualTo(Errors.NONE);
-      cluster.broker(1).faults().capacityBytes(Long.MAX_VALUE);
+      cluster.faults(1).capacityBytes(Long.MAX_VALUE);
       cluster.await(() -> cluster.isr("t").size() == 3);
       cluster.elect("t");
     }
@@ -128,9 +129,9 @@ class ReplicatedBrokersTest {
 
   @Test
   void aProduceThatNobodyAcknowledgesInTimeIsToldSo() throws IOException {
-    SimCluster cluster = new SimCluster(4, 2);
+    ClusterDriver cluster = new ClusterDriver(4, 2);
     cluster.create("t", List.of(1, 2), "min.insync.replicas", "1");
-    cluster.broker(2).freeze();
+    cluster.broker(2).machine().freeze();
     var sent = cluster.produce(1, "t", -1, 100, "a");
     assertThat(cluster.answer(sent)).isEqualTo(Errors.REQUEST_TIMED_OUT);
     cluster.await(() -> cluster.isr("t").size() == 1);
@@ -139,12 +140,12 @@ class ReplicatedBrokersTest {
 
   @Test
   void consumersReadFromAFollowerUpToItsHighWatermark() throws IOException {
-    SimCluster cluster = new SimCluster(5, 2);
+    ClusterDriver cluster = new ClusterDriver(5, 2);
     cluster.create("t", List.of(1, 2));
     assertThat(cluster.produceAll(1, "t", "a", "b")).isEqualTo(Errors.NONE);
     cluster.await(() -> cluster.highWatermark(2, "t") == 2);
     assertThat(cluster.read(2, "t")).containsExactly("a", "b");
-    var beyond = (SimCluster.Fetched) cluster.answer(cluster.fetch(2, "t", 9, 0, ""));
+    var beyond = (ClusterDriver.Fetched) cluster.answer(cluster.fetch(2, "t", 9, 0, ""));
     assertThat(beyond.error()).isEqualTo(Errors.OFFSET_NOT_AVAILABLE);
     var waits = cluster.fetch(2, "t", 2, 10_000, "");
     cluster.runForMs(50);
@@ -152,13 +153,13 @@ class ReplicatedBrokersTest {
     assertThat(cluster.produceAll(1, "t", "c")).isEqualTo(Errors.NONE);
     cluster.runForMs(200);
     assertThat(waits.isAnswered()).as("long before its time is over").isTrue();
-    var found = (SimCluster.Fetched) cluster.answer(waits);
+    var found = (ClusterDriver.Fetched) cluster.answer(waits);
     assertThat(found.values()).containsExactly("c");
   }
 
   @Test
   void onlyTheLeaderTakesRecordsAndTellsOffsets() throws IOException {
-    SimCluster cluster = new SimCluster(6, 3);
+    ClusterDriver cluster = new ClusterDriver(6, 3);
     cluster.create("t", List.of(1, 2));
     assertThat(cluster.produceAll(2, "t", "a")).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
     assertThat(cluster.produceAll(3, "t", "a")).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
@@ -168,8 +169,8 @@ class ReplicatedBrokersTest {
     assertThat(cluster.offset(1, "t", ListOffsetsRequest.LATEST_TIMESTAMP)).isEqualTo(0L);
   }
 
-  private static SimCluster thatKnowsRacks(long seed) throws IOException {
-    return new SimCluster(
+  private static ClusterDriver thatKnowsRacks(long seed) throws IOException {
+    return new ClusterDriver(
         seed,
         3,
         Map.of(
@@ -178,40 +179,40 @@ class ReplicatedBrokersTest {
 
   @Test
   void consumersAreSentToAReplicaInTheirRack() throws IOException {
-    SimCluster cluster = thatKnowsRacks(7);
+    ClusterDriver cluster = thatKnowsRacks(7);
     cluster.create("t", ALL);
     assertThat(cluster.produceAll(1, "t", "a")).isEqualTo(Errors.NONE);
-    var sent = (SimCluster.Fetched) cluster.answer(cluster.fetch(1, "t", 0, 0, "rack-3"));
+    var sent = (ClusterDriver.Fetched) cluster.answer(cluster.fetch(1, "t", 0, 0, "rack-3"));
     assertThat(sent.preferredReplica()).isEqualTo(3);
     assertThat(sent.values()).isEmpty();
-    var here = (SimCluster.Fetched) cluster.answer(cluster.fetch(1, "t", 0, 0, "rack-1"));
+    var here = (ClusterDriver.Fetched) cluster.answer(cluster.fetch(1, "t", 0, 0, "rack-1"));
     assertThat(here.preferredReplica()).isEqualTo(-1);
     assertThat(here.values()).containsExactly("a");
-    var nowhere = (SimCluster.Fetched) cluster.answer(cluster.fetch(1, "t", 0, 0, "elsewhere"));
+    var nowhere = (ClusterDriver.Fetched) cluster.answer(cluster.fetch(1, "t", 0, 0, "elsewhere"));
     assertThat(nowhere.values()).containsExactly("a");
   }
 
   @Test
   void aConsumerAtTheEndIsSentElsewhereAtOnce() throws IOException {
     // KAFKA-13767
-    SimCluster cluster = thatKnowsRacks(13);
+    ClusterDriver cluster = thatKnowsRacks(13);
     cluster.create("t", ALL);
     assertThat(cluster.produceAll(1, "t", "a")).isEqualTo(Errors.NONE);
     var sent = cluster.fetch(1, "t", 1, 10_000, "rack-3");
     cluster.runForMs(50);
     assertThat(sent.isAnswered()).isTrue();
-    var answer = (SimCluster.Fetched) cluster.answer(sent);
+    var answer = (ClusterDriver.Fetched) cluster.answer(sent);
     assertThat(answer.preferredReplica()).isEqualTo(3);
   }
 
   @Test
   void onlyTheLeaderSendsConsumersElsewhereAndOnlyToWhoIsInSync() throws IOException {
     // KAFKA-14372, KAFKA-13778
-    SimCluster cluster = thatKnowsRacks(14);
+    ClusterDriver cluster = thatKnowsRacks(14);
     cluster.create("t", ALL, "min.insync.replicas", "1");
     assertThat(cluster.produceAll(1, "t", "a")).isEqualTo(Errors.NONE);
     cluster.await(() -> cluster.highWatermark(2, "t") == 1);
-    var follower = (SimCluster.Fetched) cluster.answer(cluster.fetch(2, "t", 0, 0, "rack-3"));
+    var follower = (ClusterDriver.Fetched) cluster.answer(cluster.fetch(2, "t", 0, 0, "rack-3"));
     assertThat(follower.preferredReplica()).isEqualTo(-1);
     assertThat(follower.values()).containsExactly("a");
 
@@ -220,14 +221,14 @@ class ReplicatedBrokersTest {
     cluster.await(() -> cluster.isr("t").equals(List.of(1, 2)));
     assertThat(cluster.answer(sent)).isEqualTo(Errors.NONE);
     assertThat(cluster.isUnfenced(3)).isTrue();
-    var leader = (SimCluster.Fetched) cluster.answer(cluster.fetch(1, "t", 0, 0, "rack-3"));
+    var leader = (ClusterDriver.Fetched) cluster.answer(cluster.fetch(1, "t", 0, 0, "rack-3"));
     assertThat(leader.preferredReplica()).as("3 has offset 0, and lags").isEqualTo(-1);
     assertThat(leader.values()).containsExactly("a", "b");
   }
 
   @Test
   void aSlowFollowerLeavesTheIsrAndComesBack() throws IOException {
-    SimCluster cluster = new SimCluster(8, 3);
+    ClusterDriver cluster = new ClusterDriver(8, 3);
     cluster.create("t", ALL, "min.insync.replicas", "1");
     cluster.cut(1, 3);
     var sent = cluster.produce(1, "t", -1, 50_000, "a");
@@ -242,17 +243,17 @@ class ReplicatedBrokersTest {
   /** KIP-207. */
   @Test
   void aNewLeaderTellsNoEndUntilItKnowsAllThatWasCommitted() throws IOException {
-    SimCluster cluster = new SimCluster(10, 3);
+    ClusterDriver cluster = new ClusterDriver(10, 3);
     cluster.create("t", ALL, "min.insync.replicas", "2");
     assertThat(cluster.produceAll(1, "t", "a")).isEqualTo(Errors.NONE);
     assertThat(cluster.highWatermark(2, "t")).isZero();
-    cluster.broker(3).freeze();
+    cluster.broker(3).machine().freeze();
     cluster.broker(1).kill();
     cluster.await(() -> cluster.leads(2, "t"));
     assertThat(cluster.offset(2, "t", ListOffsetsRequest.LATEST_TIMESTAMP))
         .isEqualTo(Errors.OFFSET_NOT_AVAILABLE);
     assertThat(cluster.offset(2, "t", ListOffsetsRequest.EARLIEST_TIMESTAMP)).isEqualTo(0L);
-    cluster.broker(3).wake();
+    cluster.broker(3).machine().wake();
     cluster.await(() -> cluster.highWatermark(2, "t") == 1);
     assertThat(cluster.offset(2, "t", ListOffsetsRequest.LATEST_TIMESTAMP)).isEqualTo(1L);
   }
@@ -261,7 +262,7 @@ class ReplicatedBrokersTest {
   void theSameSeedGivesTheSameTrace() throws IOException {
     List<Long> hashes = new ArrayList<>();
     for (int i = 0; i < 2; i++) {
-      SimCluster cluster = new SimCluster(9, 3);
+      ClusterDriver cluster = new ClusterDriver(9, 3);
       cluster.create("t", ALL, "min.insync.replicas", "2");
       assertThat(cluster.produceAll(1, "t", "a")).isEqualTo(Errors.NONE);
       cluster.broker(1).kill();

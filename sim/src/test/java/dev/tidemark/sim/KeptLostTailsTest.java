@@ -1,12 +1,11 @@
-package dev.tidemark.partition;
+package dev.tidemark.sim;
 
-import static dev.tidemark.partition.LostTailLifeTest.afterAFailover;
-import static dev.tidemark.partition.LostTailLifeTest.change;
-import static dev.tidemark.partition.LostTailLifeTest.list;
-import static dev.tidemark.partition.LostTailLifeTest.read;
+import static dev.tidemark.sim.LostTailLifeTest.afterAFailover;
+import static dev.tidemark.sim.LostTailLifeTest.change;
+import static dev.tidemark.sim.LostTailLifeTest.list;
+import static dev.tidemark.sim.LostTailLifeTest.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.node.SimCluster;
 import dev.tidemark.replica.LostTailEntry;
 import java.io.IOException;
 import java.util.List;
@@ -20,26 +19,28 @@ class KeptLostTailsTest {
   private static final long FILES_DELETED_MS = 70_000;
 
   /** Broker 1 has cut off two records. */
-  private static SimCluster withALostTailAtBrokerOne(long seed) throws IOException {
-    SimCluster cluster = afterAFailover(seed);
+  private static ClusterDriver withALostTailAtBrokerOne(long seed) throws IOException {
+    ClusterDriver cluster = afterAFailover(seed);
     cluster.broker(1).start();
     cluster.await(() -> cluster.isr("t").size() == 2);
     assertThat(list(cluster, 1)).hasSize(1);
     return cluster;
   }
 
-  private static void moveAwayFromBrokerOne(SimCluster cluster) {
+  private static void moveAwayFromBrokerOne(ClusterDriver cluster) {
     cluster.reassign("t", List.of(2, 3));
-    cluster.await(() -> cluster.broker(1).role("t", 0) == null);
+    cluster.await(() -> cluster.role(1, "t") == null);
   }
 
-  private static List<String> foldersOfOne(SimCluster cluster) throws IOException {
-    return cluster.broker(1).folders().stream().filter(name -> name.startsWith("t-0")).toList();
+  private static List<String> foldersOfOne(ClusterDriver cluster) throws IOException {
+    return cluster.broker(1).folder().list().stream()
+        .filter(name -> name.startsWith("t-0"))
+        .toList();
   }
 
   @Test
   void aReassignedReplicaLeavesItsLostTailBehind() throws IOException {
-    SimCluster cluster = withALostTailAtBrokerOne(1);
+    ClusterDriver cluster = withALostTailAtBrokerOne(1);
     List<LostTailEntry> before = list(cluster, 1);
     moveAwayFromBrokerOne(cluster);
     assertThat(list(cluster, 1)).as("at once").isEqualTo(before);
@@ -61,7 +62,7 @@ class KeptLostTailsTest {
 
   @Test
   void ofAReplicaWithoutALostTailNothingStays() throws IOException {
-    SimCluster cluster = withALostTailAtBrokerOne(2);
+    ClusterDriver cluster = withALostTailAtBrokerOne(2);
     String place = "t 0 " + list(cluster, 1).get(0).name();
     assertThat(change(cluster, 1, "drop " + place).done()).isTrue();
     moveAwayFromBrokerOne(cluster);
@@ -71,7 +72,7 @@ class KeptLostTailsTest {
 
   @Test
   void itGoesWithItsTopic() throws IOException {
-    SimCluster cluster = withALostTailAtBrokerOne(3);
+    ClusterDriver cluster = withALostTailAtBrokerOne(3);
     moveAwayFromBrokerOne(cluster);
     cluster.delete("t");
     cluster.runForMs(FILES_DELETED_MS);
@@ -81,7 +82,7 @@ class KeptLostTailsTest {
 
   @Test
   void whereTheBrokerWasDownWhenItsReplicaWasMovedTheLostTailIsListedToo() throws IOException {
-    SimCluster cluster = withALostTailAtBrokerOne(4);
+    ClusterDriver cluster = withALostTailAtBrokerOne(4);
     List<LostTailEntry> before = list(cluster, 1);
     cluster.broker(1).kill();
     cluster.reassign("t", List.of(2, 3));
@@ -93,7 +94,7 @@ class KeptLostTailsTest {
 
   @Test
   void aListThatCannotBeReadIsToldBesideTheOthers() throws IOException {
-    SimCluster cluster = withALostTailAtBrokerOne(5);
+    ClusterDriver cluster = withALostTailAtBrokerOne(5);
     cluster.broker(1).folder().directory("t-0").writeAtomically("lost-tails", new byte[] {1, 2});
     assertThat(read(cluster, 1, "list").text().lines()).hasSize(2).first().isEqualTo("0");
     assertThat(read(cluster, 1, "list").text().lines().skip(1))
@@ -105,7 +106,7 @@ class KeptLostTailsTest {
 
   @Test
   void aLongTailOnASlowDiskHoldsUpNoOtherPartition() throws IOException {
-    SimCluster cluster = new SimCluster(6, 3);
+    ClusterDriver cluster = new ClusterDriver(6, 3);
     cluster.create("t", List.of(1, 2), "min.insync.replicas", "1");
     cluster.create("alone", List.of(1), "min.insync.replicas", "1");
     cluster.cut(1, 2);

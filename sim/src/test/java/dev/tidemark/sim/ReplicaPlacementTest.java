@@ -1,20 +1,12 @@
-package dev.tidemark.partition;
+package dev.tidemark.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.controller.MetadataFeed;
-import dev.tidemark.metadata.MetadataView;
-import dev.tidemark.node.SimCluster;
 import dev.tidemark.virtual.DiskFaults.Change;
 import java.io.IOException;
 import java.util.List;
-import java.util.Objects;
-import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.metadata.RemoveTopicRecord;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.image.MetadataDelta;
-import org.apache.kafka.image.MetadataImage;
-import org.apache.kafka.image.MetadataProvenance;
 import org.junit.jupiter.api.Test;
 
 /** Replicas come to brokers, leave them, and fail on them. */
@@ -23,28 +15,27 @@ class ReplicaPlacementTest {
 
   @Test
   void aPartitionMovesToOtherBrokersWithAllItHoldsAndLeavesNothingBehind() throws IOException {
-    SimCluster cluster = new SimCluster(1, 3);
+    ClusterDriver cluster = new ClusterDriver(1, 3);
     cluster.create("t", List.of(1, 2), "file.delete.delay.ms", "100");
     assertThat(cluster.produceAll(1, "t", "a", "b")).isEqualTo(Errors.NONE);
     cluster.reassign("t", List.of(2, 3));
     cluster.await(() -> cluster.isr("t").equals(List.of(2, 3)) && cluster.leads(2, "t"));
     assertThat(cluster.produceAll(2, "t", "c")).isEqualTo(Errors.NONE);
-    cluster.await(() -> cluster.broker(1).role("t", 0) == null);
-    assertThat(cluster.broker(1).hasFolder("t")).isFalse();
+    cluster.await(() -> cluster.role(1, "t") == null);
+    assertThat(cluster.hasDirectory(1, "t")).isFalse();
     cluster.await(() -> cluster.highWatermark(3, "t") == 3);
     assertThat(cluster.read(3, "t")).containsExactly("a", "b", "c");
   }
 
   @Test
   void aDeletedTopicLeavesAllItsBrokers() throws IOException {
-    SimCluster cluster = new SimCluster(2, 2);
+    ClusterDriver cluster = new ClusterDriver(2, 2);
     cluster.create("t", List.of(1, 2));
     assertThat(cluster.produceAll(1, "t", "a")).isEqualTo(Errors.NONE);
     cluster.delete("t");
-    cluster.await(
-        () -> cluster.broker(1).role("t", 0) == null && cluster.broker(2).role("t", 0) == null);
-    assertThat(cluster.broker(1).hasFolder("t")).isFalse();
-    assertThat(cluster.broker(2).hasFolder("t")).isFalse();
+    cluster.await(() -> cluster.role(1, "t") == null && cluster.role(2, "t") == null);
+    assertThat(cluster.hasDirectory(1, "t")).isFalse();
+    assertThat(cluster.hasDirectory(2, "t")).isFalse();
     cluster.create("t", List.of(2, 1));
     assertThat(cluster.produceAll(2, "t", "b")).isEqualTo(Errors.NONE);
     assertThat(cluster.read(2, "t")).containsExactly("b");
@@ -52,12 +43,12 @@ class ReplicaPlacementTest {
 
   @Test
   void aFollowerWhoseDiskFailedForAMomentCatchesUpAgain() throws IOException {
-    SimCluster cluster = new SimCluster(3, 3);
+    ClusterDriver cluster = new ClusterDriver(3, 3);
     cluster.create("t", ALL, "min.insync.replicas", "2");
     assertThat(cluster.produceAll(1, "t", "a")).isEqualTo(Errors.NONE);
-    cluster.broker(3).faults().failNext(Change.WRITE, 0);
+    cluster.faults(3).failNext(Change.WRITE, 0);
     assertThat(cluster.produceAll(1, "t", "b")).isIn(Errors.NONE, Errors.REQUEST_TIMED_OUT);
-    cluster.await(() -> cluster.broker(3).role("t", 0) != null && cluster.endOffset(3, "t") == 2);
+    cluster.await(() -> cluster.role(3, "t") != null && cluster.endOffset(3, "t") == 2);
     cluster.await(() -> cluster.isr("t").size() == 3);
     assertThat(cluster.read(3, "t")).contains("a");
     assertThat(cluster.state("t").leader).isEqualTo(1);
@@ -65,10 +56,10 @@ class ReplicaPlacementTest {
 
   @Test
   void aLeaderWhoseLogFailedHandsOverAndComesBackAsAFollower() throws IOException {
-    SimCluster cluster = new SimCluster(4, 3);
+    ClusterDriver cluster = new ClusterDriver(4, 3);
     cluster.create("t", ALL, "min.insync.replicas", "2");
     assertThat(cluster.produceAll(1, "t", "a")).isEqualTo(Errors.NONE);
-    cluster.broker(1).faults().failNext(Change.WRITE, 0);
+    cluster.faults(1).failNext(Change.WRITE, 0);
     assertThat(cluster.produceAll(1, "t", "b")).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
     cluster.await(() -> cluster.leads(2, "t"));
     assertThat(cluster.produceAll(2, "t", "c")).isEqualTo(Errors.NONE);
@@ -79,7 +70,7 @@ class ReplicaPlacementTest {
 
   @Test
   void aBrokerThatStartsWhileItsPartitionsChangeTakesInWhatItMissed() throws IOException {
-    SimCluster cluster = new SimCluster(5, 3);
+    ClusterDriver cluster = new ClusterDriver(5, 3);
     cluster.create("t", ALL, "min.insync.replicas", "1");
     assertThat(cluster.produceAll(1, "t", "a")).isEqualTo(Errors.NONE);
     cluster.broker(3).kill();
@@ -88,8 +79,8 @@ class ReplicaPlacementTest {
     cluster.create("t", List.of(1, 2));
     cluster.broker(3).start();
     cluster.await(() -> cluster.isUnfenced(3));
-    assertThat(cluster.broker(3).role("t", 0)).isNull();
-    assertThat(cluster.broker(3).hasFolder("t")).isFalse();
+    assertThat(cluster.role(3, "t")).isNull();
+    assertThat(cluster.hasDirectory(3, "t")).isFalse();
     assertThat(cluster.produceAll(1, "t", "b")).isEqualTo(Errors.NONE);
   }
 
@@ -98,7 +89,7 @@ class ReplicaPlacementTest {
    */
   @Test
   void aReplicaThatMovedAwayWhileItsBrokerWasDownIsSetAside() throws IOException {
-    SimCluster cluster = new SimCluster(8, 3);
+    ClusterDriver cluster = new ClusterDriver(8, 3);
     cluster.create("t", List.of(1, 2), "min.insync.replicas", "1");
     assertThat(cluster.produceAll(1, "t", "a", "b")).isEqualTo(Errors.NONE);
     cluster.broker(1).kill();
@@ -107,8 +98,8 @@ class ReplicaPlacementTest {
     cluster.await(() -> cluster.isr("t").equals(List.of(2, 3)));
     cluster.broker(1).start();
     cluster.await(() -> cluster.isUnfenced(1));
-    assertThat(cluster.broker(1).role("t", 0)).isNull();
-    assertThat(cluster.broker(1).folders())
+    assertThat(cluster.role(1, "t")).isNull();
+    assertThat(cluster.broker(1).folder().list())
         .noneMatch("t-0"::equals)
         .anyMatch(name -> name.startsWith("t-0.") && name.endsWith("-stray"));
     cluster.reassign("t", List.of(1, 2));
@@ -120,22 +111,22 @@ class ReplicaPlacementTest {
 
   @Test
   void aReplicaMayComeBackToABrokerThatWasKilledSoonAfterItHadLeft() throws IOException {
-    SimCluster cluster = new SimCluster(9, 3);
+    ClusterDriver cluster = new ClusterDriver(9, 3);
     cluster.create("t", List.of(1, 2), "min.insync.replicas", "1");
     assertThat(cluster.produceAll(1, "t", "a")).isEqualTo(Errors.NONE);
-    cluster.runForMs(SimCluster.REPLICATION.checkpointIntervalMs() + 1_000);
+    cluster.runForMs(ClusterDriver.CHECKPOINT_INTERVAL_MS + 1_000);
     cluster.reassign("t", List.of(2, 3));
-    cluster.await(() -> cluster.broker(1).role("t", 0) == null && !cluster.leads(1, "t"));
+    cluster.await(() -> cluster.role(1, "t") == null && !cluster.leads(1, "t"));
     cluster.broker(1).kill();
     comesBack(cluster);
   }
 
   @Test
   void aReplicaMayComeBackToABrokerThatWasKilledSoonAfterItSetItAside() throws IOException {
-    SimCluster cluster = new SimCluster(10, 3);
+    ClusterDriver cluster = new ClusterDriver(10, 3);
     cluster.create("t", List.of(1, 2), "min.insync.replicas", "1");
     assertThat(cluster.produceAll(1, "t", "a")).isEqualTo(Errors.NONE);
-    cluster.runForMs(SimCluster.REPLICATION.checkpointIntervalMs() + 1_000);
+    cluster.runForMs(ClusterDriver.CHECKPOINT_INTERVAL_MS + 1_000);
     cluster.broker(1).kill();
     cluster.await(() -> cluster.leads(2, "t"));
     cluster.reassign("t", List.of(2, 3));
@@ -146,7 +137,7 @@ class ReplicaPlacementTest {
     comesBack(cluster);
   }
 
-  private static void comesBack(SimCluster cluster) throws IOException {
+  private static void comesBack(ClusterDriver cluster) throws IOException {
     cluster.reassign("t", List.of(1, 2, 3));
     cluster.broker(1).start();
     cluster.await(() -> cluster.isr("t").contains(1));
@@ -156,39 +147,32 @@ class ReplicaPlacementTest {
   /** The metadata go on while a starting broker opens its logs. */
   @Test
   void aBrokerThatOpensItsLogsMissesNothingOfTheMetadata() throws IOException {
-    SimCluster cluster = new SimCluster(7, 2);
+    ClusterDriver cluster = new ClusterDriver(7, 2);
     cluster.create("t", List.of(1, 2), "min.insync.replicas", "1");
     assertThat(cluster.produceAll(1, "t", "a")).isEqualTo(Errors.NONE);
     cluster.broker(2).kill();
-    cluster.broker(2).whileOpening(view -> removeFrom(view, "t"));
+    BooleanSupplier isOpening = cluster.delayNextAccess(2, "t", 2_000);
     cluster.broker(2).start();
+    cluster.await(isOpening);
+    cluster.delete("t");
+    cluster.await(() -> cluster.broker(2).insight().applied().topics().isEmpty());
+    assertThat(cluster.hasDirectory(2, "t")).as("its log is still being opened").isTrue();
     cluster.await(() -> cluster.broker(2).isReady());
-    assertThat(cluster.broker(2).role("t", 0)).isNull();
-    assertThat(cluster.broker(2).hasFolder("t")).isFalse();
-  }
-
-  private static void removeFrom(MetadataView view, String topic) {
-    MetadataImage before = view.image();
-    MetadataDelta delta = new MetadataDelta.Builder().setImage(before).build();
-    Uuid id = Objects.requireNonNull(before.topics().getTopic(topic)).id();
-    delta.replay(new RemoveTopicRecord().setTopicId(id));
-    MetadataProvenance next =
-        new MetadataProvenance(
-            before.offset() + 1, before.provenance().lastContainedEpoch(), 0, true);
-    MetadataFeed.publish(view, delta, delta.apply(next));
+    assertThat(cluster.role(2, "t")).isNull();
+    assertThat(cluster.hasDirectory(2, "t")).isFalse();
   }
 
   @Test
   void aHighWatermarkOutlivesTheProcess() throws IOException {
-    SimCluster cluster = new SimCluster(6, 2);
+    ClusterDriver cluster = new ClusterDriver(6, 2);
     cluster.create("t", List.of(1, 2), "min.insync.replicas", "1");
     assertThat(cluster.produceAll(1, "t", "a", "b")).isEqualTo(Errors.NONE);
     cluster.await(() -> cluster.highWatermark(2, "t") == 2);
-    cluster.runForMs(SimCluster.REPLICATION.checkpointIntervalMs() + 1_000);
+    cluster.runForMs(ClusterDriver.CHECKPOINT_INTERVAL_MS + 1_000);
     cluster.broker(1).kill();
     cluster.broker(2).kill();
     cluster.broker(2).start();
-    cluster.await(() -> cluster.broker(2).role("t", 0) != null);
+    cluster.await(() -> cluster.role(2, "t") != null);
     assertThat(cluster.highWatermark(2, "t")).isEqualTo(2);
   }
 }
