@@ -21,15 +21,12 @@ import dev.tidemark.membership.LedPartitionCalls;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.TopicConfigs;
-import dev.tidemark.metadata.TopicSettings;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionLeader;
-import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.replica.ReplicaContext;
 import dev.tidemark.replication.Replication;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,18 +36,15 @@ import org.apache.kafka.common.DirectoryId;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
-import org.apache.kafka.image.TopicDelta;
 import org.apache.kafka.image.TopicImage;
-import org.apache.kafka.image.TopicsImage;
-import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the logs in the data folders follow cluster metadata: opens those that are assigned to this
- * broker, creates new ones, deletes those of deleted topics, hands on changed settings. Owned by
- * the data shard; opening at the start and deleting run in the background.
+ * Opens the logs assigned to this broker and tracks the health of their log directories. Once they
+ * are open, passes metadata changes to {@link ReplicaUpdates}. Owned by the data shard; logs are
+ * opened in the background.
  */
 public final class HostedLogs implements MetadataListener {
   private static final Logger LOG = LoggerFactory.getLogger(HostedLogs.class);
@@ -71,6 +65,7 @@ public final class HostedLogs implements MetadataListener {
   private final NewLogs newLogs;
   private final DamagedReplicas damaged;
   private final ReplicaWithdrawals withdrawals;
+  private final ReplicaUpdates updates;
   private boolean open;
 
   public HostedLogs(
@@ -96,6 +91,10 @@ public final class HostedLogs implements MetadataListener {
     this.newLogs = new NewLogs(shard, this.folders, partitions, corrections, new Creation());
     this.withdrawals = new ReplicaWithdrawals(nodeId, shard.timers(), roles, epochs);
     this.damaged = new DamagedReplicas(shard.timers(), this, partitions, withdrawals);
+    ReplicaDeletion replicaDeletion =
+        new ReplicaDeletion(this, partitions, view, deletion, withdrawals, damaged, newLogs);
+    this.updates =
+        new ReplicaUpdates(partitions, topicConfigs, roles, withdrawals, replicaDeletion);
     FailedPartitions.Port port =
         new HostedRepair(this, shard.inApplicationTime().clock(), epochs, owner);
     for (LogDirectory folder : folders.all()) {
@@ -295,7 +294,7 @@ public final class HostedLogs implements MetadataListener {
     opener.openAll(
         () -> {
           open = true;
-          catchUp(image);
+          updates.catchUp(image, view.image());
           long tookMs = shard.clock().monotonicMs() - beganMs;
           LOG.info("Loaded {} logs in {}ms", assigned.size(), tookMs);
           corrections.tell();
@@ -438,159 +437,12 @@ public final class HostedLogs implements MetadataListener {
       return; // openAll takes the image as it is then
     }
     if (delta.topicsDelta() != null) {
-      TopicsImage before = delta.topicsDelta().image();
-      List<Uuid> deleted = delta.topicsDelta().deletedTopicIds().stream().sorted().toList();
-      deleted.forEach(id -> deleteTopic(id, before.getTopic(id)));
-      deleteLostTails(deleted);
-      delta.topicsDelta().changedTopics().values().stream()
-          .sorted(Comparator.comparing(TopicDelta::name))
-          .forEach(topic -> applyTopic(image, topic));
+      updates.applyTopics(image, delta.topicsDelta());
       newLogs.makeAwaited();
     }
-    applySettings(image, changed);
+    updates.applySettings(image, changed);
     if (delta.clusterDelta() != null && replication.hasOthers()) {
       partitions.forEachLeader(PartitionLeader::onBrokersChanged);
-    }
-  }
-
-  private void applyTopic(MetadataImage image, TopicDelta topic) {
-    new TreeMap<>(topic.partitionChanges())
-        .forEach(
-            (index, partition) ->
-                applyPartition(image, new LogId(topic.name(), index, topic.id()), partition));
-  }
-
-  /** Takes in what has become of the metadata since {@code before}, while logs were opened. */
-  private void catchUp(MetadataImage before) {
-    MetadataImage now = view.image();
-    if (now.provenance().equals(before.provenance())) {
-      return;
-    }
-    List<Uuid> deleted = new ArrayList<>();
-    for (TopicImage topic : new TreeMap<>(before.topics().topicsByName()).values()) {
-      if (now.topics().getTopic(topic.id()) == null) {
-        deleteTopic(topic.id(), topic);
-        deleted.add(topic.id());
-      }
-    }
-    deleteLostTails(deleted);
-    for (TopicImage topic : new TreeMap<>(now.topics().topicsByName()).values()) {
-      new TreeMap<>(topic.partitions())
-          .forEach(
-              (index, state) ->
-                  applyPartition(now, new LogId(topic.name(), index, topic.id()), state));
-    }
-    partitions.forEachReplica(replica -> applySettings(now, replica));
-  }
-
-  private void applyPartition(MetadataImage image, LogId id, PartitionRegistration state) {
-    if (!roles.isAssigned(state)) {
-      leave(id);
-      return;
-    }
-    withdrawals.onPartitionChanged(id);
-    if (partitions.isOffline(id)) {
-      return;
-    }
-    HostedReplica replica = partitions.replica(id.topicId(), id.partition());
-    if (replica != null) {
-      roles.apply(replica);
-    } else {
-      LogSettings settings = topicConfigs.of(image, id.topic()).log();
-      partitions.await(new AssignedLog(id, roles.directory(state), settings));
-    }
-  }
-
-  /** The partition has other replicas now: what is here of it goes, as when it is deleted. */
-  private void leave(LogId id) {
-    LogDirectory folder = folders.holding(id);
-    if (folder != null) {
-      folder.forget(id);
-    }
-    HostedReplica replica = partitions.remove(id);
-    if (replica != null) {
-      LOG.info("{} is no longer assigned to this broker; its log is deleted", id);
-      deletePartition(replica);
-    } else {
-      deleteOffline(id);
-    }
-  }
-
-  private void deleteTopic(Uuid topicId, @Nullable TopicImage before) {
-    HostedTopic topic = partitions.removeTopic(topicId);
-    if (topic != null) {
-      topic.hosted().forEach(this::deletePartition);
-    }
-    if (before != null) {
-      for (int index : new TreeMap<>(before.partitions()).keySet()) {
-        deleteOffline(new LogId(before.name(), index, topicId));
-      }
-    }
-  }
-
-  private void deleteLostTails(List<Uuid> topicIds) {
-    if (!topicIds.isEmpty()) {
-      onlineFolders().forEach(folder -> deletion.deleteLostTails(folder, topicIds));
-    }
-  }
-
-  /** A partition that could not be opened leaves its folder and its name as well. */
-  private void deleteOffline(LogId id) {
-    if (partitions.isOffline(id)) {
-      partitions.removeOffline(id);
-      damaged.forget(id);
-      forgetAndDelete(id, LogSettings.defaults().fileDeleteDelayMs());
-    }
-  }
-
-  private void deletePartition(HostedReplica partition) {
-    LogId id = partition.log().id();
-    partition.stop();
-    try {
-      partition.log().close(false);
-    } catch (IOException e) {
-      LOG.warn("The log of {} was not closed in order before its deletion", id, e);
-    }
-    forgetAndDelete(id, partition.log().settings().fileDeleteDelayMs());
-  }
-
-  /** Files in a folder that is not here are found as strays when it is back. */
-  private void forgetAndDelete(LogId id, long delayMs) {
-    withdrawals.forget(id);
-    LogDirectory folder = folders.holding(id);
-    if (folder != null) {
-      boolean later = moves.deferDeletion(id, home -> deleteLate(home, id, delayMs));
-      if (!later) {
-        failedIn(folder).forget(id, () -> deleteLate(folder, id, delayMs));
-      }
-    }
-  }
-
-  /** Deletes what nothing holds up any more; its name may be awaited. */
-  private void deleteLate(LogDirectory folder, LogId id, long delayMs) {
-    boolean isLeft = view.image().topics().getTopic(id.topicId()) != null;
-    deletion.delete(folder, id, isLeft, delayMs);
-    newLogs.retryDelayed();
-  }
-
-  private void applySettings(MetadataImage image, TopicConfigs.Changed changed) {
-    if (changed.all()) {
-      partitions.forEachReplica(partition -> applySettings(image, partition));
-    } else {
-      for (String topic : changed.topics()) {
-        partitions.forEachOf(topic, partition -> applySettings(image, partition));
-      }
-    }
-  }
-
-  private void applySettings(MetadataImage image, HostedReplica partition) {
-    TopicSettings settings = topicConfigs.of(image, partition.log().id().topic());
-    PartitionReplica role = partition.role();
-    if (role != null) {
-      role.updateSettings(settings.log());
-    }
-    if (role instanceof PartitionLeader leader) {
-      leader.onMinInSyncReplicas(settings.minInsyncReplicas());
     }
   }
 }

@@ -5,7 +5,6 @@ import dev.tidemark.log.AppendOrigin;
 import dev.tidemark.log.AppendResult;
 import dev.tidemark.log.ClientBatch;
 import dev.tidemark.log.EpochEnd;
-import dev.tidemark.log.LogRead;
 import dev.tidemark.log.OffsetOutOfRange;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.RefusedAppend;
@@ -14,8 +13,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The leader of a partition: appends what clients send, learns from their fetches how far its
@@ -27,12 +24,12 @@ import org.slf4j.LoggerFactory;
  * then on at least so many.
  */
 public final class PartitionLeader extends PartitionReplica {
-  private static final Logger LOG = LoggerFactory.getLogger(PartitionLeader.class);
   private static final List<Integer> NO_ISR = List.of();
 
   private final Acknowledgements waitingForCommit = new Acknowledgements();
   private final Acknowledgements waitingForSync = new Acknowledgements();
   private final InSyncSet inSync;
+  private final FollowerReads reads;
   private final DurableLogStart durableStart = new DurableLogStart();
   private final LeaderObservers observers = new LeaderObservers();
 
@@ -74,6 +71,7 @@ public final class PartitionLeader extends PartitionReplica {
     super(log, committed.leaderEpoch(), knownHighWatermark, context);
     this.minInSyncReplicas = minInSyncReplicas;
     this.inSync = new InSyncSet(log.id(), context, this::onInSyncSetChanged);
+    this.reads = new FollowerReads(this, inSync);
     beginEpoch(committed);
     if (before != null && before.leaderEpoch() < committed.leaderEpoch()) {
       loss = new ElectionLoss(before, committed.leaderEpoch(), log.logEndOffset(), context.clock());
@@ -443,7 +441,7 @@ public final class PartitionLeader extends PartitionReplica {
    */
   public void note(FollowerFetch fetch) {
     ReplicaProgress follower = inSync.progressOf(fetch.replicaId());
-    if (follower == null || refusal(fetch) != Errors.NONE) {
+    if (follower == null || reads.validate(fetch) != Errors.NONE) {
       return;
     }
     try {
@@ -457,7 +455,7 @@ public final class PartitionLeader extends PartitionReplica {
     } catch (OffsetOutOfRange e) {
       // Reading for it tells so.
       if (loss != null && fetch.fetchOffset() < log().logStartOffset()) {
-        loss.onFetch(fetch.replicaId(), fetch.fetchOffset(), divergingOutside(fetch));
+        loss.onFetch(fetch.replicaId(), fetch.fetchOffset(), reads.divergingOutside(fetch));
       }
     }
   }
@@ -468,47 +466,7 @@ public final class PartitionLeader extends PartitionReplica {
    * @throws IOException if the records cannot be read
    */
   public FollowerAnswer read(FollowerFetch fetch) throws IOException {
-    Errors refused = refusal(fetch);
-    if (refused != Errors.NONE) {
-      return FollowerAnswer.refused(refused);
-    }
-    try {
-      EpochEnd diverging = Divergence.of(log(), fetch.fetchOffset(), fetch.lastFetchedEpoch());
-      if (diverging != null) {
-        Probe.FETCH_DIVERGES.reached();
-        return answer(diverging, null);
-      }
-      long end = log().logEndOffset();
-      return answer(
-          null, log().read(fetch.fetchOffset(), fetch.maxBytes(), fetch.atLeastOneBatch(), end));
-    } catch (OffsetOutOfRange e) {
-      Probe.FETCH_OUT_OF_RANGE.reached();
-      return FollowerAnswer.refused(Errors.OFFSET_OUT_OF_RANGE, divergingOutside(fetch));
-    }
-  }
-
-  private @Nullable EpochEnd divergingOutside(FollowerFetch fetch) {
-    return Divergence.ofAnyOffset(log(), fetch.fetchOffset(), fetch.lastFetchedEpoch());
-  }
-
-  private Errors refusal(FollowerFetch fetch) {
-    Errors wrongEpoch = checkEpoch(fetch.leaderEpoch());
-    if (wrongEpoch != Errors.NONE) {
-      return wrongEpoch;
-    }
-    ReplicaProgress follower = inSync.progressOf(fetch.replicaId());
-    if (follower == null) {
-      // It was told so by newer metadata than has come here: it shall ask again.
-      return Errors.UNKNOWN_LEADER_EPOCH;
-    }
-    // The registration overrides the last epoch heard, which any Fetch request can claim.
-    if (fetch.brokerEpoch() < follower.brokerEpoch()
-        && !context().brokers().isEligible(fetch.replicaId(), fetch.brokerEpoch())) {
-      Probe.FETCH_OF_EARLIER_RUN.reached();
-      LOG.info("[Partition {}] A fetch of an earlier life is refused: {}", log().id(), fetch);
-      return Errors.NOT_LEADER_OR_FOLLOWER;
-    }
-    return Errors.NONE;
+    return reads.read(fetch);
   }
 
   private void onFollowerAt(ReplicaProgress follower, FollowerFetch fetch) {
@@ -530,16 +488,6 @@ public final class PartitionLeader extends PartitionReplica {
     if (drain != null) {
       drain.check();
     }
-  }
-
-  private FollowerAnswer answer(@Nullable EpochEnd diverging, @Nullable LogRead read) {
-    return new FollowerAnswer(
-        Errors.NONE,
-        highWatermark(),
-        log().logStartOffset(),
-        log().logEndOffset(),
-        diverging,
-        read);
   }
 
   @Override

@@ -1,0 +1,118 @@
+package dev.tidemark.partition;
+
+import dev.tidemark.log.LogId;
+import dev.tidemark.log.LogSettings;
+import dev.tidemark.logdir.DirectoryDeletion;
+import dev.tidemark.logdir.LogDirectory;
+import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.replica.HostedReplica;
+import java.io.IOException;
+import java.util.List;
+import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.image.TopicImage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Deletes the replicas of deleted topics and of partitions that were reassigned elsewhere. */
+final class ReplicaDeletion {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaDeletion.class);
+
+  private final HostedLogs logs;
+  private final Partitions partitions;
+  private final MetadataView view;
+  private final DirectoryDeletion deletion;
+  private final ReplicaWithdrawals withdrawals;
+  private final DamagedReplicas damaged;
+  private final NewLogs newLogs;
+
+  ReplicaDeletion(
+      HostedLogs logs,
+      Partitions partitions,
+      MetadataView view,
+      DirectoryDeletion deletion,
+      ReplicaWithdrawals withdrawals,
+      DamagedReplicas damaged,
+      NewLogs newLogs) {
+    this.logs = logs;
+    this.partitions = partitions;
+    this.view = view;
+    this.deletion = deletion;
+    this.withdrawals = withdrawals;
+    this.damaged = damaged;
+    this.newLogs = newLogs;
+  }
+
+  /** The partition has other replicas now: what is here of it goes, as when it is deleted. */
+  void deleteUnassigned(LogId id) {
+    LogDirectory folder = logs.holding(id);
+    if (folder != null) {
+      folder.forget(id);
+    }
+    HostedReplica replica = partitions.remove(id);
+    if (replica != null) {
+      LOG.info("{} is no longer assigned to this broker; its log is deleted", id);
+      deletePartition(replica);
+    } else {
+      deleteOffline(id);
+    }
+  }
+
+  void deleteTopic(Uuid topicId, @Nullable TopicImage before) {
+    HostedTopic topic = partitions.removeTopic(topicId);
+    if (topic != null) {
+      topic.hosted().forEach(this::deletePartition);
+    }
+    if (before != null) {
+      for (int index : new TreeMap<>(before.partitions()).keySet()) {
+        deleteOffline(new LogId(before.name(), index, topicId));
+      }
+    }
+  }
+
+  void deleteLostTails(List<Uuid> topicIds) {
+    if (!topicIds.isEmpty()) {
+      logs.onlineFolders().forEach(folder -> deletion.deleteLostTails(folder, topicIds));
+    }
+  }
+
+  /** A partition that could not be opened leaves its folder and its name as well. */
+  private void deleteOffline(LogId id) {
+    if (partitions.isOffline(id)) {
+      partitions.removeOffline(id);
+      damaged.forget(id);
+      forgetAndDelete(id, LogSettings.defaults().fileDeleteDelayMs());
+    }
+  }
+
+  private void deletePartition(HostedReplica partition) {
+    LogId id = partition.log().id();
+    partition.stop();
+    try {
+      partition.log().close(false);
+    } catch (IOException e) {
+      LOG.warn("The log of {} was not closed in order before its deletion", id, e);
+    }
+    forgetAndDelete(id, partition.log().settings().fileDeleteDelayMs());
+  }
+
+  /** Files in a folder that is not here are found as strays when it is back. */
+  private void forgetAndDelete(LogId id, long delayMs) {
+    withdrawals.forget(id);
+    LogDirectory folder = logs.holding(id);
+    if (folder != null) {
+      boolean later = logs.moves().deferDeletion(id, home -> deleteLate(home, id, delayMs));
+      if (!later) {
+        logs.failedIn(folder).forget(id, () -> deleteLate(folder, id, delayMs));
+      }
+    }
+  }
+
+  /** Deletes what nothing holds up any more; its name may be awaited. */
+  private void deleteLate(LogDirectory folder, LogId id, long delayMs) {
+    boolean isLeft = view.image().topics().getTopic(id.topicId()) != null;
+    deletion.delete(folder, id, isLeft, delayMs);
+    newLogs.retryDelayed();
+  }
+}

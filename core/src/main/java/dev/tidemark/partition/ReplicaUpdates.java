@@ -1,0 +1,122 @@
+package dev.tidemark.partition;
+
+import dev.tidemark.log.LogId;
+import dev.tidemark.log.LogSettings;
+import dev.tidemark.logdir.AssignedLog;
+import dev.tidemark.metadata.TopicConfigs;
+import dev.tidemark.metadata.TopicSettings;
+import dev.tidemark.replica.HostedReplica;
+import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.replica.PartitionReplica;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicDelta;
+import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.image.TopicsDelta;
+import org.apache.kafka.image.TopicsImage;
+import org.apache.kafka.metadata.PartitionRegistration;
+
+/** Applies committed assignments, roles and topic configs to one shard's replicas. */
+final class ReplicaUpdates {
+  private final Partitions partitions;
+  private final TopicConfigs topicConfigs;
+  private final ReplicaRoles roles;
+  private final ReplicaWithdrawals withdrawals;
+  private final ReplicaDeletion deletion;
+
+  ReplicaUpdates(
+      Partitions partitions,
+      TopicConfigs topicConfigs,
+      ReplicaRoles roles,
+      ReplicaWithdrawals withdrawals,
+      ReplicaDeletion deletion) {
+    this.partitions = partitions;
+    this.topicConfigs = topicConfigs;
+    this.roles = roles;
+    this.withdrawals = withdrawals;
+    this.deletion = deletion;
+  }
+
+  /** Deletions come first, because a recreated topic reuses its directory names. */
+  void applyTopics(MetadataImage image, TopicsDelta delta) {
+    TopicsImage before = delta.image();
+    List<Uuid> deleted = delta.deletedTopicIds().stream().sorted().toList();
+    deleted.forEach(id -> deletion.deleteTopic(id, before.getTopic(id)));
+    deletion.deleteLostTails(deleted);
+    delta.changedTopics().values().stream()
+        .sorted(Comparator.comparing(TopicDelta::name))
+        .forEach(topic -> applyTopic(image, topic));
+  }
+
+  private void applyTopic(MetadataImage image, TopicDelta topic) {
+    new TreeMap<>(topic.partitionChanges())
+        .forEach(
+            (index, partition) ->
+                applyPartition(image, new LogId(topic.name(), index, topic.id()), partition));
+  }
+
+  /** Takes in what has become of the metadata since {@code before}, while logs were opened. */
+  void catchUp(MetadataImage before, MetadataImage now) {
+    if (now.provenance().equals(before.provenance())) {
+      return;
+    }
+    List<Uuid> deleted = new ArrayList<>();
+    for (TopicImage topic : new TreeMap<>(before.topics().topicsByName()).values()) {
+      if (now.topics().getTopic(topic.id()) == null) {
+        deletion.deleteTopic(topic.id(), topic);
+        deleted.add(topic.id());
+      }
+    }
+    deletion.deleteLostTails(deleted);
+    for (TopicImage topic : new TreeMap<>(now.topics().topicsByName()).values()) {
+      new TreeMap<>(topic.partitions())
+          .forEach(
+              (index, state) ->
+                  applyPartition(now, new LogId(topic.name(), index, topic.id()), state));
+    }
+    partitions.forEachReplica(replica -> applySettings(now, replica));
+  }
+
+  private void applyPartition(MetadataImage image, LogId id, PartitionRegistration state) {
+    if (!roles.isAssigned(state)) {
+      deletion.deleteUnassigned(id);
+      return;
+    }
+    withdrawals.onPartitionChanged(id);
+    if (partitions.isOffline(id)) {
+      return;
+    }
+    HostedReplica replica = partitions.replica(id.topicId(), id.partition());
+    if (replica != null) {
+      roles.apply(replica);
+    } else {
+      LogSettings settings = topicConfigs.of(image, id.topic()).log();
+      partitions.await(new AssignedLog(id, roles.directory(state), settings));
+    }
+  }
+
+  void applySettings(MetadataImage image, TopicConfigs.Changed changed) {
+    if (changed.all()) {
+      partitions.forEachReplica(partition -> applySettings(image, partition));
+    } else {
+      for (String topic : changed.topics()) {
+        partitions.forEachOf(topic, partition -> applySettings(image, partition));
+      }
+    }
+  }
+
+  private void applySettings(MetadataImage image, HostedReplica partition) {
+    TopicSettings settings = topicConfigs.of(image, partition.log().id().topic());
+    PartitionReplica role = partition.role();
+    if (role != null) {
+      role.updateSettings(settings.log());
+    }
+    if (role instanceof PartitionLeader leader) {
+      leader.onMinInSyncReplicas(settings.minInsyncReplicas());
+    }
+  }
+}

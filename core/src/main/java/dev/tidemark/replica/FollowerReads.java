@@ -1,0 +1,81 @@
+package dev.tidemark.replica;
+
+import dev.tidemark.env.Probe;
+import dev.tidemark.log.EpochEnd;
+import dev.tidemark.log.LogRead;
+import dev.tidemark.log.OffsetOutOfRange;
+import java.io.IOException;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Validates followers' Fetch requests and reads the leader's log for them. Changes no state. */
+final class FollowerReads {
+  private static final Logger LOG = LoggerFactory.getLogger(FollowerReads.class);
+
+  private final PartitionLeader leader;
+  private final InSyncSet inSync;
+
+  FollowerReads(PartitionLeader leader, InSyncSet inSync) {
+    this.leader = leader;
+    this.inSync = inSync;
+  }
+
+  FollowerAnswer read(FollowerFetch fetch) throws IOException {
+    Errors refused = validate(fetch);
+    if (refused != Errors.NONE) {
+      return FollowerAnswer.refused(refused);
+    }
+    try {
+      EpochEnd diverging =
+          Divergence.of(leader.log(), fetch.fetchOffset(), fetch.lastFetchedEpoch());
+      if (diverging != null) {
+        Probe.FETCH_DIVERGES.reached();
+        return answer(diverging, null);
+      }
+      long end = leader.log().logEndOffset();
+      return answer(
+          null,
+          leader.log().read(fetch.fetchOffset(), fetch.maxBytes(), fetch.atLeastOneBatch(), end));
+    } catch (OffsetOutOfRange e) {
+      Probe.FETCH_OUT_OF_RANGE.reached();
+      return FollowerAnswer.refused(Errors.OFFSET_OUT_OF_RANGE, divergingOutside(fetch));
+    }
+  }
+
+  @Nullable EpochEnd divergingOutside(FollowerFetch fetch) {
+    return Divergence.ofAnyOffset(leader.log(), fetch.fetchOffset(), fetch.lastFetchedEpoch());
+  }
+
+  Errors validate(FollowerFetch fetch) {
+    Errors wrongEpoch = leader.checkEpoch(fetch.leaderEpoch());
+    if (wrongEpoch != Errors.NONE) {
+      return wrongEpoch;
+    }
+    ReplicaProgress follower = inSync.progressOf(fetch.replicaId());
+    if (follower == null) {
+      // It was told so by newer metadata than has come here: it shall ask again.
+      return Errors.UNKNOWN_LEADER_EPOCH;
+    }
+    // The registration overrides the last epoch heard, which any Fetch request can claim.
+    if (fetch.brokerEpoch() < follower.brokerEpoch()
+        && !leader.context().brokers().isEligible(fetch.replicaId(), fetch.brokerEpoch())) {
+      Probe.FETCH_OF_EARLIER_RUN.reached();
+      LOG.info(
+          "[Partition {}] A fetch of an earlier life is refused: {}", leader.log().id(), fetch);
+      return Errors.NOT_LEADER_OR_FOLLOWER;
+    }
+    return Errors.NONE;
+  }
+
+  private FollowerAnswer answer(@Nullable EpochEnd diverging, @Nullable LogRead read) {
+    return new FollowerAnswer(
+        Errors.NONE,
+        leader.highWatermark(),
+        leader.log().logStartOffset(),
+        leader.log().logEndOffset(),
+        diverging,
+        read);
+  }
+}
