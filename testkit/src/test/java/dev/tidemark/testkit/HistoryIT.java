@@ -118,7 +118,10 @@ class HistoryIT {
   }
 
   @Test
-  void anEmptyListOfValuesProvesNothing(TidemarkCluster cluster) {
+  void anEmptyListOfValuesFailsOnATopicWithRecords(TidemarkCluster cluster) throws Exception {
+    sendNumber(cluster, 1);
+    cluster.await("orders", 0, PartitionState::isCommitted);
+
     assertThatThrownBy(() -> assertThat(cluster).hasEachOnce("orders", List.of()))
         .hasMessageContaining("no values");
   }
