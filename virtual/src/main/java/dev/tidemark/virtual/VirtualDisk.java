@@ -77,6 +77,12 @@ public final class VirtualDisk {
     }
   }
 
+  /** The unsynced pages of a file are lost, as by a failed sync. */
+  public void dropUnsyncedPages(String path) {
+    file(path).syncFailed();
+    dropped.put(path, file(path));
+  }
+
   void onFolderOpened(String folder) {
     for (String path : List.copyOf(dropped.keySet())) {
       if (path.startsWith(folder + "/")) {

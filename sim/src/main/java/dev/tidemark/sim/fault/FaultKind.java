@@ -30,8 +30,10 @@ public enum FaultKind {
   BIT_ROT(Lane.MACHINES),
   /** The folder of one replica is removed while its node is stopped. */
   LOST_REPLICA(Lane.MACHINES),
-  /** The newest segment of a replica is shortened while its node is stopped. */
+  /** The newest segment of a replica is shortened after a clean shutdown or a kill. */
   SHORTENED_REPLICA(Lane.MACHINES),
+  /** A replica's files fail under a running broker, and come back without their unsynced pages. */
+  REMOUNT(Lane.MACHINES),
   /** Syncs of a node take up to half a second, reads and writes up to some milliseconds. */
   SLOW_DISK(Lane.MACHINES),
   /** Some writes and syncs of a node fail. */

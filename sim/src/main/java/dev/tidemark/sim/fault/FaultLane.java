@@ -144,6 +144,7 @@ final class FaultLane {
       case EMPTY_DISK -> losingDisk().replace(one);
       case RESTORED_DISK -> losingDisk().restore(one, durationMs);
       case OUTAGE_AND_DISK_LOSS -> losingDisk().outage(one, mix.syncs(), durationMs);
+      case REMOUNT -> damage.remount(one);
       case SHORTENED_REPLICA -> damage.shorten(one, durationMs);
       case NEVER_RETURNS -> throw new IllegalArgumentException(kind + " is not drawn in a lane");
       case BIT_ROT -> damage.rot(one, durationMs);

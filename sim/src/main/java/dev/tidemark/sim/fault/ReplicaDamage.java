@@ -2,26 +2,35 @@ package dev.tidemark.sim.fault;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
+import dev.tidemark.log.OffsetCheckpoint;
+import dev.tidemark.log.PartitionLog;
+import dev.tidemark.node.NodeInsight;
 import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.sim.ClusterNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.jspecify.annotations.Nullable;
 
 /** Harms the files of one replica; {@code over} is called when the others have repaired it. */
 final class ReplicaDamage {
   private static final int REPAIR_LIMIT_MS = 120_000;
+  private static final int FAILURE_LIMIT_MS = 3_000;
 
   private final FaultStage stage;
+  private final Runnable awaitRepair;
   private final ProcessFaults processes;
 
   ReplicaDamage(FaultStage stage, Committed committed, Runnable over) {
     this.stage = stage;
-    this.processes =
-        new ProcessFaults(stage, () -> stage.when(committed::isWhole, REPAIR_LIMIT_MS, over));
+    this.awaitRepair = () -> stage.when(committed::isWhole, REPAIR_LIMIT_MS, over);
+    this.processes = new ProcessFaults(stage, awaitRepair);
   }
 
   /** What is done to the folder of a replica. */
@@ -50,18 +59,82 @@ final class ReplicaDamage {
   }
 
   void shorten(ClusterNode node, int durationMs) {
-    processes.stop(
-        node, durationMs, () -> harm(node, name -> shortenIn(node.folder().directory(name))));
+    if (stage.randomness.chance(50)) {
+      processes.stop(node, durationMs, () -> harm(node, name -> shorten(node, name)));
+    } else {
+      // All nodes, so that the replica is likely to be eligible when it returns.
+      processes.kill(stage.cluster.all(), durationMs);
+      harm(node, name -> shorten(node, name));
+    }
   }
 
-  private void shortenIn(Directory folder) throws IOException {
-    List<String> segments = folder.list().stream().filter(name -> name.endsWith(".log")).toList();
-    if (!segments.isEmpty()) {
-      try (LogFile file = folder.open(Collections.max(segments), Directory.OpenMode.READ_WRITE)) {
-        file.truncate(stage.randomness.nextInt(1 + (int) file.size()));
+  /** Below the checkpointed high watermark: without a reboot, nothing can reveal a smaller loss. */
+  private void shorten(ClusterNode node, String name) throws IOException {
+    Directory folder = node.folder().directory(name);
+    String newest = newestSegment(folder);
+    if (newest == null) {
+      return;
+    }
+    long highWatermark =
+        OffsetCheckpoint.read(node.folder(), OffsetCheckpoint.HIGH_WATERMARKS).entrySet().stream()
+            .filter(entry -> entry.getKey().toString().equals(name))
+            .mapToLong(Map.Entry::getValue)
+            .sum();
+    int committedBytes = 0;
+    for (RecordBatch batch :
+        MemoryRecords.readableRecords(ByteBuffer.wrap(folder.readAll(newest))).batches()) {
+      committedBytes += batch.lastOffset() < highWatermark ? batch.sizeInBytes() : 0;
+    }
+    if (committedBytes > 0) {
+      try (LogFile file = folder.open(newest, Directory.OpenMode.READ_WRITE)) {
+        file.truncate(stage.randomness.nextInt(committedBytes));
         file.sync();
       }
     }
+  }
+
+  void remount(ClusterNode node) {
+    NodeInsight insight = node.insight();
+    PartitionReplica replica =
+        insight == null
+            ? null
+            : insight.replica(stage.topic, stage.randomness.nextInt(stage.partitions));
+    if (replica == null) {
+      awaitRepair.run();
+      return;
+    }
+    PartitionLog log = replica.log();
+    String prefix = log.folder().path() + "/";
+    node.machine().denyAccess(path -> (path + "/").startsWith(prefix));
+    stage.when(
+        () -> log.failure() != null,
+        FAILURE_LIMIT_MS,
+        () -> {
+          node.machine().denyAccess(path -> false);
+          if (log.failure() != null) {
+            dropUnsyncedPages(node, log.id().folderName());
+          }
+          stage.after(FAILURE_LIMIT_MS, "remounted", awaitRepair);
+        });
+  }
+
+  private static void dropUnsyncedPages(ClusterNode node, String name) {
+    try {
+      Directory folder = node.folder().directory(name);
+      String newest = node.folder().exists(name) ? newestSegment(folder) : null;
+      if (newest != null) {
+        node.machine().disk().dropUnsyncedPages(folder.path() + "/" + newest);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static @Nullable String newestSegment(Directory folder) throws IOException {
+    return folder.list().stream()
+        .filter(name -> name.endsWith(".log"))
+        .max(String::compareTo)
+        .orElse(null);
   }
 
   private void harm(ClusterNode node, Harm harm) {
@@ -77,11 +150,10 @@ final class ReplicaDamage {
   }
 
   private void rotIn(ClusterNode node, Directory folder) throws IOException {
-    List<String> segments = folder.list().stream().filter(name -> name.endsWith(".log")).toList();
-    if (segments.isEmpty()) {
+    String newest = newestSegment(folder);
+    if (newest == null) {
       return;
     }
-    String newest = Collections.max(segments);
     ByteBuffer bytes = ByteBuffer.wrap(folder.readAll(newest));
     List<Integer> places = new ArrayList<>();
     BatchHeader header = new BatchHeader();
