@@ -13,8 +13,10 @@ import java.util.function.IntFunction;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.AddRaftVoterRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
@@ -24,6 +26,8 @@ import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
@@ -39,7 +43,9 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -61,13 +67,7 @@ class RequestVersionsTest {
           ApiKeys.FETCH,
           ApiKeys.LIST_OFFSETS,
           ApiKeys.OFFSET_FOR_LEADER_EPOCH,
-          ApiKeys.DELETE_RECORDS,
-          ApiKeys.DESCRIBE_PRODUCERS,
-          ApiKeys.DESCRIBE_LOG_DIRS,
-          ApiKeys.ALTER_REPLICA_LOG_DIRS,
-          ApiKeys.UNREGISTER_BROKER,
-          ApiKeys.ADD_RAFT_VOTER,
-          ApiKeys.REMOVE_RAFT_VOTER);
+          ApiKeys.DELETE_RECORDS);
 
   private final SimBroker node = SimBroker.create(Map.of("group.initial.rebalance.delay.ms", "0"));
 
@@ -157,6 +157,12 @@ class RequestVersionsTest {
     all.put(
         ApiKeys.DESCRIBE_QUORUM,
         v -> DescribeQuorumRequest.singletonRequest(new TopicPartition("__cluster_metadata", 0)));
+    all.put(ApiKeys.DESCRIBE_PRODUCERS, v -> new DescribeProducersRequestData());
+    all.put(ApiKeys.DESCRIBE_LOG_DIRS, v -> new DescribeLogDirsRequestData());
+    all.put(ApiKeys.ALTER_REPLICA_LOG_DIRS, v -> new AlterReplicaLogDirsRequestData());
+    all.put(ApiKeys.UNREGISTER_BROKER, v -> new UnregisterBrokerRequestData());
+    all.put(ApiKeys.ADD_RAFT_VOTER, v -> new AddRaftVoterRequestData());
+    all.put(ApiKeys.REMOVE_RAFT_VOTER, v -> new RemoveRaftVoterRequestData());
     return all;
   }
 

@@ -7,8 +7,7 @@ import java.util.TreeMap;
 /** Three loggers and their levels. */
 public final class FakeLogLevels implements LogLevels {
   private final Map<String, String> levels =
-      new TreeMap<>(
-          Map.of(ROOT, "INFO", "dev.tidemark.log", "INFO", "dev.tidemark.broker", "INFO"));
+      new TreeMap<>(Map.of(ROOT, "INFO", "dev.tidemark.log", "INFO", "dev.tidemark.node", "INFO"));
 
   @Override
   public Map<String, String> levels() {

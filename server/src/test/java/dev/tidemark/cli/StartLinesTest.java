@@ -109,12 +109,12 @@ class StartLinesTest {
   @Test
   void whatIsDeletedAtAStartIsToldBefore() throws Exception {
     configure();
-    Path deleted = folder.resolve("data/old-0.abc-delete");
+    Path deleted = folder.resolve("data/old-0.AAAAAAAAAAEAAAAAAAAAAQ-delete");
     Files.createDirectory(deleted);
     List<String> lines = startAndStop(false, "is ready");
     assertThat(lines.get(0)).contains("starts as node 1");
     assertThat(lines)
-        .filteredOn(line -> line.contains("old-0.abc-delete"))
+        .filteredOn(line -> line.contains("old-0.AAAAAAAAAAEAAAAAAAAAAQ-delete"))
         .singleElement()
         .asString()
         .contains("what is left of 1 deleted partitions");
