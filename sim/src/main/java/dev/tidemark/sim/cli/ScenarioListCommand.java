@@ -7,7 +7,8 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -15,28 +16,46 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /** {@code tidemark scenario list}. */
-@Command(name = "list", description = "Lists the scenarios that are shipped, with their titles.")
+@Command(
+    name = "list",
+    description = "Lists the shipped scenarios in learning order. Headings go to standard error.")
 final class ScenarioListCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private ShippedScenarios shipped = new ShippedScenarios();
 
   @Override
   public Integer call() {
-    PrintWriter out = spec.commandLine().getOut();
     try {
-      List<Path> files = shipped.all();
-      int width = files.stream().mapToInt(f -> ShippedScenarios.name(f).length()).max().orElse(1);
-      for (Path file : files) {
-        String title =
-            Scenario.parse(file.toString(), EditedText.decode(Files.readAllBytes(file))).title();
-        out.printf("%-" + width + "s  %s%n", ShippedScenarios.name(file), title);
+      Map<String, String> titles = new LinkedHashMap<>();
+      for (Path file : shipped.all()) {
+        String text = EditedText.decode(Files.readAllBytes(file));
+        titles.put(ShippedScenarios.name(file), Scenario.parse(file.toString(), text).title());
       }
-      out.flush();
+      print(titles);
       return ScenarioCommand.HELD;
     } catch (IOException e) {
       return refuse("the scenarios cannot be read: " + e);
     } catch (Mistake e) {
       return refuse(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void print(Map<String, String> titles) {
+    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter err = spec.commandLine().getErr();
+    int width = titles.keySet().stream().mapToInt(String::length).max().orElse(1);
+    String separator = "";
+    for (ScenarioGroups.Group group : ScenarioGroups.of(titles.keySet())) {
+      if (!group.heading().isEmpty()) {
+        // Scripts take every line of standard output for a scenario.
+        err.println(separator + group.heading() + ":");
+        err.flush();
+        separator = System.lineSeparator();
+      }
+      for (String name : group.names()) {
+        out.printf("%-" + width + "s  %s%n", name, titles.get(name));
+      }
+      out.flush();
     }
   }
 

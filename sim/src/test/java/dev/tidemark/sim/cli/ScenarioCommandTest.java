@@ -9,6 +9,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,8 +78,28 @@ class ScenarioCommandTest {
     file("short.md", STORY.formatted(0));
     assertThat(run("list", "--folder", folder.toString())).isZero();
     assertThat(told.toString()).contains("short  A story");
+    assertThat(complaints.toString()).isEmpty();
     assertThat(run("run", "--quiet", "--folder", folder.toString(), "short")).isZero();
     assertThat(told.toString()).contains("held    A story");
+  }
+
+  @Test
+  void theListIsInLearningOrderAndStandardOutputHasOnlyScenarios() throws IOException {
+    List<String> names = new ArrayList<>(List.of("added"));
+    file("added.md", STORY.formatted(0));
+    try (var shipped = Files.newDirectoryStream(Path.of("..", "scenarios"))) {
+      for (Path scenario : shipped) {
+        Files.copy(scenario, folder.resolve(scenario.getFileName()));
+        names.add(ShippedScenarios.name(scenario));
+      }
+    }
+
+    assertThat(run("list", "--folder", folder.toString())).isZero();
+
+    assertThat(told.toString().lines().map(line -> line.split(" ", 2)[0]))
+        .startsWith("safe-prefix", "high-watermark")
+        .containsExactlyInAnyOrderElementsOf(names);
+    assertThat(complaints.toString().lines()).startsWith("Start here:").endsWith("Other:");
   }
 
   @Test
