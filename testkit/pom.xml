@@ -166,7 +166,7 @@
         </executions>
       </plugin>
       <!--
-        The API is compared with the classes in src/test/api/promised.jar; CONTRIBUTING.md says how that is renewed.
+        The API is compared with the classes in src/test/api/promised.jar; that is the release's baseline, never renewed for a break.
       -->
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>

@@ -43,6 +43,11 @@
       <directory>${project.basedir}/../scenarios</directory>
       <outputDirectory>scenarios</outputDirectory>
     </fileSet>
+    <!-- docs/testing.md links to these. -->
+    <fileSet>
+      <directory>${project.basedir}/../examples/src</directory>
+      <outputDirectory>examples/src</outputDirectory>
+    </fileSet>
   </fileSets>
   <dependencySets>
     <dependencySet>

@@ -30,6 +30,17 @@ class ConfigurationDocTest {
         topicKeys());
   }
 
+  @Test
+  void each_tidemark_key_has_its_meaning() throws IOException {
+    String doc = Files.readString(DOC);
+    int start = doc.indexOf("## Tidemark keys");
+    String section = doc.substring(start, doc.indexOf("\n## ", start));
+    assertThat(SupportedConfigs.all())
+        .filteredOn(config -> config.name().startsWith("tidemark."))
+        .isNotEmpty()
+        .allSatisfy(config -> assertThat(section).contains("| `" + config.name() + "` |"));
+  }
+
   private static void check(String begin, String end, String expected) throws IOException {
     String doc = Files.readString(DOC);
     int from = doc.indexOf(begin) + begin.length();
@@ -42,7 +53,7 @@ class ConfigurationDocTest {
   }
 
   private static String brokerKeys() {
-    StringBuilder text = new StringBuilder("| key | default | value |\n|---|---|---|\n");
+    StringBuilder text = new StringBuilder("| Key | Default | Valid values |\n|---|---|---|\n");
     for (ConfigDefinition<?> setting : SupportedConfigs.all()) {
       text.append(
           "| `%s` | %s | %s |\n"
@@ -52,6 +63,10 @@ class ConfigurationDocTest {
   }
 
   private static String defaultOf(ConfigDefinition<?> setting) {
+    if (setting.name().equals("min.insync.replicas")) {
+      // The cluster's default in the metadata always overrides the static default.
+      return "see [Min ISR](#min-isr)";
+    }
     Object value = setting.defaultValue();
     if (value instanceof List<?> list) {
       return list.stream().map(String::valueOf).collect(Collectors.joining(", "));
@@ -59,7 +74,7 @@ class ConfigurationDocTest {
     return value == null
         ? ""
         : value.equals(Long.MAX_VALUE) || value.equals(Double.MAX_VALUE)
-            ? "no bound"
+            ? "unlimited"
             : value.toString();
   }
 

@@ -32,7 +32,7 @@ final class AbsentApis {
   private static Map<String, List<ApiKeys>> reasons() {
     Map<String, List<ApiKeys>> all = new LinkedHashMap<>();
     all.put(
-        "come with transactions",
+        "No transactions",
         List.of(
             ApiKeys.ADD_PARTITIONS_TO_TXN,
             ApiKeys.ADD_OFFSETS_TO_TXN,
@@ -42,7 +42,7 @@ final class AbsentApis {
             ApiKeys.DESCRIBE_TRANSACTIONS,
             ApiKeys.LIST_TRANSACTIONS));
     all.put(
-        "come with logins, rights and quotas",
+        "No authentication, ACLs or quotas",
         List.of(
             ApiKeys.SASL_HANDSHAKE,
             ApiKeys.SASL_AUTHENTICATE,
@@ -57,12 +57,12 @@ final class AbsentApis {
             ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
             ApiKeys.DESCRIBE_CLIENT_QUOTAS,
             ApiKeys.ALTER_CLIENT_QUOTAS));
-    all.put("is not needed: controllers do not register", List.of(ApiKeys.UNREGISTER_CONTROLLER));
+    all.put("Controllers do not register", List.of(ApiKeys.UNREGISTER_CONTROLLER));
     all.put(
-        "belong to a plugin that collects clients' metrics; Kafka does not list them without one",
+        "No client metrics plugin; Kafka also omits them without one",
         List.of(ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS, ApiKeys.PUSH_TELEMETRY));
     all.put(
-        "belong to share groups, which are not there",
+        "No share groups",
         List.of(
             ApiKeys.SHARE_GROUP_HEARTBEAT,
             ApiKeys.SHARE_GROUP_DESCRIBE,
@@ -77,7 +77,7 @@ final class AbsentApis {
             ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
             ApiKeys.DELETE_SHARE_GROUP_OFFSETS));
     all.put(
-        "belong to Streams groups, which are not there; Kafka Streams uses classic groups",
+        "No Streams groups; Kafka Streams uses classic groups",
         List.of(
             ApiKeys.STREAMS_GROUP_HEARTBEAT,
             ApiKeys.STREAMS_GROUP_DESCRIBE,

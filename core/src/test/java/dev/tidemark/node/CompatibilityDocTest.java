@@ -44,7 +44,7 @@ class CompatibilityDocTest {
             .call(new ApiVersionsRequest.Builder().build(), ApiVersionsResponse.class)
             .data()
             .apiKeys();
-    StringBuilder text = new StringBuilder("| API | key | versions |\n|---|---|---|\n");
+    StringBuilder text = new StringBuilder("| API | Key | Versions |\n|---|---|---|\n");
     List<ApiKeys> missing = new ArrayList<>();
     for (ApiKeys api : ApiKeys.clientApis()) {
       ApiVersion answered = advertised.find(api.id);
@@ -56,7 +56,7 @@ class CompatibilityDocTest {
                 .formatted(api.name, api.id, answered.minVersion(), answered.maxVersion()));
       }
     }
-    text.append("\n| not answered, and not advertised | because they |\n|---|---|\n");
+    text.append("\n| Unsupported APIs | Reason |\n|---|---|\n");
     AbsentApis.byReason(missing)
         .forEach(
             (reason, names) ->

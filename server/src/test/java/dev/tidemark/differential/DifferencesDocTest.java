@@ -31,7 +31,7 @@ class DifferencesDocTest {
 
   private static String table() throws IOException {
     StringBuilder text =
-        new StringBuilder("| where | Kafka | Tidemark | why |\n|---|---|---|---|\n");
+        new StringBuilder("| Case | Kafka | Tidemark | Reason |\n|---|---|---|---|\n");
     for (IntendedDifference one : IntendedDifference.load()) {
       text.append(
           "| %s | %s | %s | %s |\n".formatted(one.where(), one.kafka(), one.tidemark(), one.why()));

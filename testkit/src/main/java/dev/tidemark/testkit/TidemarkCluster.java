@@ -170,10 +170,7 @@ public final class TidemarkCluster implements AutoCloseable {
     return found.get(found.size() - 1);
   }
 
-  /**
-   * All records in the log of the replica on a broker, committed or not; without those that
-   * transactions leave behind.
-   */
+  /** All records in the log of the replica on a broker, committed or not. */
   public List<StoredRecord> records(String topic, int partition, int broker) {
     return read(topic, partition, broker).stream().map(WithContent::record).toList();
   }
