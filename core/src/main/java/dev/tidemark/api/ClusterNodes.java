@@ -1,7 +1,7 @@
 package dev.tidemark.api;
 
 import dev.tidemark.metadata.MetadataView;
-import dev.tidemark.partition.Partitions;
+import dev.tidemark.partition.OfflinePartitions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -18,20 +18,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param clusterId told to clients
  * @param nodeId this node
- * @param partitions what this node hosts
+ * @param partitions those that this node cannot serve
  * @param activeController the node that decides; -1 while none is known
  */
 public record ClusterNodes(
     MetadataView view,
     String clusterId,
     int nodeId,
-    Partitions partitions,
+    OfflinePartitions partitions,
     IntSupplier activeController) {
-
-  /** For a node that is the controller itself. */
-  public ClusterNodes(MetadataView view, String clusterId, int nodeId, Partitions partitions) {
-    this(view, clusterId, nodeId, partitions, () -> nodeId);
-  }
 
   /**
    * Whom clients are told to send to what the controller decides: that, if clients reach it; else
@@ -71,7 +66,7 @@ public record ClusterNodes(
   public boolean isServed(
       String topic, int index, PartitionRegistration partition, ListenerName listener) {
     return alive(partition.leader, listener) != null
-        && (partition.leader != nodeId || !partitions.isOffline(topic, index));
+        && (partition.leader != nodeId || partitions.whyOffline(topic, index) == null);
   }
 
   /** The replicas of a partition that cannot serve now. */
@@ -82,7 +77,7 @@ public record ClusterNodes(
       BrokerRegistration broker = image().cluster().broker(replica);
       if (broker == null
           || broker.fenced()
-          || (replica == nodeId && partitions.isOffline(topic, index))
+          || (replica == nodeId && partitions.whyOffline(topic, index) != null)
           || !broker.listeners().containsKey(listener.value())
           || !broker.hasOnlineDir(partition.directory(replica))) {
         offline.add(replica);

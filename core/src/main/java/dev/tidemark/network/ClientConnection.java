@@ -4,6 +4,7 @@ import dev.tidemark.env.Connection;
 import dev.tidemark.env.InboundFrame;
 import dev.tidemark.env.OutboundFrame;
 import dev.tidemark.env.Probe;
+import dev.tidemark.env.Shard;
 import dev.tidemark.metrics.RequestMetrics;
 import dev.tidemark.protocol.ReceivedRequest;
 import java.util.ArrayDeque;
@@ -35,6 +36,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   private static final int MAX_QUEUED = 8;
 
   private final Connection connection;
+  private final Shard shard;
   private final HandlerRegistry handlers;
   private final RequestMetrics metrics;
   private final ClientErrorLogLimiter mistakes;
@@ -50,11 +52,13 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
 
   public ClientConnection(
       Connection connection,
+      Shard shard,
       HandlerRegistry handlers,
       RequestMetrics metrics,
       ClientErrorLogLimiter mistakes) {
     this.mistakes = mistakes;
     this.connection = connection;
+    this.shard = shard;
     this.handlers = handlers;
     this.metrics = metrics;
     this.client =
@@ -85,6 +89,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
 
   @Override
   public void onFrame(Connection from, InboundFrame frame) {
+    shard.requireCurrent();
     if (closed) {
       frame.release();
     } else if (queued.isEmpty() && mayStart(frame)) {
@@ -138,6 +143,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   /** The request that took longer is in: those behind it may start. */
   @Override
   public void onTookIn() {
+    shard.requireCurrent();
     takingLonger = false;
     drainOnce();
   }
@@ -164,6 +170,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
 
   @Override
   public void goOn(Request request, Runnable step) {
+    shard.requireCurrent();
     try {
       step.run();
     } catch (RuntimeException e) {
@@ -187,6 +194,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   /** Sends what is answered from the oldest on, then starts what has waited for it. */
   @Override
   public void onAnswered(Request request) {
+    shard.requireCurrent();
     metrics.onAnswered(request.api(), request.startedNs());
     if (closed) {
       request.abandon();
@@ -260,6 +268,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
 
   @Override
   public void onClosed(Connection from) {
+    shard.requireCurrent();
     if (closed) {
       return;
     }

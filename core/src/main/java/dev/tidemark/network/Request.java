@@ -218,6 +218,14 @@ public final class Request {
     connection.goOn(this, step);
   }
 
+  /** Treats an exception of a later event as if the handler had thrown it. */
+  public void onHandlerFailure(RuntimeException cause) {
+    goOn(
+        () -> {
+          throw cause;
+        });
+  }
+
   /** True once the client is gone. */
   public boolean isAbandoned() {
     return abandoned;

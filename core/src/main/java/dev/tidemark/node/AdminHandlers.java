@@ -12,7 +12,7 @@ import dev.tidemark.api.admin.UpdateFeaturesHandler;
 import dev.tidemark.controller.ControllerCalls;
 import dev.tidemark.network.HandlerRegistry;
 import dev.tidemark.network.RequestHandler;
-import dev.tidemark.partition.Partitions;
+import dev.tidemark.partition.OfflinePartitions;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.protocol.ApiKeys;
 
@@ -31,7 +31,7 @@ final class AdminHandlers {
       HandlerRegistry registry,
       ControllerCalls controller,
       SpaceForPartitions room,
-      Partitions partitions,
+      OfflinePartitions partitions,
       UnaryOperator<RequestHandler> deciding) {
     registry
         .add(

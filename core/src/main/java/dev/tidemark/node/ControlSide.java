@@ -196,7 +196,7 @@ final class ControlSide {
 
   /** Answers what controllers and brokers of other nodes ask; on the control shard, once open. */
   Connection.Acceptor acceptor() {
-    return connection -> new ClientConnection(connection, registry, metrics, mistakes);
+    return connection -> new ClientConnection(connection, control, registry, metrics, mistakes);
   }
 
   /** Hands a request to raft in this process and brings its answer to the data shard. */

@@ -20,7 +20,7 @@ import dev.tidemark.env.Shard;
 import dev.tidemark.logdir.LogDirIdentity;
 import dev.tidemark.network.EnvelopeHandler;
 import dev.tidemark.network.HandlerRegistry;
-import dev.tidemark.partition.Partitions;
+import dev.tidemark.partition.OfflinePartitions;
 import dev.tidemark.quorum.RaftMetadataLog;
 import org.apache.kafka.common.protocol.ApiKeys;
 
@@ -52,7 +52,7 @@ final class ControllerHandlers {
     RaftMetadataLog.handled().forEach(api -> registry.add(api, quorum));
     register(registry, calls);
     AdminHandlers.register(
-        registry, calls, (yes, no) -> yes.run(), new Partitions(), handler -> handler);
+        registry, calls, (yes, no) -> yes.run(), OfflinePartitions.NONE, handler -> handler);
     registry
         .add(
             ApiKeys.INCREMENTAL_ALTER_CONFIGS,

@@ -94,8 +94,8 @@ final class DataShard {
   }
 
   Connection.Listener accept(Connection connection) {
-    requireOwner();
-    return new ClientConnection(connection, registry, requestMetrics, clientErrors);
+    shard.requireCurrent();
+    return new ClientConnection(connection, shard, registry, requestMetrics, clientErrors);
   }
 
   NodeMetrics metrics(ControllerMetrics controller) {
@@ -113,7 +113,7 @@ final class DataShard {
    * the periodic work and reports to the broker's lifecycle.
    */
   void start(Membership membership, List<LogDirectory> directories, Consumer<Throwable> onFailure) {
-    requireOwner();
+    shard.requireCurrent();
     int nodeId = config.nodeId();
     ControllerAccess controller = membership.controller();
     Replication replication =
@@ -188,7 +188,7 @@ final class DataShard {
 
   /** Stops the replicas, syncs and closes their logs, and writes the clean shutdown markers. */
   void stop(long brokerEpoch, Runnable whenClosed) {
-    requireOwner();
+    shard.requireCurrent();
     Storage running = storage;
     if (running == null) {
       whenClosed.run();
@@ -209,12 +209,6 @@ final class DataShard {
             shard, partitions, running.logs(), running.checkpoints(), brokerEpoch, whenClosed);
     // The logs pass to another thread, so each sync must have completed on this shard first.
     running.logs().afterSyncs(() -> shutdown.close(open, unclean));
-  }
-
-  private void requireOwner() {
-    if (!shard.isCurrent()) {
-      throw new IllegalStateException("Shard " + shard.name() + " is used from another thread");
-    }
   }
 
   private final class DiskOwner implements HostedLogs.Owner {

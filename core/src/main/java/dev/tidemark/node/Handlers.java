@@ -24,11 +24,8 @@ import dev.tidemark.api.cluster.DescribeTopicPartitionsHandler;
 import dev.tidemark.api.cluster.MetadataHandler;
 import dev.tidemark.api.controller.QuorumHandler;
 import dev.tidemark.api.fetch.FetchHandler;
-import dev.tidemark.api.fetch.FollowerSessions;
 import dev.tidemark.api.fetch.ListOffsetsHandler;
 import dev.tidemark.api.fetch.OffsetForLeaderEpochHandler;
-import dev.tidemark.api.fetch.RackAwareSelector;
-import dev.tidemark.api.fetch.ReplicaSelector;
 import dev.tidemark.api.group.ConsumerGroupDescribeHandler;
 import dev.tidemark.api.group.ConsumerGroupHeartbeatHandler;
 import dev.tidemark.api.group.DeleteGroupsHandler;
@@ -55,7 +52,10 @@ import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.network.HandlerRegistry;
 import dev.tidemark.partition.HostedLostTails;
 import dev.tidemark.partition.LogDirMoveAccess;
+import dev.tidemark.partition.PartitionRouter;
 import dev.tidemark.partition.Partitions;
+import dev.tidemark.partition.RackAwareSelector;
+import dev.tidemark.partition.ReplicaSelector;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.replication.Replication;
 import dev.tidemark.transaction.ProducerIds;
@@ -118,17 +118,25 @@ final class Handlers {
             new AdvertisedFeatures(view::image)::make,
             self.clusterId(),
             settings.nodeId()));
-    registerRecords(registry, self.replication(), self.lease());
-    registerFolders(registry, self.logDirs(), self.moves(), self.replication());
-    registerMetadata(registry, controller, self);
-    registerTopics(registry, controller, self.room());
+    ReplicaSelector selector =
+        settings.readsFromNearestReplica()
+            ? new RackAwareSelector(view, settings.nodeId())
+            : ReplicaSelector.LEADER;
+    PartitionRouter router =
+        new PartitionRouter(
+            data, partitions, selector, () -> self.replication().newSession(partitions));
+    registerRecords(registry, router, self.replication(), self.lease());
+    registerFolders(registry, router, self.logDirs(), self.moves(), self.replication());
+    registerMetadata(registry, router, controller, self);
+    registerTopics(registry, router, controller, self.room());
     registerConfigs(registry, controller);
     registerGroups(registry, self.lease());
   }
 
   /** What is asked of data folders, and of what was lost from the logs in them. */
-  void registerFolders(
+  private void registerFolders(
       HandlerRegistry registry,
+      PartitionRouter router,
       Supplier<List<LogDirStatus>> dirs,
       LogDirMoveAccess moves,
       Replication replication) {
@@ -138,40 +146,41 @@ final class Handlers {
         .add(
             ApiKeys.DESCRIBE_LOG_DIRS,
             new LostTailHandler(
-                new DescribeLogDirsHandler(partitions, dirs, moves, data.timers()), tails))
+                new DescribeLogDirsHandler(router, dirs, moves, data.timers()), tails))
         .add(
             ApiKeys.ALTER_REPLICA_LOG_DIRS,
             new LostTailHandler(new AlterReplicaLogDirsHandler(moves), tails));
   }
 
   /** What clients and followers do with records. */
-  void registerRecords(HandlerRegistry registry, Replication replication, ServingLease lease) {
-    registry.add(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersHandler(partitions));
+  private void registerRecords(
+      HandlerRegistry registry,
+      PartitionRouter router,
+      Replication replication,
+      ServingLease lease) {
+    registry.add(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersHandler(router));
     CurrentLeaders leaders = new CurrentLeaders(view, settings.nodeId());
     new LeasedRegistry(registry, lease)
-        .produce(new ProduceHandler(partitions, data, leaders))
+        .produce(new ProduceHandler(router, data.timers(), leaders))
         .fetch(
             new FetchHandler(
-                partitions,
+                router,
                 data.clock(),
-                data.timers(),
                 data.randomness().fork("fetch-sessions"),
                 settings.fetchMaxBytes(),
                 settings.maxIncrementalFetchSessionCacheSlots(),
-                settings.readsFromNearestReplica()
-                    ? new RackAwareSelector(view, settings.nodeId())
-                    : ReplicaSelector.LEADER,
-                new FollowerSessions(partitions, replication),
+                replication::servesFollowersOn,
                 leaders))
-        .leaderTells(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(partitions, data))
-        .leaderTells(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(partitions))
-        .leaderCommits(ApiKeys.DELETE_RECORDS, new DeleteRecordsHandler(partitions, data.timers()));
+        .leaderTells(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(router, data))
+        .leaderTells(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(router))
+        .leaderCommits(ApiKeys.DELETE_RECORDS, new DeleteRecordsHandler(router));
   }
 
-  private void registerMetadata(HandlerRegistry registry, ControllerAccess controller, Self self) {
+  private void registerMetadata(
+      HandlerRegistry registry, PartitionRouter router, ControllerAccess controller, Self self) {
     ClusterNodes nodes =
         new ClusterNodes(
-            view, self.clusterId(), settings.nodeId(), partitions, controller::activeController);
+            view, self.clusterId(), settings.nodeId(), router, controller::activeController);
     AutoTopicCreation creation =
         new AutoTopicCreation(controller.topicCreator(), self.room(), view, settings.texts());
     ProducerIds producerIds = new ProducerIds(controller.producerIdBlocks());
@@ -194,8 +203,11 @@ final class Handlers {
   }
 
   private void registerTopics(
-      HandlerRegistry registry, ControllerAccess controller, SpaceForPartitions room) {
-    AdminHandlers.register(registry, controller.here(), room, partitions, controller::deciding);
+      HandlerRegistry registry,
+      PartitionRouter router,
+      ControllerAccess controller,
+      SpaceForPartitions room) {
+    AdminHandlers.register(registry, controller.here(), room, router, controller::deciding);
     registry.add(
         ApiKeys.UNREGISTER_BROKER,
         controller.deciding(new UnregisterBrokerHandler(controller.here())));
@@ -213,7 +225,7 @@ final class Handlers {
   }
 
   /** What members of groups ask; the coordinator follows the metadata from now on. */
-  void registerGroups(HandlerRegistry all, ServingLease lease) {
+  private void registerGroups(HandlerRegistry all, ServingLease lease) {
     view.addListener(groups);
     LeasedRegistry registry = new LeasedRegistry(all, lease);
     registry

@@ -8,6 +8,7 @@ import dev.tidemark.log.LogRead;
 import dev.tidemark.log.OffsetOutOfRange;
 import dev.tidemark.log.RefusedAppend;
 import dev.tidemark.partition.Partitions;
+import dev.tidemark.replica.HighWatermarkListener;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import java.io.IOException;
@@ -94,6 +95,7 @@ final class HostedOffsetsPartitions implements OffsetsPartitions {
 
   @Override
   public void addHighWatermarkListener(TopicPartition partition, HighWatermarkListener listener) {
+    shard.requireCurrent();
     List<HighWatermarkListener> known = listeners.get(partition);
     if (known != null) {
       known.add(listener);
@@ -124,6 +126,7 @@ final class HostedOffsetsPartitions implements OffsetsPartitions {
   @Override
   public void removeHighWatermarkListener(
       TopicPartition partition, HighWatermarkListener listener) {
+    shard.requireCurrent();
     List<HighWatermarkListener> known = listeners.get(partition);
     if (known != null) {
       known.remove(listener);
@@ -134,6 +137,7 @@ final class HostedOffsetsPartitions implements OffsetsPartitions {
   }
 
   private @Nullable PartitionLeader find(TopicPartition partition) {
+    shard.requireCurrent();
     PartitionLeader leader = partitions.find(partition);
     return leader == null || leader.isStopped() ? null : leader;
   }

@@ -54,11 +54,6 @@ public final class Partitions implements LedPartitions {
   /** A partition that should be here and cannot be served, and why. */
   private record Offline(LogId id, String why) {}
 
-  /** Of a node that knows no topics but those it hosts. */
-  public Partitions() {
-    this(new MetadataView());
-  }
-
   /** {@code view} tells of topics that are hosted elsewhere. */
   public Partitions(MetadataView view) {
     this.view = view;

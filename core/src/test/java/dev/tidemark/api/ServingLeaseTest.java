@@ -46,6 +46,7 @@ class ServingLeaseTest {
   private final ClientConnection connection =
       new ClientConnection(
           peer,
+          shard,
           registry,
           new RequestMetrics(shard.clock()),
           new ClientErrorLogLimiter(shard.clock(), shard.timers()));

@@ -6,10 +6,13 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import dev.tidemark.partition.PartitionRouter;
 import java.util.Arrays;
 import java.util.stream.Stream;
 
@@ -43,13 +46,13 @@ class ModuleTableTest {
       replication:    BASE config membership
       partition:      BASE logdir membership replication
       maintenance:    BASE config logdir replication partition
-      api:            BASE controller config network logdir membership partition
-      api.produce:    BASE api network partition transaction
-      api.fetch:      BASE api network partition replication
+      api:            metadata controller config network logdir membership partition
+      api.produce:    metadata api network partition transaction
+      api.fetch:      metadata api network partition
       api.group:      metadata api network group
-      api.cluster:    BASE api network controller
-      api.controller: BASE api network controller
-      api.admin:      BASE api network controller config logdir partition
+      api.cluster:    quorum metadata api network controller
+      api.controller: quorum metadata api network controller
+      api.admin:      log metadata api network controller config logdir partition
       """;
 
   @ArchTest
@@ -72,6 +75,24 @@ class ModuleTableTest {
           .resideOutsideOfPackage(ROOT + "node")
           .should()
           .resideOutsideOfPackages(rows().map(row -> row[0]).toArray(String[]::new));
+
+  /** Replicas and logs belong to a shard; handlers see only values, through the router. */
+  @ArchTest
+  static final ArchRule HANDLERS_HOLD_NO_SHARD_STATE =
+      noClasses()
+          .that()
+          .resideInAPackage(ROOT + "api..")
+          .should()
+          .dependOnClassesThat(
+              resideInAnyPackage(of("partition", "replica", "log"))
+                  .and(
+                      not(
+                          DescribedPredicate.describe(
+                              "a value, a port or the router",
+                              (JavaClass type) ->
+                                  type.isRecord()
+                                      || type.isInterface()
+                                      || type.isEquivalentTo(PartitionRouter.class)))));
 
   @ArchTest
   static final ArchRule PACKAGES_HAVE_NO_CYCLES =

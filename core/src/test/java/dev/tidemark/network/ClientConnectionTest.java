@@ -39,7 +39,7 @@ class ClientConnectionTest {
       new ClientErrorLogLimiter(shard.clock(), shard.timers());
   private final FakeConnection peer = new FakeConnection();
   private final ClientConnection connection =
-      new ClientConnection(peer, handlers, new RequestMetrics(shard.clock()), mistakes);
+      new ClientConnection(peer, shard, handlers, new RequestMetrics(shard.clock()), mistakes);
 
   private void onProduce(Request request) {
     produces.add(request);
@@ -223,7 +223,7 @@ class ClientConnectionTest {
                   throw new IllegalStateException("broken on purpose");
                 });
     ClientConnection broken =
-        new ClientConnection(peer, failing, new RequestMetrics(shard.clock()), mistakes);
+        new ClientConnection(peer, shard, failing, new RequestMetrics(shard.clock()), mistakes);
     broken.onFrame(peer, peer.frame(metadata(), 9));
     assertThat(peer.answered()).containsExactly(9);
     assertThat(peer.closed).isFalse();

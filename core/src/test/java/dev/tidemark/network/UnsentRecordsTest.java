@@ -47,6 +47,7 @@ class UnsentRecordsTest {
     ClientConnection connection =
         new ClientConnection(
             peer,
+            shard,
             handlers,
             new RequestMetrics(shard.clock()),
             new ClientErrorLogLimiter(shard.clock(), shard.timers()));

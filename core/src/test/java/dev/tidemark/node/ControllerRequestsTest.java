@@ -82,6 +82,7 @@ class ControllerRequestsTest {
   private ClientConnection newConnection() {
     return new ClientConnection(
         peer,
+        data,
         registry,
         new RequestMetrics(data.clock()),
         new ClientErrorLogLimiter(data.clock(), data.timers()));

@@ -14,6 +14,17 @@ public interface Shard {
   /** True when the caller is an event of this shard. */
   boolean isCurrent();
 
+  /**
+   * Guards an entry point to state that this shard owns.
+   *
+   * @throws IllegalStateException if the caller is not an event of this shard
+   */
+  default void requireCurrent() {
+    if (!isCurrent()) {
+      throw new IllegalStateException("Shard " + name() + " is used from another thread");
+    }
+  }
+
   Clock clock();
 
   Timers timers();

@@ -20,6 +20,7 @@ public final class FakeShard implements Shard, Background {
   private final VirtualClock clock;
   private final VirtualTimers timers;
   private Randomness randomness;
+  private boolean current = true;
 
   /** A shard with a clock of its own. */
   public FakeShard() {
@@ -118,7 +119,17 @@ public final class FakeShard implements Shard, Background {
 
   @Override
   public boolean isCurrent() {
-    return true;
+    return current;
+  }
+
+  /** Runs {@code action} as if on another thread. */
+  public void runElsewhere(Runnable action) {
+    current = false;
+    try {
+      action.run();
+    } finally {
+      current = true;
+    }
   }
 
   @Override

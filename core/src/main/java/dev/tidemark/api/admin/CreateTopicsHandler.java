@@ -5,7 +5,7 @@ import dev.tidemark.controller.ControllerCalls;
 import dev.tidemark.metadata.Reply;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
-import dev.tidemark.partition.Partitions;
+import dev.tidemark.partition.OfflinePartitions;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
@@ -19,10 +19,10 @@ import org.apache.kafka.common.protocol.Errors;
 public final class CreateTopicsHandler implements RequestHandler {
   private final ControllerCalls controller;
   private final SpaceForPartitions room;
-  private final Partitions partitions;
+  private final OfflinePartitions partitions;
 
   public CreateTopicsHandler(
-      ControllerCalls controller, SpaceForPartitions room, Partitions partitions) {
+      ControllerCalls controller, SpaceForPartitions room, OfflinePartitions partitions) {
     this.controller = controller;
     this.room = room;
     this.partitions = partitions;
@@ -57,12 +57,13 @@ public final class CreateTopicsHandler implements RequestHandler {
         return;
       }
       for (int partition = 0; partition < topic.numPartitions(); partition++) {
-        if (partitions.isOffline(topic.name(), partition)) {
+        String whyOffline = partitions.whyOffline(topic.name(), partition);
+        if (whyOffline != null) {
           topic
               .setErrorCode(Errors.KAFKA_STORAGE_ERROR.code())
               .setErrorMessage(
                   "The topic was created, but "
-                      + partitions.whyMissing(topic.name(), partition)
+                      + whyOffline
                       + ". It serves as soon as the disk is well.");
           return;
         }

@@ -1,14 +1,13 @@
 package dev.tidemark.api.admin;
 
 import dev.tidemark.env.Timers;
-import dev.tidemark.log.LogId;
 import dev.tidemark.logdir.LogDirStatus;
 import dev.tidemark.logdir.VolumeQueries;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
 import dev.tidemark.partition.LogDirMoveAccess;
-import dev.tidemark.partition.Partitions;
-import dev.tidemark.replica.PartitionReplica;
+import dev.tidemark.partition.PartitionRouter;
+import dev.tidemark.partition.ReplicaSize;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -29,18 +28,18 @@ import org.jspecify.annotations.Nullable;
  * them (KIP-113, KIP-827). The volumes are asked in the background.
  */
 public final class DescribeLogDirsHandler implements RequestHandler {
-  private final Partitions partitions;
+  private final PartitionRouter router;
   private final Supplier<List<LogDirStatus>> dirs;
   private final LogDirMoveAccess moves;
   private final Timers timers;
 
   public DescribeLogDirsHandler(
-      Partitions partitions,
+      PartitionRouter router,
       Supplier<List<LogDirStatus>> dirs,
       LogDirMoveAccess moves,
       Timers timers) {
     this.moves = moves;
-    this.partitions = partitions;
+    this.router = router;
     this.dirs = dirs;
     this.timers = timers;
   }
@@ -48,12 +47,19 @@ public final class DescribeLogDirsHandler implements RequestHandler {
   @Override
   public void handle(Request request) {
     Set<TopicPartition> asked = asked(request.data(DescribeLogDirsRequestData.class));
+    router.replicaSizes(
+        id -> asked == null || asked.contains(new TopicPartition(id.topic(), id.partition())),
+        replicas -> respond(request, asked, replicas));
+  }
+
+  private void respond(
+      Request request, @Nullable Set<TopicPartition> asked, List<ReplicaSize> replicas) {
     List<LogDirStatus> all = dirs.get();
     DescribeLogDirsResponseData response = new DescribeLogDirsResponseData();
     for (LogDirStatus dir : all) {
       DescribeLogDirsResult result = new DescribeLogDirsResult().setLogDir(dir.directory().path());
       if (dir.online()) {
-        result.setTopics(topics(dir, asked));
+        result.setTopics(topics(dir, asked, replicas));
       } else {
         result.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code());
       }
@@ -78,17 +84,14 @@ public final class DescribeLogDirsHandler implements RequestHandler {
     return asked;
   }
 
-  private List<DescribeLogDirsTopic> topics(LogDirStatus dir, @Nullable Set<TopicPartition> asked) {
+  private List<DescribeLogDirsTopic> topics(
+      LogDirStatus dir, @Nullable Set<TopicPartition> asked, List<ReplicaSize> replicas) {
     List<DescribeLogDirsTopic> topics = new ArrayList<>();
-    partitions.forEach(
-        partition -> {
-          LogId id = partition.log().id();
-          boolean wanted =
-              asked == null || asked.contains(new TopicPartition(id.topic(), id.partition()));
-          if (wanted && dir.holds().test(id)) {
-            lastOf(topics, id.topic()).partitions().add(describe(partition));
-          }
-        });
+    for (ReplicaSize replica : replicas) {
+      if (dir.holds().test(replica.id())) {
+        lastOf(topics, replica.id().topic()).partitions().add(describe(replica));
+      }
+    }
     for (LogDirMoveAccess.FutureReplica future : moves.underWay()) {
       TopicPartition key = new TopicPartition(future.topic(), future.partition());
       if (future.path().equals(dir.directory().path()) && (asked == null || asked.contains(key))) {
@@ -114,11 +117,11 @@ public final class DescribeLogDirsHandler implements RequestHandler {
     return topics.get(topics.size() - 1);
   }
 
-  private static DescribeLogDirsPartition describe(PartitionReplica partition) {
+  private static DescribeLogDirsPartition describe(ReplicaSize replica) {
     return new DescribeLogDirsPartition()
-        .setPartitionIndex(partition.log().id().partition())
-        .setPartitionSize(partition.log().sizeInBytes())
-        .setOffsetLag(Math.max(0, partition.highWatermark() - partition.log().logEndOffset()))
+        .setPartitionIndex(replica.id().partition())
+        .setPartitionSize(replica.sizeInBytes())
+        .setOffsetLag(replica.offsetLag())
         .setIsFutureKey(false);
   }
 }

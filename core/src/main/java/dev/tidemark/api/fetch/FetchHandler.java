@@ -3,15 +3,18 @@ package dev.tidemark.api.fetch;
 import dev.tidemark.api.CurrentLeaders;
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Randomness;
-import dev.tidemark.env.Timers;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
-import dev.tidemark.partition.Partitions;
-import dev.tidemark.replica.PartitionReplica;
+import dev.tidemark.partition.ConsumerFetch;
+import dev.tidemark.partition.FetchReader;
+import dev.tidemark.partition.FetchResult;
+import dev.tidemark.partition.PartitionFetch;
+import dev.tidemark.partition.PartitionRouter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import org.apache.kafka.common.IsolationLevel;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -21,47 +24,45 @@ import org.apache.kafka.common.requests.FetchResponse;
 
 /** Fetch: reads what is committed, waits for more if the client asked to (KIP-227, KIP-320). */
 public final class FetchHandler implements RequestHandler {
-  private final Partitions partitions;
+  /** From here on a replica tells its broker epoch. */
+  private static final short FIRST_VERSION_WITH_EPOCH = 15;
+
+  private final PartitionRouter router;
   private final FetchSessions sessions;
-  private final Timers timers;
   private final int maxBytes;
-  private final ReplicaSelector readReplicas;
-  private final FollowerSessions followers;
+  private final Predicate<String> servesFollowersOn;
   private final CurrentLeaders leaders;
   private final BooleanSupplier mayServe; // one for all requests
 
   /**
    * @param maxBytes no answer is larger, but for a first batch ({@code fetch.max.bytes})
    * @param maxSessions {@code max.incremental.fetch.session.cache.slots}
-   * @param readReplicas where consumers had better read from
-   * @param followers the fetches of other brokers
+   * @param servesFollowersOn whether followers may fetch on the listener with a given name
    * @param leaders whom those who ask the wrong broker are told of
    */
   public FetchHandler(
-      Partitions partitions,
+      PartitionRouter router,
       Clock clock,
-      Timers timers,
       Randomness randomness,
       int maxBytes,
       int maxSessions,
-      ReplicaSelector readReplicas,
-      FollowerSessions followers,
+      Predicate<String> servesFollowersOn,
       CurrentLeaders leaders) {
-    this.partitions = partitions;
-    this.timers = timers;
+    this.router = router;
     this.maxBytes = maxBytes;
-    this.readReplicas = readReplicas;
-    this.followers = followers;
+    this.servesFollowersOn = servesFollowersOn;
     this.leaders = leaders;
-    this.mayServe = partitions::mayServe;
+    this.mayServe = router::holdsLease;
     this.sessions = new FetchSessions(maxSessions, clock, randomness);
   }
 
   @Override
   public void handle(Request request) {
     FetchRequestData data = request.data(FetchRequestData.class);
-    if (followers.takes(request, data)) {
-      followers.serve(request, data);
+    if (isFromFollower(request, data)) {
+      String connectionId = request.client().connectionId();
+      request.whenConnectionEnds(() -> router.endFollowerSession(connectionId));
+      router.fetchForFollower(connectionId, data, request::answer);
       return;
     }
     FetchSessions.Lookup lookup = sessions.lookUp(data, request.version());
@@ -78,67 +79,37 @@ public final class FetchHandler implements RequestHandler {
       refuseFollower(request, session, wanted);
       return;
     }
-    FetchAttempt attempt = attempt(request, data, wanted);
-    boolean enough =
-        attempt.answerNow()
-            || attempt.bytes() >= data.minBytes()
-            || data.maxWaitMs() <= 0
-            || wanted.isEmpty();
-    if (enough) {
-      answer(request, attempt, session, lookup.incremental());
-    } else {
-      waitForMore(request, data, session, lookup.incremental(), attempt);
-    }
+    Consumer<FetchResult> respond =
+        result -> {
+          if (result.needsLease()) {
+            request.leavesOnlyWhile(mayServe);
+          }
+          FetchResponseData response = session.respond(wanted, result, lookup.incremental());
+          leaders.tell(request, response);
+          request.answer(response);
+        };
+    request.whenAbandoned(
+        router.fetch(toFetch(data, request.version(), wanted), respond, request::onHandlerFailure));
   }
 
-  private FetchAttempt attempt(
-      Request request, FetchRequestData data, List<FetchedPartition> wanted) {
-    FetchAttempt attempt =
-        new FetchAttempt(
-            partitions,
-            Math.min(data.maxBytes(), maxBytes),
-            FetchReader.of(data, request.version()),
-            readReplicas);
-    attempt.readAll(wanted);
-    return attempt;
+  private boolean isFromFollower(Request request, FetchRequestData data) {
+    return data.replicaState().replicaId() >= 0
+        && request.version() >= FIRST_VERSION_WITH_EPOCH
+        && servesFollowersOn.test(request.client().listenerName().value());
   }
 
-  private void answer(
-      Request request, FetchAttempt attempt, FetchSession session, boolean incremental) {
-    if (attempt.isLeaders()) {
-      request.leavesOnlyWhile(mayServe);
+  private ConsumerFetch toFetch(
+      FetchRequestData data, short version, List<FetchedPartition> wanted) {
+    List<PartitionFetch> positions = new ArrayList<>(wanted.size());
+    for (FetchedPartition partition : wanted) {
+      positions.add(partition.position());
     }
-    FetchResponseData response = attempt.toResponse(session, incremental);
-    leaders.tell(request, response);
-    request.answer(response);
-  }
-
-  private void waitForMore(
-      Request request,
-      FetchRequestData data,
-      FetchSession session,
-      boolean incremental,
-      FetchAttempt first) {
-    List<PartitionReplica> watched = new ArrayList<>(first.parts().size());
-    List<FetchedPartition> wanted = new ArrayList<>(first.parts().size());
-    for (FetchAttempt.Part part : first.parts()) {
-      wanted.add(part.wanted());
-      if (part.partition() != null) {
-        watched.add(part.partition());
-      }
-    }
-    long missing = Math.max(1L, (long) data.minBytes() - first.bytes());
-    first.release();
-    DelayedFetch waiting =
-        new DelayedFetch(
-            watched,
-            data.isolationLevel() == IsolationLevel.READ_COMMITTED.id(),
-            missing,
-            () ->
-                request.goOn(
-                    () -> answer(request, attempt(request, data, wanted), session, incremental)));
-    request.whenAbandoned(waiting::cancel);
-    waiting.start(timers, data.maxWaitMs());
+    return new ConsumerFetch(
+        FetchReader.of(data, version),
+        positions,
+        data.minBytes(),
+        Math.min(data.maxBytes(), maxBytes),
+        data.maxWaitMs());
   }
 
   /** Whoever calls itself a replica where there are no others is told so. */

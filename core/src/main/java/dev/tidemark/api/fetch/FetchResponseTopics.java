@@ -1,5 +1,6 @@
 package dev.tidemark.api.fetch;
 
+import dev.tidemark.partition.PartitionFetch;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
@@ -10,14 +11,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class FetchResponseTopics {
   private final FetchResponseData response;
-  private FetchedPartition.@Nullable Key lastKey;
+  private PartitionFetch.@Nullable Key lastKey;
   private @Nullable FetchableTopicResponse last;
 
   FetchResponseTopics(FetchResponseData response) {
     this.response = response;
   }
 
-  void add(FetchedPartition.Key key, PartitionData data) {
+  void add(PartitionFetch.Key key, PartitionData data) {
     FetchableTopicResponse topic = last;
     if (topic == null || lastKey == null || !sameTopic(lastKey, key)) {
       topic = new FetchableTopicResponse().setTopicId(key.topicId());
@@ -31,7 +32,7 @@ final class FetchResponseTopics {
     topic.partitions().add(data);
   }
 
-  private static boolean sameTopic(FetchedPartition.Key one, FetchedPartition.Key other) {
+  private static boolean sameTopic(PartitionFetch.Key one, PartitionFetch.Key other) {
     return one.topic() == null
         ? one.topicId().equals(other.topicId())
         : one.topic().equals(other.topic());

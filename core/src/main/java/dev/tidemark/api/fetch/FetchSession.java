@@ -1,5 +1,7 @@
 package dev.tidemark.api.fetch;
 
+import dev.tidemark.partition.FetchResult;
+import dev.tidemark.partition.PartitionFetch;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,13 +11,16 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchRequestData.ForgottenTopic;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.requests.FetchMetadata;
+import org.apache.kafka.common.requests.FetchResponse;
 
 /** The partitions one client fetches, kept so that its requests name only changes (KIP-227). */
 final class FetchSession {
   private final int id;
   private final boolean usesTopicIds;
-  private final Map<FetchedPartition.Key, FetchedPartition> partitions = new LinkedHashMap<>();
+  private final Map<PartitionFetch.Key, FetchedPartition> partitions = new LinkedHashMap<>();
   private int nextEpoch = FetchMetadata.nextEpoch(FetchMetadata.INITIAL_EPOCH);
   private long lastUsedMs;
 
@@ -51,7 +56,7 @@ final class FetchSession {
   void update(FetchRequestData request) {
     for (FetchTopic topic : request.topics()) {
       for (FetchPartition wanted : topic.partitions()) {
-        FetchedPartition.Key key = key(topic.topic(), topic.topicId(), wanted.partition());
+        PartitionFetch.Key key = key(topic.topic(), topic.topicId(), wanted.partition());
         partitions.computeIfAbsent(key, FetchedPartition::new).update(wanted);
       }
     }
@@ -62,10 +67,10 @@ final class FetchSession {
     }
   }
 
-  private FetchedPartition.Key key(String topic, Uuid topicId, int partition) {
+  private PartitionFetch.Key key(String topic, Uuid topicId, int partition) {
     return usesTopicIds
-        ? new FetchedPartition.Key(null, topicId, partition)
-        : new FetchedPartition.Key(topic, Uuid.ZERO_UUID, partition);
+        ? new PartitionFetch.Key(null, topicId, partition)
+        : new PartitionFetch.Key(topic, Uuid.ZERO_UUID, partition);
   }
 
   int size() {
@@ -75,6 +80,25 @@ final class FetchSession {
   /** The partitions in the order in which they are served. */
   List<FetchedPartition> inOrder() {
     return new ArrayList<>(partitions.values());
+  }
+
+  /** Builds the response to a read of {@code wanted}; an incremental one lists only changes. */
+  FetchResponseData respond(
+      List<FetchedPartition> wanted, FetchResult result, boolean incremental) {
+    FetchResponseData response = new FetchResponseData().setSessionId(id);
+    FetchResponseTopics topics = new FetchResponseTopics(response);
+    for (int i = 0; i < wanted.size(); i++) {
+      FetchedPartition partition = wanted.get(i);
+      PartitionData data = result.partitions().get(i);
+      boolean changed = partition.noteTold(data);
+      if (!incremental || changed) {
+        topics.add(partition.key(), data);
+      }
+      if (FetchResponse.recordsSize(data) > 0) {
+        moveToEnd(partition);
+      }
+    }
+    return response;
   }
 
   /** Puts a partition that was served behind the others, so that each gets its turn. */

@@ -1,56 +1,38 @@
 package dev.tidemark.api.fetch;
 
-import org.apache.kafka.common.Uuid;
+import dev.tidemark.partition.PartitionFetch;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchResponse;
-import org.jspecify.annotations.Nullable;
 
 /** What a client wants of one partition, and what it was last told of it (KIP-227). */
 final class FetchedPartition {
-  /** A partition by the name or by the id of its topic, as the client speaks of it. */
-  record Key(@Nullable String topic, Uuid topicId, int partition) {}
-
-  private final Key key;
-  private long fetchOffset;
-  private int leaderEpoch;
-  private int lastFetchedEpoch;
-  private int maxBytes;
+  private PartitionFetch position;
   private long toldHighWatermark = -1;
   private long toldLastStableOffset = -1;
   private long toldLogStartOffset = -1;
 
-  FetchedPartition(Key key) {
-    this.key = key;
+  FetchedPartition(PartitionFetch.Key key) {
+    this.position = new PartitionFetch(key, 0, -1, -1, 0);
   }
 
-  Key key() {
-    return key;
+  PartitionFetch.Key key() {
+    return position.key();
   }
 
-  long fetchOffset() {
-    return fetchOffset;
-  }
-
-  /** The leader epoch the client knows, -1 if it does not say. */
-  int leaderEpoch() {
-    return leaderEpoch;
-  }
-
-  int lastFetchedEpoch() {
-    return lastFetchedEpoch;
-  }
-
-  int maxBytes() {
-    return maxBytes;
+  PartitionFetch position() {
+    return position;
   }
 
   void update(FetchPartition wanted) {
-    fetchOffset = wanted.fetchOffset();
-    leaderEpoch = wanted.currentLeaderEpoch();
-    lastFetchedEpoch = wanted.lastFetchedEpoch();
-    maxBytes = wanted.partitionMaxBytes();
+    position =
+        new PartitionFetch(
+            key(),
+            wanted.fetchOffset(),
+            wanted.currentLeaderEpoch(),
+            wanted.lastFetchedEpoch(),
+            wanted.partitionMaxBytes());
   }
 
   /** True if an incremental answer has to name this partition; remembers what it tells. */

@@ -3,8 +3,6 @@ package dev.tidemark.api.produce;
 import dev.tidemark.api.CurrentLeaders;
 import dev.tidemark.env.Timers;
 import dev.tidemark.network.Request;
-import dev.tidemark.replica.PartitionLeader;
-import dev.tidemark.replica.WaitingAcknowledgement;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
@@ -15,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 /** The answer to one Produce request while it is put together and waits for acknowledgement. */
 final class DelayedProduce {
   private static final short ACKS_NONE = 0;
-  private static final short ACKS_ALL = -1;
 
   private final Request request;
   private final short acks;
@@ -38,56 +35,27 @@ final class DelayedProduce {
     this.leaders = leaders;
   }
 
-  /** True when the client wants all in-sync replicas to have what it sends. */
-  boolean isForAll() {
-    return acks == ACKS_ALL;
-  }
-
   void nextTopic(String name, Uuid id) {
     topic = new TopicProduceResponse().setName(name).setTopicId(id);
     response.responses().add(topic);
   }
 
-  PartitionProduceResponse nextPartition(int index) {
-    PartitionProduceResponse partition = new PartitionProduceResponse().setIndex(index);
+  /** Adds the result of a partition of the current topic. */
+  void add(PartitionProduceResponse partition, boolean awaitsAck) {
     if (topic == null) {
       throw new IllegalStateException("a partition without its topic");
     }
     topic.partitionResponses().add(partition);
-    return partition;
-  }
-
-  /**
-   * A batch is in the leader's log. acks=all waits for the high watermark; acks=1 only for the sync
-   * of a topic that syncs before it acknowledges.
-   */
-  void appended(
-      PartitionLeader partition,
-      long endOffsetExclusive,
-      PartitionProduceResponse answer,
-      Runnable ifUnacknowledged) {
-    long reached = acks == ACKS_ALL ? partition.committedEndOffset() : partition.heldEndOffset();
-    if (acks == ACKS_NONE || reached >= endOffsetExclusive) {
-      return;
-    }
-    waitingPartitions++;
-    short successCode = answer.errorCode();
-    answer.setErrorCode(Errors.REQUEST_TIMED_OUT.code()); // unless acknowledged before
-    WaitingAcknowledgement waiting =
-        error -> acknowledged(answer, successCode, error, ifUnacknowledged);
-    if (acks == ACKS_ALL) {
-      partition.whenCommitted(endOffsetExclusive, waiting);
-    } else {
-      partition.whenHeld(endOffsetExclusive, waiting);
+    if (awaitsAck) {
+      waitingPartitions++;
+      partition.setErrorCode(Errors.REQUEST_TIMED_OUT.code()); // unless acknowledged before
     }
   }
 
-  private void acknowledged(
-      PartitionProduceResponse answer, short successCode, Errors error, Runnable ifNot) {
+  void acknowledged(PartitionProduceResponse answer, short successCode, Errors error) {
     answer.setErrorCode(error == Errors.NONE ? successCode : error.code());
     if (error != Errors.NONE) {
       answer.setBaseOffset(-1);
-      ifNot.run();
     }
     waitingPartitions--;
     if (allAppended && waitingPartitions == 0) {

@@ -1,23 +1,22 @@
 package dev.tidemark.api.produce;
 
 import dev.tidemark.api.CurrentLeaders;
-import dev.tidemark.env.Shard;
+import dev.tidemark.env.Timers;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
-import dev.tidemark.partition.Partitions;
+import dev.tidemark.partition.PartitionRouter;
 import org.apache.kafka.common.errors.InvalidRequiredAcksException;
 import org.apache.kafka.common.message.ProduceRequestData;
 
 /** Produce: appends each partition's batch and acknowledges as the client asked. */
 public final class ProduceHandler implements RequestHandler {
-  private final Partitions partitions;
-  private final Shard shard;
+  private final PartitionRouter router;
+  private final Timers timers;
   private final CurrentLeaders leaders;
-  private final RejectedSequences refusedSequences = new RejectedSequences();
 
-  public ProduceHandler(Partitions partitions, Shard shard, CurrentLeaders leaders) {
-    this.partitions = partitions;
-    this.shard = shard;
+  public ProduceHandler(PartitionRouter router, Timers timers, CurrentLeaders leaders) {
+    this.router = router;
+    this.timers = timers;
     this.leaders = leaders;
   }
 
@@ -29,8 +28,7 @@ public final class ProduceHandler implements RequestHandler {
       request.fail(new InvalidRequiredAcksException("acks is " + acks + "; valid are -1, 0 and 1"));
       return;
     }
-    DelayedProduce answer =
-        new DelayedProduce(request, acks, data.timeoutMs(), shard.timers(), leaders);
-    new ProduceRun(request, answer, partitions, shard, refusedSequences).proceed();
+    DelayedProduce answer = new DelayedProduce(request, acks, data.timeoutMs(), timers, leaders);
+    new ProduceRun(request, answer, router).proceed();
   }
 }

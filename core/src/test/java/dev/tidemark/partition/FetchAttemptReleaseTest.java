@@ -1,4 +1,4 @@
-package dev.tidemark.api.fetch;
+package dev.tidemark.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,7 +8,7 @@ import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogOpening;
 import dev.tidemark.log.LogSettings;
 import dev.tidemark.log.PartitionLog;
-import dev.tidemark.partition.Partitions;
+import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.replica.CommittedPartition;
 import dev.tidemark.replica.HeldBackground;
 import dev.tidemark.replica.HostedReplica;
@@ -20,7 +20,6 @@ import dev.tidemark.virtual.VirtualTimers;
 import java.util.List;
 import java.util.Objects;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchResponse;
@@ -34,7 +33,7 @@ class FetchAttemptReleaseTest {
 
   private final VirtualDisk disk = new VirtualDisk(1);
   private final VirtualClock clock = new VirtualClock(1_000_000);
-  private final Partitions partitions = new Partitions();
+  private final Partitions partitions = new Partitions(new MetadataView());
 
   @BeforeEach
   void hostAPartitionWithAnAbortedTransaction() throws Exception {
@@ -60,9 +59,9 @@ class FetchAttemptReleaseTest {
   }
 
   private FetchAttempt attempt() {
-    FetchedPartition wanted =
-        new FetchedPartition(new FetchedPartition.Key(null, ID.topicId(), ID.partition()));
-    wanted.update(new FetchPartition().setPartition(ID.partition()).setPartitionMaxBytes(5000));
+    PartitionFetch wanted =
+        new PartitionFetch(
+            new PartitionFetch.Key(null, ID.topicId(), ID.partition()), 0, -1, -1, 5000);
     FetchAttempt attempt =
         new FetchAttempt(
             partitions, 5000, new FetchReader(true, (short) 17, ""), ReplicaSelector.LEADER);

@@ -1,4 +1,4 @@
-package dev.tidemark.api.produce;
+package dev.tidemark.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

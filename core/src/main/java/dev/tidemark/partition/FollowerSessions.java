@@ -1,12 +1,12 @@
-package dev.tidemark.api.fetch;
+package dev.tidemark.partition;
 
-import dev.tidemark.network.Request;
-import dev.tidemark.replica.fetch.LedPartitions;
 import dev.tidemark.replica.fetch.ServedSession;
-import dev.tidemark.replication.Replication;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.requests.FetchMetadata;
 
 /**
@@ -17,33 +17,18 @@ import org.apache.kafka.common.requests.FetchMetadata;
  * that changes, so a fetch that comes late over a connection it gave up would stand uncorrected. If
  * the late one begins a session, the follower loses its own, begins anew and tells all again.
  */
-public final class FollowerSessions {
-  /** From here on a replica tells its broker epoch. */
-  private static final short FIRST_VERSION_WITH_EPOCH = 15;
-
-  private final LedPartitions partitions;
-  private final Replication replication;
+final class FollowerSessions {
+  private final Supplier<ServedSession> newSession;
   private final Map<String, ServedSession> byConnection = new HashMap<>();
 
   private final Map<Integer, ServedSession> newestOfBroker = new HashMap<>();
 
-  public FollowerSessions(LedPartitions partitions, Replication replication) {
-    this.partitions = partitions;
-    this.replication = replication;
+  FollowerSessions(Supplier<ServedSession> newSession) {
+    this.newSession = newSession;
   }
 
-  /** True of a fetch by another broker of the cluster. */
-  boolean takes(Request request, FetchRequestData data) {
-    return data.replicaState().replicaId() >= 0
-        && request.version() >= FIRST_VERSION_WITH_EPOCH
-        && replication.servesFollowersOn(request.client().listenerName().value());
-  }
-
-  void serve(Request request, FetchRequestData data) {
-    String connection = request.client().connectionId();
-    ServedSession session =
-        byConnection.computeIfAbsent(connection, id -> replication.newSession(partitions));
-    request.whenConnectionEnds(() -> end(connection));
+  void serve(String connection, FetchRequestData data, Consumer<FetchResponseData> done) {
+    ServedSession session = byConnection.computeIfAbsent(connection, id -> newSession.get());
     ServedSession before =
         data.sessionEpoch() == FetchMetadata.INITIAL_EPOCH
             ? newestOfBroker.put(data.replicaState().replicaId(), session)
@@ -51,10 +36,10 @@ public final class FollowerSessions {
     if (before != null && before != session) {
       before.supersede();
     }
-    session.onFetch(data, request::answer);
+    session.onFetch(data, done::accept);
   }
 
-  private void end(String connection) {
+  void end(String connection) {
     ServedSession session = byConnection.remove(connection);
     if (session != null) {
       newestOfBroker.values().removeIf(one -> one == session);

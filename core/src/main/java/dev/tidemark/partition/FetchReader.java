@@ -1,4 +1,4 @@
-package dev.tidemark.api.fetch;
+package dev.tidemark.partition;
 
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -10,11 +10,11 @@ import org.apache.kafka.common.message.FetchRequestData;
  * @param version of its Fetch request
  * @param rack where it is, empty when it does not say
  */
-record FetchReader(boolean readCommitted, short version, String rack) {
+public record FetchReader(boolean readCommitted, short version, String rack) {
   private static final short FIRST_VERSION_WITH_RACK = 11;
   private static final short FIRST_VERSION_WITH_TOPIC_ID = 13;
 
-  static FetchReader of(FetchRequestData request, short version) {
+  public static FetchReader of(FetchRequestData request, short version) {
     return new FetchReader(
         request.isolationLevel() == IsolationLevel.READ_COMMITTED.id(), version, request.rackId());
   }

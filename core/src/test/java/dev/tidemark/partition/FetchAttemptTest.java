@@ -1,32 +1,15 @@
-package dev.tidemark.api.fetch;
+package dev.tidemark.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.log.AppendOrigin;
 import dev.tidemark.log.Batches;
-import dev.tidemark.log.LogId;
-import dev.tidemark.log.LogOpening;
-import dev.tidemark.log.LogSettings;
-import dev.tidemark.log.PartitionLog;
-import dev.tidemark.partition.Partitions;
 import dev.tidemark.replica.CommittedPartition;
-import dev.tidemark.replica.HeldBackground;
-import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionLeader;
-import dev.tidemark.replica.SingleReplica;
-import dev.tidemark.virtual.SeededRandomness;
-import dev.tidemark.virtual.VirtualClock;
-import dev.tidemark.virtual.VirtualDisk;
-import dev.tidemark.virtual.VirtualTimers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Objects;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.FetchRequestData;
-import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
-import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
-import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchResponse;
@@ -34,37 +17,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class FetchAttemptTest {
-  private static final Uuid TOPIC = new Uuid(1, 2);
-  private static final int BETTER_REPLICA = 2;
+  private static final Uuid TOPIC = LocalPartitions.TOPIC;
+
   private static final short SESSION_VERSION = 17;
 
-  private final VirtualClock clock = new VirtualClock(1_000_000);
-  private final FetchSessions sessions = new FetchSessions(10, clock, new SeededRandomness(1));
-  private final Partitions partitions = new Partitions();
+  private final LocalPartitions local = new LocalPartitions();
   private PartitionLeader leader;
 
   @BeforeEach
   void host() throws IOException {
-    leader = open(0, 3);
-  }
-
-  private PartitionLeader open(int partition, int leaderEpoch) throws IOException {
-    LogId id = new LogId("events", partition, TOPIC);
-    PartitionLog log =
-        PartitionLog.open(
-            id,
-            new VirtualDisk(1).root().directory(id.folderName()),
-            LogSettings.defaults(),
-            LogOpening.unknown(),
-            clock);
-    HostedReplica opened =
-        new HostedReplica(
-            log,
-            0,
-            SingleReplica.context(1, new HeldBackground(), new VirtualTimers(clock), clock));
-    opened.apply(new CommittedPartition(1, leaderEpoch, 0, List.of(1), List.of(1)), 1);
-    partitions.host(opened);
-    return Objects.requireNonNull(opened.leader());
+    leader = local.open(0, 3);
   }
 
   /** Appends one batch of exactly {@code bytes}. */
@@ -79,33 +41,29 @@ class FetchAttemptTest {
     }
   }
 
-  private static FetchedPartition wanted(int partition, long offset, int maxBytes) {
+  private static PartitionFetch wanted(int partition, long offset, int maxBytes) {
     return wanted(partition, offset, maxBytes, -1, -1);
   }
 
-  private static FetchedPartition wanted(
+  private static PartitionFetch wanted(
       int partition, long offset, int maxBytes, int leaderEpoch, int lastFetchedEpoch) {
-    FetchedPartition wanted =
-        new FetchedPartition(new FetchedPartition.Key(null, TOPIC, partition));
-    wanted.update(
-        new FetchPartition()
-            .setPartition(partition)
-            .setFetchOffset(offset)
-            .setPartitionMaxBytes(maxBytes)
-            .setCurrentLeaderEpoch(leaderEpoch)
-            .setLastFetchedEpoch(lastFetchedEpoch));
-    return wanted;
+    return new PartitionFetch(
+        new PartitionFetch.Key(null, TOPIC, partition),
+        offset,
+        leaderEpoch,
+        lastFetchedEpoch,
+        maxBytes);
   }
 
   private FetchAttempt attempt(int maxBytes, boolean readCommitted) {
     return new FetchAttempt(
-        partitions,
+        local.partitions,
         maxBytes,
         new FetchReader(readCommitted, SESSION_VERSION, ""),
         ReplicaSelector.LEADER);
   }
 
-  private PartitionData fetch(int maxBytes, FetchedPartition wanted) {
+  private PartitionData fetch(int maxBytes, PartitionFetch wanted) {
     FetchAttempt attempt = attempt(maxBytes, false);
     attempt.readAll(List.of(wanted));
     return attempt.parts().get(0).data();
@@ -125,7 +83,7 @@ class FetchAttemptTest {
 
   @Test
   void onlyTheFirstPartitionMayPassTheBudget() throws Exception {
-    PartitionLeader other = open(1, 0);
+    PartitionLeader other = local.open(1, 0);
     append(leader, 900);
     append(other, 900);
     FetchAttempt attempt = attempt(500, false);
@@ -169,8 +127,8 @@ class FetchAttemptTest {
   @Test
   void offsetsOutsideTheLogAndUnknownTopicsAreErrorsThatDoNotWait() {
     FetchAttempt attempt = attempt(500, false);
-    FetchedPartition unknown =
-        new FetchedPartition(new FetchedPartition.Key(null, new Uuid(9, 9), 0));
+    PartitionFetch unknown =
+        new PartitionFetch(new PartitionFetch.Key(null, new Uuid(9, 9), 0), 0, 0, 0, 0);
     attempt.readAll(List.of(wanted(0, 99, 500), unknown, wanted(7, 0, 500)));
     assertThat(attempt.parts().stream().map(part -> Errors.forCode(part.data().errorCode())))
         .containsExactly(
@@ -192,7 +150,7 @@ class FetchAttemptTest {
   void anOffsetBelowTheLogStartIsOutOfRangeThoughTheEpochOfTheFetcherIsNotKnownHere()
       throws Exception {
     // KAFKA-12996
-    PartitionLeader other = open(1, 1);
+    PartitionLeader other = local.open(1, 1);
     append(other, 100);
     append(other, 100);
     append(other, 100);
@@ -208,7 +166,7 @@ class FetchAttemptTest {
 
   @Test
   void epochZeroIsAnEpoch() throws Exception {
-    PartitionLeader first = open(1, 0);
+    PartitionLeader first = local.open(1, 0);
     append(first, 100);
     assertThat(fetch(500, wanted(1, 0, 500, 0, -1)).errorCode()).isEqualTo(Errors.NONE.code());
     assertThat(fetch(500, wanted(0, 0, 500, 0, -1)).errorCode())
@@ -229,61 +187,6 @@ class FetchAttemptTest {
     assertThat(data.abortedTransactions()).hasSize(1);
     assertThat(data.abortedTransactions().get(0).firstOffset()).isZero();
     assertThat(data.lastStableOffset()).isEqualTo(3);
-  }
-
-  private FetchSession newSession() {
-    FetchRequestData first =
-        new FetchRequestData()
-            .setSessionEpoch(0)
-            .setTopics(
-                List.of(
-                    new FetchTopic()
-                        .setTopicId(TOPIC)
-                        .setPartitions(
-                            List.of(
-                                new FetchPartition()
-                                    .setPartition(0)
-                                    .setPartitionMaxBytes(500)
-                                    .setCurrentLeaderEpoch(3)))));
-    return Objects.requireNonNull(sessions.lookUp(first, SESSION_VERSION).session());
-  }
-
-  @Test
-  void eachFetchOfASessionIsFencedAlsoOneThatNamesNothing() throws Exception {
-    // KAFKA-9338
-    FetchSession session = newSession();
-    assertThat(fetch(500, session.inOrder().get(0)).errorCode()).isEqualTo(Errors.NONE.code());
-
-    leader.onCommitted(new CommittedPartition(1, 4, 4, List.of(1), List.of(1)));
-    FetchRequestData next =
-        new FetchRequestData().setSessionId(session.id()).setSessionEpoch(1).setTopics(List.of());
-    FetchSession again = Objects.requireNonNull(sessions.lookUp(next, SESSION_VERSION).session());
-    assertThat(fetch(500, again.inOrder().get(0)).errorCode())
-        .isEqualTo(Errors.FENCED_LEADER_EPOCH.code());
-  }
-
-  @Test
-  void aHintIsInEachAnswerOfASessionAndNeverWaitsThoughThereIsNoNews() {
-    // KAFKA-8443, KAFKA-13767
-    FetchSession session = newSession();
-    for (int fetch = 0; fetch < 3; fetch++) {
-      FetchAttempt attempt =
-          new FetchAttempt(
-              partitions,
-              500,
-              new FetchReader(false, SESSION_VERSION, "rack"),
-              (of, offset, rack) -> BETTER_REPLICA);
-      attempt.readAll(session.inOrder());
-      assertThat(attempt.answerNow()).as("fetch %d", fetch).isTrue();
-      FetchResponseData answer = attempt.toResponse(session, fetch > 0);
-      assertThat(answer.responses()).as("fetch %d", fetch).hasSize(1);
-      PartitionData part = answer.responses().get(0).partitions().get(0);
-      assertThat(part.preferredReadReplica()).as("fetch %d", fetch).isEqualTo(BETTER_REPLICA);
-    }
-    FetchAttempt here = attempt(500, false);
-    here.readAll(session.inOrder());
-    assertThat(here.answerNow()).isFalse();
-    assertThat(here.toResponse(session, true).responses()).as("without a hint").isEmpty();
   }
 
   @Test

@@ -1,4 +1,4 @@
-package dev.tidemark.api.produce;
+package dev.tidemark.partition;
 
 import dev.tidemark.log.RefusedAppend;
 import dev.tidemark.protocol.BatchHeader;

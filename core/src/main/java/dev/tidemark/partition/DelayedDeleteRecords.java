@@ -1,4 +1,4 @@
-package dev.tidemark.api.admin;
+package dev.tidemark.partition;
 
 import dev.tidemark.env.Timers;
 import dev.tidemark.replica.LeaderObserver;

@@ -1,4 +1,4 @@
-package dev.tidemark.api.fetch;
+package dev.tidemark.partition;
 
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.replica.PartitionLeader;

@@ -1,9 +1,8 @@
-package dev.tidemark.api.fetch;
+package dev.tidemark.partition;
 
 import dev.tidemark.log.AbortedTxn;
 import dev.tidemark.log.LogRead;
 import dev.tidemark.log.OffsetOutOfRange;
-import dev.tidemark.partition.Partitions;
 import dev.tidemark.protocol.FileRecords;
 import dev.tidemark.protocol.LegacyErrors;
 import dev.tidemark.protocol.ReceivedRequest;
@@ -13,7 +12,6 @@ import dev.tidemark.replica.PartitionReplica;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
@@ -26,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FetchAttempt {
   /** One partition's part of the answer. */
-  record Part(FetchedPartition wanted, PartitionData data, @Nullable PartitionReplica partition) {}
+  record Part(PartitionData data, @Nullable PartitionReplica partition) {}
 
   private final Partitions partitions;
   private final FetchReader reader;
@@ -56,18 +54,13 @@ final class FetchAttempt {
     return bytes;
   }
 
-  /** True if it answers as the leader of a partition. */
-  boolean isLeaders() {
-    return isLeaders;
-  }
-
   /** True if something (an error, a divergence) must not wait for more data. */
   boolean answerNow() {
     return answerNow;
   }
 
-  void readAll(List<FetchedPartition> wanted) {
-    for (FetchedPartition one : wanted) {
+  void readAll(List<PartitionFetch> wanted) {
+    for (PartitionFetch one : wanted) {
       PartitionReplica partition = find(one);
       PartitionData data = readOrRelease(one, partition);
       data.setErrorCode(LegacyErrors.forFetch(data.errorCode(), reader.version()));
@@ -75,7 +68,7 @@ final class FetchAttempt {
           data.errorCode() != Errors.NONE.code()
               || FetchResponse.isDivergingEpoch(data)
               || FetchResponse.isPreferredReplica(data);
-      parts.add(new Part(one, data, partition));
+      parts.add(new Part(data, partition));
     }
   }
 
@@ -89,7 +82,7 @@ final class FetchAttempt {
     parts.clear();
   }
 
-  private PartitionData readOrRelease(FetchedPartition one, @Nullable PartitionReplica partition) {
+  private PartitionData readOrRelease(PartitionFetch one, @Nullable PartitionReplica partition) {
     try {
       return read(one, partition);
     } catch (RuntimeException e) {
@@ -98,8 +91,8 @@ final class FetchAttempt {
     }
   }
 
-  private @Nullable PartitionReplica find(FetchedPartition wanted) {
-    FetchedPartition.Key key = wanted.key();
+  private @Nullable PartitionReplica find(PartitionFetch wanted) {
+    PartitionFetch.Key key = wanted.key();
     String topic = key.topic();
     PartitionReplica role =
         topic == null
@@ -112,15 +105,15 @@ final class FetchAttempt {
     return reader.readsFollowers() ? role : null;
   }
 
-  private Errors missing(FetchedPartition wanted) {
-    FetchedPartition.Key key = wanted.key();
+  private Errors missing(PartitionFetch wanted) {
+    PartitionFetch.Key key = wanted.key();
     String topic = reader.knowsTopicIds() ? partitions.topicName(key.topicId()) : key.topic();
     return topic == null
         ? Errors.UNKNOWN_TOPIC_ID
         : partitions.missing(topic, key.partition(), wanted.leaderEpoch());
   }
 
-  private PartitionData read(FetchedPartition wanted, @Nullable PartitionReplica partition) {
+  private PartitionData read(PartitionFetch wanted, @Nullable PartitionReplica partition) {
     int index = wanted.key().partition();
     if (partition == null) {
       return FetchResponse.partitionResponse(index, missing(wanted));
@@ -143,7 +136,7 @@ final class FetchAttempt {
     return FetchResponse.partitionResponse(index, error).setAbortedTransactions(null);
   }
 
-  private PartitionData readLog(FetchedPartition wanted, PartitionReplica partition)
+  private PartitionData readLog(PartitionFetch wanted, PartitionReplica partition)
       throws OffsetOutOfRange, IOException {
     int elsewhere = betterElsewhere(wanted, partition);
     if (elsewhere != ReplicaSelector.HERE) {
@@ -181,7 +174,7 @@ final class FetchAttempt {
     return data;
   }
 
-  private int betterElsewhere(FetchedPartition wanted, PartitionReplica partition) {
+  private int betterElsewhere(PartitionFetch wanted, PartitionReplica partition) {
     return reader.readsFollowers()
             && !reader.rack().isEmpty()
             && partition instanceof PartitionLeader leader
@@ -191,7 +184,7 @@ final class FetchAttempt {
 
   /** It reads on there, so it gets nothing here. */
   private static PartitionData sentTo(
-      int broker, FetchedPartition wanted, PartitionReplica partition) {
+      int broker, PartitionFetch wanted, PartitionReplica partition) {
     return new PartitionData()
         .setPartitionIndex(wanted.key().partition())
         .setPreferredReadReplica(broker)
@@ -238,21 +231,13 @@ final class FetchAttempt {
     }
   }
 
-  /** The answer, which takes over the records found. */
-  FetchResponseData toResponse(FetchSession session, boolean incremental) {
-    FetchResponseData response = new FetchResponseData().setSessionId(session.id());
-    FetchResponseTopics topics = new FetchResponseTopics(response);
+  /** Counts the read in the topic metrics and hands its records over. */
+  FetchResult complete() {
+    List<PartitionData> read = new ArrayList<>(parts.size());
     for (Part part : parts) {
-      boolean news = part.wanted().noteTold(part.data());
-      if (!incremental || news) {
-        topics.add(part.wanted().key(), part.data());
-      }
-      int size = FetchResponse.recordsSize(part.data());
-      if (size > 0) {
-        session.moveToEnd(part.wanted());
-      }
-      count(part, size);
+      read.add(part.data());
+      count(part, FetchResponse.recordsSize(part.data()));
     }
-    return response;
+    return new FetchResult(read, isLeaders);
   }
 }

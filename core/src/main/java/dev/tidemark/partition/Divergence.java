@@ -1,4 +1,4 @@
-package dev.tidemark.api.fetch;
+package dev.tidemark.partition;
 
 import dev.tidemark.log.EpochEnd;
 import dev.tidemark.log.OffsetOutOfRange;
@@ -17,7 +17,7 @@ final class Divergence {
    *
    * @throws OffsetOutOfRange if that epoch is not known here, or the offset is below the log start
    */
-  static boolean fill(FetchedPartition wanted, PartitionLog log, PartitionData data)
+  static boolean fill(PartitionFetch wanted, PartitionLog log, PartitionData data)
       throws OffsetOutOfRange {
     EpochEnd end = log.endOffsetForEpoch(wanted.lastFetchedEpoch());
     if (end.isUndefined() || wanted.fetchOffset() < log.logStartOffset()) {

@@ -1,0 +1,26 @@
+package dev.tidemark.partition;
+
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Receives the outcome of {@link PartitionRouter#append}, on the caller's shard. */
+public interface AppendListener {
+  /**
+   * The batch was appended or rejected, and its buffer is no longer used.
+   *
+   * @param awaitsAck whether {@link #onAcknowledged} follows; {@code result} is provisional until
+   *     then
+   */
+  void onResult(PartitionProduceResponse result, boolean awaitsAck);
+
+  /**
+   * The batch is as durable as {@code acks} requires ({@code NONE}), or that cannot be promised.
+   */
+  void onAcknowledged(Errors error);
+
+  /** Replaces {@link #onResult} if the append throws after the router's method has returned. */
+  void onFailure(RuntimeException cause);
+
+  /** True once the client is gone. A batch in background validation is then dropped. */
+  boolean isCancelled();
+}

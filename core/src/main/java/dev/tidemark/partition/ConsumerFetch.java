@@ -1,0 +1,16 @@
+package dev.tidemark.partition;
+
+import java.util.List;
+
+/**
+ * A consumer's read of several partitions, in the order in which they share {@code maxBytes}.
+ *
+ * @param minBytes the read waits for this many bytes, for at most {@code maxWaitMs}
+ * @param maxBytes only the first batch may exceed it
+ */
+public record ConsumerFetch(
+    FetchReader reader,
+    List<PartitionFetch> partitions,
+    int minBytes,
+    int maxBytes,
+    int maxWaitMs) {}

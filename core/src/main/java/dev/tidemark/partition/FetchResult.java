@@ -1,0 +1,13 @@
+package dev.tidemark.partition;
+
+import java.util.List;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+
+/**
+ * What a {@link ConsumerFetch} has read. The receiver must send or release the records.
+ *
+ * @param partitions in the order of the fetch
+ * @param needsLease whether a leader was read, so that the response may be sent only under the
+ *     lease
+ */
+public record FetchResult(List<PartitionData> partitions, boolean needsLease) {}

@@ -1,0 +1,168 @@
+package dev.tidemark.partition;
+
+import dev.tidemark.log.EpochEnd;
+import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.TimestampedOffset;
+import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.replica.PartitionReplica;
+import java.io.IOException;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.jspecify.annotations.Nullable;
+
+/** Finds offsets by timestamp or leader epoch in one shard's replicas. */
+final class OffsetLookups {
+  private static final short FIRST_VERSION_WITH_EPOCH = 4;
+  private static final short FIRST_VERSION_WITH_NOT_AVAILABLE = 5;
+  private static final Errors OLD_NOT_YET = Errors.LEADER_NOT_AVAILABLE;
+  private static final long NO_OFFSET = -1;
+  private static final long NO_TIMESTAMP = -1;
+
+  private final Partitions partitions;
+
+  OffsetLookups(Partitions partitions) {
+    this.partitions = partitions;
+  }
+
+  EpochEndOffset endOffsetForEpoch(String topic, OffsetForLeaderPartition asked) {
+    EpochEndOffset answer = new EpochEndOffset().setPartition(asked.partition());
+    PartitionLeader partition = partitions.serving(topic, asked.partition());
+    if (partition == null) {
+      return answer.setErrorCode(
+          partitions.missing(topic, asked.partition(), asked.currentLeaderEpoch()).code());
+    }
+    Errors refused = partition.checkEpoch(asked.currentLeaderEpoch());
+    if (refused != Errors.NONE) {
+      return answer.setErrorCode(refused.code());
+    }
+    EpochEnd end = partition.log().endOffsetForEpoch(asked.leaderEpoch());
+    return answer.setLeaderEpoch(end.epoch()).setEndOffset(end.endOffsetExclusive());
+  }
+
+  ListOffsetsPartitionResponse listOffset(OffsetQuery query) {
+    ListOffsetsPartitionResponse result =
+        lookUp(
+            query.version(),
+            query.topic(),
+            query.partition(),
+            query.readCommitted(),
+            query.replicaId());
+    return query.version() < FIRST_VERSION_WITH_EPOCH ? result.setLeaderEpoch(-1) : result;
+  }
+
+  private ListOffsetsPartitionResponse lookUp(
+      short version,
+      String topic,
+      ListOffsetsPartition asked,
+      boolean readCommitted,
+      int replicaId) {
+    if (version < firstVersionOf(asked.timestamp())) {
+      return failed(asked, Errors.UNSUPPORTED_VERSION);
+    }
+    PartitionReplica partition =
+        replicaId == ListOffsetsRequest.DEBUGGING_REPLICA_ID
+            ? partitions.role(topic, asked.partitionIndex())
+            : partitions.serving(topic, asked.partitionIndex());
+    if (partition == null) {
+      return failed(
+          asked, partitions.missing(topic, asked.partitionIndex(), asked.currentLeaderEpoch()));
+    }
+    Errors refused = partition.checkEpoch(asked.currentLeaderEpoch());
+    if (refused != Errors.NONE) {
+      return failed(asked, refused);
+    }
+    try {
+      boolean fromClient = replicaId == ListOffsetsRequest.CONSUMER_REPLICA_ID;
+      long end = fromClient ? partition.highWatermark() : partition.log().logEndOffset();
+      TimestampedOffset found = offset(partition, asked.timestamp(), readCommitted, end);
+      Errors notYet = fromClient ? notYet(partition, asked, found) : Errors.NONE;
+      if (notYet != Errors.NONE) {
+        return failed(asked, version < FIRST_VERSION_WITH_NOT_AVAILABLE ? OLD_NOT_YET : notYet);
+      }
+      return found(asked, found);
+    } catch (UnknownTimestampException e) {
+      return failed(asked, Errors.UNSUPPORTED_VERSION);
+    } catch (IOException e) {
+      partition.log().faults().tell("Look-up by time " + asked.timestamp(), e);
+      return failed(asked, Errors.KAFKA_STORAGE_ERROR);
+    }
+  }
+
+  /**
+   * A new leader may know of less that is committed than readers were told of before; what it would
+   * tell of the end, or not find, may be wrong until it has caught up with that (KIP-207).
+   */
+  private static Errors notYet(
+      PartitionReplica partition, ListOffsetsPartition asked, TimestampedOffset found) {
+    boolean atTheEnd =
+        asked.timestamp() == ListOffsetsRequest.LATEST_TIMESTAMP || found.offset() == NO_OFFSET;
+    return atTheEnd && partition instanceof PartitionLeader leader
+        ? leader.checkLatestOffset()
+        : Errors.NONE;
+  }
+
+  private static int firstVersionOf(long timestamp) {
+    if (timestamp == ListOffsetsRequest.MAX_TIMESTAMP) {
+      return 7;
+    } else if (timestamp == ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP) {
+      return 8;
+    } else if (timestamp == ListOffsetsRequest.LATEST_TIERED_TIMESTAMP) {
+      return 9;
+    } else if (timestamp == ListOffsetsRequest.EARLIEST_PENDING_UPLOAD_TIMESTAMP) {
+      return 11;
+    }
+    return 0;
+  }
+
+  private static TimestampedOffset offset(
+      PartitionReplica partition, long timestamp, boolean readCommitted, long end)
+      throws IOException, UnknownTimestampException {
+    PartitionLog log = partition.log();
+    long limit = readCommitted ? Math.min(end, partition.lastStableOffset()) : end;
+    if (timestamp == ListOffsetsRequest.LATEST_TIMESTAMP) {
+      return new TimestampedOffset(NO_TIMESTAMP, limit, partition.leaderEpoch());
+    } else if (timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP
+        || timestamp == ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP) {
+      long start = log.logStartOffset();
+      return new TimestampedOffset(NO_TIMESTAMP, start, log.epochForOffset(start));
+    } else if (timestamp == ListOffsetsRequest.MAX_TIMESTAMP) {
+      return orNone(log.maxTimestamp(limit));
+    } else if (timestamp == ListOffsetsRequest.LATEST_TIERED_TIMESTAMP
+        || timestamp == ListOffsetsRequest.EARLIEST_PENDING_UPLOAD_TIMESTAMP) {
+      return orNone(null);
+    } else if (timestamp < 0) {
+      throw new UnknownTimestampException();
+    }
+    return orNone(log.offsetForTimestamp(timestamp, limit));
+  }
+
+  private static TimestampedOffset orNone(@Nullable TimestampedOffset found) {
+    return found == null ? new TimestampedOffset(NO_TIMESTAMP, NO_OFFSET, -1) : found;
+  }
+
+  private static ListOffsetsPartitionResponse found(
+      ListOffsetsPartition asked, TimestampedOffset found) {
+    return new ListOffsetsPartitionResponse()
+        .setPartitionIndex(asked.partitionIndex())
+        .setTimestamp(found.timestampMs())
+        .setOffset(found.offset())
+        .setLeaderEpoch(found.leaderEpoch());
+  }
+
+  private static ListOffsetsPartitionResponse failed(ListOffsetsPartition asked, Errors error) {
+    return new ListOffsetsPartitionResponse()
+        .setPartitionIndex(asked.partitionIndex())
+        .setErrorCode(error.code())
+        .setTimestamp(NO_TIMESTAMP)
+        .setOffset(NO_OFFSET);
+  }
+
+  /** A special timestamp that has no meaning. */
+  private static final class UnknownTimestampException extends Exception {
+    private static final long serialVersionUID = 1L;
+  }
+}

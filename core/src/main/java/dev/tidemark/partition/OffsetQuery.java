@@ -1,0 +1,17 @@
+package dev.tidemark.partition;
+
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+
+/**
+ * One partition of a ListOffsets request.
+ *
+ * @param version of the request
+ * @param replicaId -1 for a consumer, -2 for a debugging client that may query any replica, or a
+ *     broker id
+ */
+public record OffsetQuery(
+    String topic,
+    ListOffsetsPartition partition,
+    short version,
+    boolean readCommitted,
+    int replicaId) {}

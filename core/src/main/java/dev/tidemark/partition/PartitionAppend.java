@@ -1,0 +1,260 @@
+package dev.tidemark.partition;
+
+import dev.tidemark.env.Shard;
+import dev.tidemark.log.AppendResult;
+import dev.tidemark.log.ClientBatch;
+import dev.tidemark.log.RefusedAppend;
+import dev.tidemark.protocol.ReceivedRequest;
+import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.replica.WaitingAcknowledgement;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.EnumSet;
+import java.util.Set;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.ProduceResponseData.BatchIndexAndErrorMessage;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One batch on the shard that owns its partition: validates it, appends it to the leader and waits
+ * for the acknowledgement. A batch that is expensive to decompress is validated in the background.
+ */
+final class PartitionAppend implements WaitingAcknowledgement {
+  private static final Logger LOG = LoggerFactory.getLogger(PartitionAppend.class);
+
+  /** One queue: of all that is to be checked in the background, one batch is at a time. */
+  private static final String VALIDATION = "validation";
+
+  /** Errors with which Kafka does not tell where the log starts. */
+  private static final Set<Errors> WITHOUT_LOG_START =
+      EnumSet.of(Errors.CORRUPT_MESSAGE, Errors.MESSAGE_TOO_LARGE, Errors.RECORD_LIST_TOO_LARGE);
+
+  private final Shard shard;
+  private final RejectedSequences sequences;
+  private final ProduceBatch batch;
+  private final AppendListener listener;
+  private final PartitionProduceResponse result;
+  private final int recordsAt;
+  private Runnable ifUnacknowledged = () -> {};
+  private boolean awaitsAck;
+  private boolean reported;
+
+  PartitionAppend(
+      Shard shard, RejectedSequences sequences, ProduceBatch batch, AppendListener listener) {
+    this.shard = shard;
+    this.sequences = sequences;
+    this.batch = batch;
+    this.listener = listener;
+    this.result = new PartitionProduceResponse().setIndex(batch.partition());
+    this.recordsAt = batch.records() == null ? 0 : batch.records().position();
+  }
+
+  void start(Partitions partitions) {
+    PartitionLeader leader = findLeader(partitions);
+    ByteBuffer records = batch.records();
+    if (leader == null) {
+      partitions.traffic().produced(false);
+    } else if (records == null) {
+      leader.produced(false);
+      fail(Errors.INVALID_RECORD, "the request holds no records for this partition");
+    } else if (!batch.options().allowsZstd() && ReceivedRequest.isZstd(records)) {
+      leader.produced(false);
+      fail(
+          Errors.UNSUPPORTED_COMPRESSION_TYPE,
+          "zstd needs version 7 of Produce: readers as old as this client could not read it");
+    } else if (!validateAndAppend(leader, records)) {
+      return;
+    }
+    report();
+  }
+
+  /** Returns null, with the error set, if the client cannot write to the partition here. */
+  private @Nullable PartitionLeader findLeader(Partitions partitions) {
+    String topic = batch.topic();
+    int index = batch.partition();
+    if (topic == null) {
+      failBeforeRetry(Errors.UNKNOWN_TOPIC_ID, "no topic has the id " + batch.topicId());
+      return null;
+    }
+    if (batch.repeated()) {
+      fail(Errors.INVALID_REQUEST, "the request names this partition more than once");
+      return null;
+    }
+    PartitionLeader leader =
+        Uuid.ZERO_UUID.equals(batch.topicId())
+            ? partitions.serving(topic, index)
+            : partitions.serving(batch.topicId(), index);
+    if (leader == null || leader.isStopped()) {
+      failBeforeRetry(partitions.missing(topic, index), partitions.whyMissing(topic, index));
+      return null;
+    }
+    if (Topic.isInternal(topic) && !batch.options().allowsInternalTopics()) {
+      fail(Errors.INVALID_TOPIC_EXCEPTION, "clients may not write to " + topic);
+      return null;
+    }
+    return leader;
+  }
+
+  /** Returns false if validation continues in the background. */
+  private boolean validateAndAppend(PartitionLeader leader, ByteBuffer records) {
+    RefusedAppend outOfOrder =
+        sequences.checkOrder(batch.topicKey(), batch.partition(), records, recordsAt, leader);
+    if (outOfOrder != null) {
+      onRejected(leader, outOfOrder);
+      return true;
+    }
+    ClientBatch parsed = leader.log().clientBatch(records);
+    try {
+      if (!leader.log().checkIfSmall(parsed, batch.options().onShard())) {
+        validateInBackground(leader, parsed);
+        return false;
+      }
+      append(leader, parsed);
+    } catch (RefusedAppend rejection) {
+      onRejected(leader, rejection);
+    }
+    return true;
+  }
+
+  private record Validation(@Nullable RefusedAppend rejection) {}
+
+  private void validateInBackground(PartitionLeader leader, ClientBatch parsed) {
+    long wallMs = shard.inApplicationTime().clock().wallMs();
+    shard
+        .background()
+        .run(
+            VALIDATION,
+            () -> validate(parsed, wallMs),
+            (validation, failure) -> {
+              try {
+                onValidated(leader, parsed, validation, failure);
+              } catch (RuntimeException e) {
+                listener.onFailure(e);
+                return;
+              }
+              report();
+            });
+  }
+
+  private Validation validate(ClientBatch parsed, long wallMs) {
+    try {
+      parsed.check(batch.options().inBackground(), wallMs);
+      return new Validation(null);
+    } catch (RefusedAppend rejection) {
+      return new Validation(rejection);
+    }
+  }
+
+  private void onValidated(
+      PartitionLeader leader,
+      ClientBatch parsed,
+      @Nullable Validation validation,
+      @Nullable Throwable failure) {
+    if (listener.isCancelled()) {
+      fail(Errors.NETWORK_EXCEPTION, "the client has disconnected");
+    } else if (validation == null) {
+      LOG.error("A batch for {} could not be checked", leader.log().id(), failure);
+      leader.produced(false);
+      fail(Errors.UNKNOWN_SERVER_ERROR, "the batch could not be checked");
+    } else if (validation.rejection() != null) {
+      onRejected(leader, validation.rejection());
+    } else if (leader.isStopped()) {
+      leader.produced(false);
+      failBeforeRetry(
+          Errors.NOT_LEADER_OR_FOLLOWER,
+          leader.log().id() + " is not served by this broker any more");
+    } else {
+      append(leader, parsed);
+    }
+  }
+
+  private void append(PartitionLeader leader, ClientBatch valid) {
+    try {
+      AppendResult appended =
+          batch.options().waitsForIsr() ? leader.appendForAll(valid) : leader.append(valid);
+      result
+          .setBaseOffset(appended.baseOffset())
+          .setLogAppendTimeMs(appended.logAppendTimeMs())
+          .setLogStartOffset(appended.logStartOffset());
+      leader.produced(true);
+      Object topic = batch.topicKey();
+      sequences.appended(topic, batch.partition(), batch.records(), recordsAt);
+      ifUnacknowledged =
+          sequences.ifUnacknowledged(topic, batch.partition(), batch.records(), recordsAt);
+      awaitAck(leader, appended.lastOffset() + 1);
+    } catch (RefusedAppend rejection) {
+      onRejected(leader, rejection);
+    } catch (IOException e) {
+      leader.produced(false);
+      failBeforeRetry(Errors.KAFKA_STORAGE_ERROR, "the write failed: " + e.getMessage());
+    }
+  }
+
+  /** acks=all waits for the high watermark; acks=1 only for the sync that a topic may require. */
+  private void awaitAck(PartitionLeader leader, long endOffsetExclusive) {
+    awaitsAck = batch.options().expectsResponse();
+    if (batch.options().waitsForIsr()) {
+      leader.whenCommitted(endOffsetExclusive, this);
+    } else if (awaitsAck) {
+      leader.whenHeld(endOffsetExclusive, this);
+    }
+  }
+
+  @Override
+  public void onAcknowledged(Errors error) {
+    awaitsAck = false;
+    if (error != Errors.NONE) {
+      ifUnacknowledged.run();
+    }
+    if (reported) {
+      listener.onAcknowledged(error);
+    } else if (error != Errors.NONE) {
+      result.setErrorCode(error.code()).setBaseOffset(-1);
+    }
+  }
+
+  private void report() {
+    reported = true;
+    listener.onResult(result, awaitsAck);
+  }
+
+  private void onRejected(PartitionLeader leader, RefusedAppend rejection) {
+    leader.produced(false);
+    failBeforeRetry(rejection.error(), rejection.getMessage());
+    if (rejection.error() == Errors.DUPLICATE_SEQUENCE_NUMBER) {
+      // Clients treat this error as success. The batch's offset is no longer known.
+      awaitAck(leader, leader.log().logEndOffset());
+    }
+    if (!WITHOUT_LOG_START.contains(rejection.error())) {
+      result.setLogStartOffset(leader.log().logStartOffset());
+    }
+    for (RefusedAppend.RecordError error : rejection.recordErrors()) {
+      result
+          .recordErrors()
+          .add(
+              new BatchIndexAndErrorMessage()
+                  .setBatchIndex(error.batchIndex())
+                  .setBatchIndexErrorMessage(error.message()));
+    }
+  }
+
+  /** Fails a batch that the producer may send again, so its later batches must not overtake it. */
+  private void failBeforeRetry(Errors error, @Nullable String message) {
+    sequences.refused(batch.topicKey(), batch.partition(), batch.records(), recordsAt);
+    fail(error, message);
+  }
+
+  private void fail(Errors error, @Nullable String message) {
+    result
+        .setErrorCode(error.code())
+        .setErrorMessage(message)
+        .setBaseOffset(-1)
+        .setLogAppendTimeMs(-1)
+        .setLogStartOffset(-1);
+  }
+}

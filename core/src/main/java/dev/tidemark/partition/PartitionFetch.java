@@ -1,0 +1,16 @@
+package dev.tidemark.partition;
+
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where a consumer reads in one partition.
+ *
+ * @param leaderEpoch the leader epoch that the consumer knows, or -1
+ * @param lastFetchedEpoch the epoch of the last record that it fetched, or -1
+ */
+public record PartitionFetch(
+    Key key, long fetchOffset, int leaderEpoch, int lastFetchedEpoch, int maxBytes) {
+  /** A partition by topic name, or by topic id if the name is null. */
+  public record Key(@Nullable String topic, Uuid topicId, int partition) {}
+}

@@ -1,0 +1,155 @@
+package dev.tidemark.partition;
+
+import dev.tidemark.env.Shard;
+import dev.tidemark.log.LogId;
+import dev.tidemark.replica.fetch.ServedSession;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DeleteRecordsResponseData;
+import org.apache.kafka.common.message.DescribeProducersResponseData.PartitionResponse;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The only way from request handlers to replicas. Operations take values and callbacks, so that no
+ * request reaches a replica and no replica leaves the shard that owns it.
+ *
+ * <p>There is one data shard, so every operation is a direct call. A callback runs on that shard,
+ * either before the method returns or in a later event. It may run while a leader notifies its
+ * waiters, and must not start another operation then.
+ *
+ * <p>Every method throws {@link IllegalStateException} if it is called from another thread.
+ */
+public final class PartitionRouter implements OfflinePartitions {
+  private final Shard shard;
+  private final Partitions partitions;
+  private final RejectedSequences sequences = new RejectedSequences();
+  private final ConsumerReads reads;
+  private final FollowerSessions followers;
+  private final OffsetLookups offsets;
+  private final RecordDeletion deletion;
+  private final ReplicaDescriptions descriptions;
+
+  /**
+   * Routes to the {@code partitions} that {@code shard} owns.
+   *
+   * @param newFollowerSession creates the fetch session of a follower's connection
+   */
+  public PartitionRouter(
+      Shard shard,
+      Partitions partitions,
+      ReplicaSelector selector,
+      Supplier<ServedSession> newFollowerSession) {
+    this.shard = shard;
+    this.partitions = partitions;
+    this.reads = new ConsumerReads(shard, partitions, selector);
+    this.followers = new FollowerSessions(newFollowerSession);
+    this.offsets = new OffsetLookups(partitions);
+    this.deletion = new RecordDeletion(partitions, shard.timers());
+    this.descriptions = new ReplicaDescriptions(partitions);
+  }
+
+  /**
+   * Appends a client's batch. To keep batches in order, wait for {@link AppendListener#onResult}
+   * before appending the next one.
+   */
+  public void append(ProduceBatch batch, AppendListener listener) {
+    shard.requireCurrent();
+    new PartitionAppend(shard, sequences, batch, listener).start(partitions);
+  }
+
+  /**
+   * Reads records below the high watermark, waiting for them as long as the fetch allows.
+   *
+   * @param onFailure receives what the read or {@code done} throws after a wait
+   * @return an action that cancels the wait
+   */
+  public Runnable fetch(
+      ConsumerFetch fetch, Consumer<FetchResult> done, Consumer<RuntimeException> onFailure) {
+    shard.requireCurrent();
+    DelayedFetch delayed = reads.fetch(fetch, done, onFailure);
+    return delayed == null ? () -> {} : guarded(delayed::cancel);
+  }
+
+  /** Serves a follower in its connection's session. Its fetch offsets advance high watermarks. */
+  public void fetchForFollower(
+      String connectionId, FetchRequestData fetch, Consumer<FetchResponseData> done) {
+    shard.requireCurrent();
+    followers.serve(connectionId, fetch, done);
+  }
+
+  /** Ends the session of a closed connection, if it has one. */
+  public void endFollowerSession(String connectionId) {
+    shard.requireCurrent();
+    followers.end(connectionId);
+  }
+
+  /** Finds the earliest offset, the latest one, or the first at or after a timestamp. */
+  public void listOffset(OffsetQuery query, Consumer<ListOffsetsPartitionResponse> done) {
+    shard.requireCurrent();
+    done.accept(offsets.listOffset(query));
+  }
+
+  /** Finds where a leader epoch ends in the leader's log. */
+  public void endOffsetForEpoch(
+      String topic, OffsetForLeaderPartition query, Consumer<EpochEndOffset> done) {
+    shard.requireCurrent();
+    done.accept(offsets.endOffsetForEpoch(topic, query));
+  }
+
+  /**
+   * Raises log start offsets and waits for the followers to do the same.
+   *
+   * @return an action that cancels the wait, but not the deletion
+   */
+  public Runnable deleteRecords(
+      DeleteRecordsRequestData targets, Consumer<DeleteRecordsResponseData> done) {
+    shard.requireCurrent();
+    return guarded(deletion.start(targets, done)::cancel);
+  }
+
+  /** Lists the producers that a partition's leader knows. */
+  public void describeProducers(String topic, int partition, Consumer<PartitionResponse> done) {
+    shard.requireCurrent();
+    done.accept(descriptions.producers(topic, partition));
+  }
+
+  /** Measures the {@code wanted} replicas, ordered by topic name and partition. */
+  public void replicaSizes(Predicate<LogId> wanted, Consumer<List<ReplicaSize>> done) {
+    shard.requireCurrent();
+    done.accept(descriptions.sizes(wanted));
+  }
+
+  /** The name of a topic, or null if no topic has the id. */
+  public @Nullable String topicName(Uuid topicId) {
+    shard.requireCurrent();
+    return partitions.topicName(topicId);
+  }
+
+  /** Whether this broker may serve clients as a leader now. */
+  public boolean holdsLease() {
+    shard.requireCurrent();
+    return partitions.mayServe();
+  }
+
+  @Override
+  public @Nullable String whyOffline(String topic, int partition) {
+    shard.requireCurrent();
+    return partitions.isOffline(topic, partition) ? partitions.whyMissing(topic, partition) : null;
+  }
+
+  private Runnable guarded(Runnable action) {
+    return () -> {
+      shard.requireCurrent();
+      action.run();
+    };
+  }
+}

@@ -1,0 +1,26 @@
+package dev.tidemark.partition;
+
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The records of a Produce request for one partition.
+ *
+ * @param topic null if no topic has {@code topicId}
+ * @param topicId zero if the request uses topic names
+ * @param records must stay valid until the append has a result; offsets are assigned in place
+ * @param repeated whether the request has named this partition before, which is an error
+ */
+public record ProduceBatch(
+    @Nullable String topic,
+    Uuid topicId,
+    int partition,
+    @Nullable ByteBuffer records,
+    boolean repeated,
+    ProduceOptions options) {
+  /** The topic's name or id, whichever the producer uses. */
+  Object topicKey() {
+    return topic != null && Uuid.ZERO_UUID.equals(topicId) ? topic : topicId;
+  }
+}

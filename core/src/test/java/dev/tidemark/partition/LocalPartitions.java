@@ -1,0 +1,58 @@
+package dev.tidemark.partition;
+
+import dev.tidemark.log.LogId;
+import dev.tidemark.log.LogOpening;
+import dev.tidemark.log.LogSettings;
+import dev.tidemark.log.PartitionLog;
+import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.replica.CommittedPartition;
+import dev.tidemark.replica.HeldBackground;
+import dev.tidemark.replica.HostedReplica;
+import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.replica.SingleReplica;
+import dev.tidemark.virtual.FakeShard;
+import dev.tidemark.virtual.VirtualClock;
+import dev.tidemark.virtual.VirtualDisk;
+import dev.tidemark.virtual.VirtualTimers;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import org.apache.kafka.common.Uuid;
+
+/** Single-replica partitions of the topic "events" on a fake shard. */
+public final class LocalPartitions {
+  public static final Uuid TOPIC = new Uuid(1, 2);
+
+  private final VirtualClock clock = new VirtualClock(1_000_000);
+  public final FakeShard shard = new FakeShard(clock, 1);
+  final Partitions partitions = new Partitions(new MetadataView());
+
+  public PartitionLeader open(int partition, int leaderEpoch) throws IOException {
+    LogId id = new LogId("events", partition, TOPIC);
+    PartitionLog log =
+        PartitionLog.open(
+            id,
+            new VirtualDisk(1).root().directory(id.folderName()),
+            LogSettings.defaults(),
+            LogOpening.unknown(),
+            clock);
+    HostedReplica opened =
+        new HostedReplica(
+            log,
+            0,
+            SingleReplica.context(1, new HeldBackground(), new VirtualTimers(clock), clock));
+    opened.apply(new CommittedPartition(1, leaderEpoch, 0, List.of(1), List.of(1)), 1);
+    partitions.host(opened);
+    return Objects.requireNonNull(opened.leader());
+  }
+
+  public PartitionRouter router(ReplicaSelector selector) {
+    return new PartitionRouter(
+        shard,
+        partitions,
+        selector,
+        () -> {
+          throw new AssertionError("These partitions have no followers");
+        });
+  }
+}
