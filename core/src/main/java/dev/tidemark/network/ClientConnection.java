@@ -47,6 +47,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   private boolean paused;
   private boolean closed;
   private boolean draining;
+  private boolean startScheduled;
   private boolean takingLonger;
   private Runnable whenEnded = () -> {};
 
@@ -145,7 +146,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   public void onTookIn() {
     shard.requireCurrent();
     takingLonger = false;
-    drainOnce();
+    drainOnce(true);
   }
 
   private void handle(Request request) {
@@ -191,7 +192,10 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     }
   }
 
-  /** Sends what is answered from the oldest on, then starts what has waited for it. */
+  /**
+   * Sends the completed responses in order. Queued requests start in a later event: the caller may
+   * be a leader that is advancing its high watermark, and a request could append to that leader.
+   */
   @Override
   public void onAnswered(Request request) {
     shard.requireCurrent();
@@ -199,27 +203,39 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     if (closed) {
       request.abandon();
     }
-    drainOnce();
+    drainOnce(false);
+    if (!draining && !startScheduled && mayStartQueued()) {
+      startScheduled = true;
+      shard.execute(
+          () -> {
+            startScheduled = false;
+            drainOnce(true);
+          });
+    }
   }
 
-  private void drainOnce() {
+  private boolean mayStartQueued() {
+    return !queued.isEmpty() && mayStart(queued.getFirst());
+  }
+
+  private void drainOnce(boolean startQueued) {
     if (draining) {
       return; // the loop below, further up in the stack, goes on
     }
     draining = true;
     try {
-      drain();
+      drain(startQueued);
     } finally {
       draining = false;
     }
   }
 
-  private void drain() {
+  private void drain(boolean startQueued) {
     while (!closed) {
       Request oldest = started.peek();
       if (oldest != null && oldest.isAnswered()) {
         sendOldest();
-      } else if (!queued.isEmpty() && mayStart(queued.getFirst())) {
+      } else if (startQueued && mayStartQueued()) {
         start(queued.removeFirst());
       } else {
         break;

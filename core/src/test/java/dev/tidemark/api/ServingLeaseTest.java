@@ -116,6 +116,7 @@ class ServingLeaseTest {
     granted.renew();
     assertThat(handled).hasSize(1);
     handled.remove().answer(new ListOffsetsResponseData());
+    shard.runAll();
     assertThat(handled).hasSize(1);
     handled.remove().answer(new OffsetCommitResponseData());
     assertThat(peer.answered()).containsExactly(1, 2);

@@ -92,9 +92,11 @@ class ClientConnectionTest {
     assertThat(metadatas).isEmpty();
 
     produces.remove().answer(new ProduceResponseData());
+    shard.runAll();
     assertThat(metadatas).hasSize(1);
     assertThat(produces).isEmpty();
     metadatas.remove().answer(new MetadataResponseData());
+    shard.runAll();
     assertThat(produces).hasSize(1);
     produces.remove().answer(new ProduceResponseData());
     assertThat(peer.answered()).containsExactly(1, 2, 3);
@@ -108,6 +110,7 @@ class ClientConnectionTest {
     }
     assertThat(peer.paused).isTrue();
     metadatas.remove().answer(new MetadataResponseData());
+    shard.runAll();
     assertThat(peer.paused).isFalse();
     assertThat(peer.answered()).isEqualTo(List.of(0, 1, 2, 3, 4, 5, 6, 7, 8));
     assertThat(peer.framesInUse).isZero();
@@ -119,6 +122,7 @@ class ClientConnectionTest {
     receive(metadata(), 2);
     connection.onClosed(peer);
     produces.remove().answer(new ProduceResponseData());
+    shard.runAll();
     assertThat(peer.sent).isEmpty();
     assertThat(metadatas).isEmpty();
     assertThat(peer.framesInUse).isZero();

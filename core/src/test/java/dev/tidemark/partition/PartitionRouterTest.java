@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.tidemark.api.CurrentLeaders;
 import dev.tidemark.api.fetch.FetchHandler;
 import dev.tidemark.api.produce.ProduceHandler;
+import dev.tidemark.log.AppendOrigin;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metrics.RequestMetrics;
 import dev.tidemark.network.ClientConnection;
 import dev.tidemark.network.ClientErrorLogLimiter;
 import dev.tidemark.network.FakeConnection;
 import dev.tidemark.network.HandlerRegistry;
+import dev.tidemark.node.SimFetch;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.virtual.FakeShard;
 import java.io.IOException;
@@ -136,5 +138,20 @@ class PartitionRouterTest {
     shard.runAll();
     assertThat(leader.log().logEndOffset()).isZero();
     assertThat(peer.framesInUse).isZero();
+  }
+
+  @Test
+  void completingAResponseDoesNotStartTheNextRequestInsideTheLeader() throws Exception {
+    connection.onFrame(peer, peer.frame(SimFetch.of("events", 0).waitFor(1, 1000).request(), 1));
+    produce(2, zeros(1));
+    assertThat(peer.answered()).isEmpty();
+
+    leader.append(zeros(1).buffer(), AppendOrigin.CLIENT);
+    assertThat(leader.log().logEndOffset()).as("records after one append").isEqualTo(1);
+    assertThat(peer.answered()).containsExactly(1);
+
+    shard.runAll();
+    assertThat(leader.log().logEndOffset()).isEqualTo(2);
+    assertThat(peer.answered()).containsExactly(1, 2);
   }
 }
