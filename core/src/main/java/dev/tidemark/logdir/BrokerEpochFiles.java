@@ -16,12 +16,14 @@ import org.slf4j.LoggerFactory;
  * restored backup names an old epoch, or is recognized as a copy. All methods block.
  *
  * <p>The lines of the second file are the broker epoch, the file identity of {@code
- * meta.properties}, and the id of each topic that is synced before it is acknowledged.
+ * meta.properties}, and the id of each topic that is synced before it is acknowledged. A clean
+ * shutdown renames it, so that a hot backup copied over the directory contradicts the marker.
  */
 public final class BrokerEpochFiles {
   private static final Logger LOG = LoggerFactory.getLogger(BrokerEpochFiles.class);
   static final String CLEAN_MARKER = ".kafka_cleanshutdown";
   private static final String FILE = "tidemark-broker-epoch";
+  private static final String STOPPED_FILE = FILE + ".stopped";
   private static final String MARKER_PREFIX = "{\"version\":0,\"brokerEpoch\":";
 
   /** Release 0.1.0 and standalone nodes store no epoch. */
@@ -38,12 +40,15 @@ public final class BrokerEpochFiles {
     try {
       if (directory.exists(CLEAN_MARKER)) {
         String epoch = text(directory, CLEAN_MARKER).replace(MARKER_PREFIX, "").replace("}", "");
-        return new Stored(Long.parseLong(epoch.strip()), Set.of());
+        return directory.exists(FILE)
+            ? UNTRUSTED
+            : new Stored(Long.parseLong(epoch.strip()), Set.of());
       }
-      if (!directory.exists(FILE)) {
+      String name = directory.exists(FILE) ? FILE : STOPPED_FILE;
+      if (!directory.exists(name)) {
         return new Stored(NO_EPOCH, Set.of());
       }
-      List<String> lines = text(directory, FILE).lines().toList();
+      List<String> lines = text(directory, name).lines().toList();
       if (lines.get(1).equals(directory.fileIdentity(LogDirIdentity.FILE))) {
         return new Stored(
             Long.parseLong(lines.get(0)),
@@ -75,6 +80,9 @@ public final class BrokerEpochFiles {
 
   /** Marks a shutdown after which no log needs recovery. */
   public static void writeCleanMarker(Directory directory, long brokerEpoch) throws IOException {
+    if (directory.exists(FILE)) {
+      directory.rename(FILE, STOPPED_FILE);
+    }
     directory.writeAtomically(
         CLEAN_MARKER, (MARKER_PREFIX + brokerEpoch + "}").getBytes(StandardCharsets.UTF_8));
   }

@@ -1,0 +1,45 @@
+package dev.tidemark.logdir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.tidemark.env.Directory;
+import dev.tidemark.virtual.VirtualDisk;
+import java.io.IOException;
+import java.util.Set;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class BrokerEpochFilesTest {
+  private static final BrokerEpochFiles.Stored RUNNING =
+      new BrokerEpochFiles.Stored(7, Set.of(Uuid.ONE_UUID));
+
+  private final Directory directory = new VirtualDisk(1).root();
+
+  @BeforeEach
+  void run() throws IOException {
+    directory.writeAtomically("meta.properties", new byte[0]);
+    BrokerEpochFiles.write(directory, RUNNING);
+  }
+
+  @Test
+  void theEpochSurvivesACrashAndACleanShutdown() throws IOException {
+    assertThat(BrokerEpochFiles.read(directory)).isEqualTo(RUNNING);
+
+    BrokerEpochFiles.writeCleanMarker(directory, 7);
+    assertThat(BrokerEpochFiles.read(directory).brokerEpoch()).isEqualTo(7);
+
+    directory.delete(BrokerEpochFiles.CLEAN_MARKER); // by a start that fails
+    assertThat(BrokerEpochFiles.read(directory)).isEqualTo(RUNNING);
+  }
+
+  @Test
+  void aHotBackupCopiedOverACleanDirectoryIsNotTrusted() throws IOException {
+    byte[] backup = directory.readAll("tidemark-broker-epoch");
+    BrokerEpochFiles.writeCleanMarker(directory, 7);
+
+    directory.writeAtomically("tidemark-broker-epoch", backup);
+
+    assertThat(BrokerEpochFiles.read(directory)).isEqualTo(BrokerEpochFiles.UNTRUSTED);
+  }
+}
