@@ -38,11 +38,6 @@ public record ListenerAddress(String name, String host, int port, String securit
     return new ListenerAddress(name, host, port, protocols.of(key, text, name));
   }
 
-  /** This listener with the port it was bound to. */
-  public ListenerAddress withPort(int boundPort) {
-    return new ListenerAddress(name, host, boundPort, securityProtocol);
-  }
-
   /** This listener with another host. */
   public ListenerAddress withHost(String newHost) {
     return new ListenerAddress(name, newHost, port, securityProtocol);

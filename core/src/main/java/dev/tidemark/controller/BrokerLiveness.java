@@ -33,10 +33,6 @@ final class BrokerLiveness {
     this.sessionMs = sessionMs;
   }
 
-  long sessionMs() {
-    return sessionMs;
-  }
-
   /** This node decides from now on. */
   void onActive(MetadataImage image, long nowMs) {
     contacts.clear();

@@ -224,10 +224,6 @@ final class Segment {
     dirty = true;
   }
 
-  void unseal() {
-    sealed = false;
-  }
-
   private void writeIndexes() throws IOException {
     if (offsetIndex != null) {
       offsetIndex.entries.writeOut();
@@ -341,11 +337,6 @@ final class Segment {
   private long offsetOfMaxTimestamp() throws IOException {
     maxTimestampMs();
     return offsetOfMaxTimestamp;
-  }
-
-  /** Where the batch with the largest timestamp begins. */
-  int positionOfMaxTimestamp() throws IOException {
-    return positionOf(offsetOfMaxTimestamp());
   }
 
   /** True when {@link #newestMs} needs no look at a file. */

@@ -40,9 +40,4 @@ public final class InflationBudget {
   void spend(long bytes) {
     leftBytes = Math.max(0, leftBytes - bytes);
   }
-
-  /** True when nothing is left. */
-  public boolean isSpent() {
-    return leftBytes == 0;
-  }
 }

@@ -5,7 +5,6 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
-import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Readable;
@@ -80,11 +79,6 @@ public record ReceivedRequest(
     } catch (RuntimeException e) {
       throw new InvalidRequestException("the request header cannot be read: " + e, e);
     }
-  }
-
-  /** The header's plain data, for logs. */
-  public RequestHeaderData headerData() {
-    return header.data();
   }
 
   /** True if these records begin with a batch that is compressed with zstd (KIP-110). */

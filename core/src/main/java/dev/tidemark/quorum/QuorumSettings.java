@@ -31,28 +31,4 @@ public record QuorumSettings(
   public QuorumSettings {
     bootstrapServers = List.copyOf(bootstrapServers);
   }
-
-  /** Without static voters. */
-  public QuorumSettings(
-      int nodeId,
-      Uuid directoryId,
-      String clusterId,
-      String listenerName,
-      @Nullable QuorumAddress address,
-      List<QuorumAddress> bootstrapServers,
-      boolean canVote,
-      QuorumTimeouts timeouts,
-      SnapshotSettings snapshots) {
-    this(
-        nodeId,
-        directoryId,
-        clusterId,
-        listenerName,
-        address,
-        bootstrapServers,
-        canVote,
-        timeouts,
-        snapshots,
-        List.of());
-  }
 }

@@ -86,11 +86,6 @@ public final class ElectionLoss {
     return newLeaderEpoch;
   }
 
-  /** The new leader's log end offset at the election. */
-  public long electedEndOffset() {
-    return electedEndOffset;
-  }
-
   /** How long before the election the old leader's end was heard of, -1 when it was not. */
   public long seenBeforeMs() {
     return seenBeforeMs;

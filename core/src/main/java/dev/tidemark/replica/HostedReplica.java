@@ -31,11 +31,6 @@ public final class HostedReplica {
   private long highWatermark;
   private long writtenHighWatermark = -1;
 
-  /** A replica without a role yet, for which nobody fetches. */
-  public HostedReplica(PartitionLog log, long checkpointedHighWatermark, ReplicaContext context) {
-    this(log, checkpointedHighWatermark, context, RoleListener.NONE);
-  }
-
   /**
    * A replica without a role yet.
    *

@@ -40,20 +40,6 @@ public final class PartitionLeader extends PartitionReplica {
   private int minInSyncReplicas;
 
   /**
-   * Leads a partition whose only replica is on this broker: all that survived is committed, once it
-   * is as safe as the topic asks. What a process before wrote and did not sync may go with the
-   * power.
-   */
-  public PartitionLeader(PartitionLog log, int leaderEpoch, ReplicaContext context) {
-    this(log, alone(leaderEpoch, context), heldEndOffset(log), 1, null, context);
-  }
-
-  private static CommittedPartition alone(int leaderEpoch, ReplicaContext context) {
-    List<Integer> itself = List.of(context.brokerId());
-    return new CommittedPartition(context.brokerId(), leaderEpoch, 0, itself, itself);
-  }
-
-  /**
    * Begins to lead.
    *
    * @param committed the metadata that made this broker the leader
@@ -423,16 +409,6 @@ public final class PartitionLeader extends PartitionReplica {
   /** How many are told. */
   public int observers() {
     return observers.count();
-  }
-
-  /**
-   * Answers a follower, and learns from its question how far it is.
-   *
-   * @throws IOException if the records cannot be read
-   */
-  public FollowerAnswer fetch(FollowerFetch fetch) throws IOException {
-    note(fetch);
-    return read(fetch);
   }
 
   /**

@@ -174,10 +174,7 @@ public abstract sealed class PartitionReplica implements AutoCloseable
 
   /** The end of what this replica holds for good; exclusive. */
   public final long heldEndOffset() {
-    return heldEndOffset(log);
-  }
 
-  static long heldEndOffset(PartitionLog log) {
     return log.settings().syncBeforeAck() ? log.syncedEndOffset() : log.logEndOffset();
   }
 

@@ -2,7 +2,7 @@ package dev.tidemark.controller;
 
 import dev.tidemark.metadata.BrokerControlSettings;
 import dev.tidemark.metadata.MetadataView;
-import dev.tidemark.quorum.QuorumConnection;
+import dev.tidemark.quorum.QuorumListener;
 import dev.tidemark.quorum.QuorumSettings;
 import dev.tidemark.quorum.RaftMetadataLog;
 import dev.tidemark.virtual.SimNode;
@@ -76,7 +76,8 @@ final class ControllerNode {
     SimShard shard = control;
     shard.execute(
         () -> {
-          network.listen(shard, PORT, LISTENER, QuorumConnection.acceptor(started));
+          network.listen(
+              shard, PORT, LISTENER, QuorumListener.acceptor(started, shard, CLUSTER, id()));
           try {
             starting.start();
           } catch (IOException e) {

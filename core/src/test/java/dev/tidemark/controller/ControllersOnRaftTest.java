@@ -83,7 +83,8 @@ class ControllersOnRaftTest {
                   addresses,
                   true,
                   QuorumTimeouts.DEFAULTS,
-                  SnapshotSettings.DEFAULTS)));
+                  SnapshotSettings.DEFAULTS,
+                  List.of())));
     }
     nodes.forEach(ControllerNode::start);
   }

@@ -13,6 +13,7 @@ import dev.tidemark.replica.CommittedPartition;
 import dev.tidemark.replica.HeldBackground;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.replica.RoleListener;
 import dev.tidemark.replica.SingleReplica;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;
@@ -48,7 +49,8 @@ class FetchAttemptReleaseTest {
         new HostedReplica(
             log,
             0,
-            SingleReplica.context(1, new HeldBackground(), new VirtualTimers(clock), clock));
+            SingleReplica.context(1, new HeldBackground(), new VirtualTimers(clock), clock),
+            RoleListener.NONE);
     replica.apply(new CommittedPartition(1, 0, 0, List.of(1), List.of(1)), 1);
     PartitionLeader leader = Objects.requireNonNull(replica.leader());
     leader.append(Batches.transactional(7, 0, 0, clock.wallMs(), "a"), AppendOrigin.COORDINATOR);

@@ -9,6 +9,7 @@ import dev.tidemark.replica.CommittedPartition;
 import dev.tidemark.replica.HeldBackground;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.replica.RoleListener;
 import dev.tidemark.replica.SingleReplica;
 import dev.tidemark.virtual.FakeShard;
 import dev.tidemark.virtual.VirtualClock;
@@ -40,7 +41,8 @@ public final class LocalPartitions {
         new HostedReplica(
             log,
             0,
-            SingleReplica.context(1, new HeldBackground(), new VirtualTimers(clock), clock));
+            SingleReplica.context(1, new HeldBackground(), new VirtualTimers(clock), clock),
+            RoleListener.NONE);
     opened.apply(new CommittedPartition(1, leaderEpoch, 0, List.of(1), List.of(1)), 1);
     partitions.host(opened);
     return Objects.requireNonNull(opened.leader());

@@ -60,7 +60,8 @@ class LoneRaftVoterTest {
               List.of(),
               true,
               QuorumTimeouts.DEFAULTS,
-              snapshots);
+              snapshots,
+              List.of());
       log =
           new RaftMetadataLog(
               machine.disk().root(), settings, (Shard) shard, new VirtualDialer(shard));

@@ -59,7 +59,8 @@ final class QuorumCluster {
               bootstrap,
               votes,
               QuorumTimeouts.DEFAULTS,
-              snapshots);
+              snapshots,
+              List.of());
       QuorumMember member = new QuorumMember(machine, network, settings, truth);
       member.folder().create();
       if (votes) {

@@ -116,7 +116,11 @@ final class QuorumMember implements MetadataLog.Listener {
     log = started;
     control.execute(
         () -> {
-          network.listen(control, PORT, LISTENER, QuorumConnection.acceptor(started));
+          network.listen(
+              control,
+              PORT,
+              LISTENER,
+              QuorumListener.acceptor(started, control, settings.clusterId(), settings.nodeId()));
           try {
             started.start(this);
           } catch (IOException e) {

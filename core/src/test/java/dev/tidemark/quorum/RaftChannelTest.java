@@ -47,7 +47,8 @@ class RaftChannelTest {
               List.of(),
               true,
               QuorumTimeouts.DEFAULTS,
-              SnapshotSettings.DEFAULTS));
+              SnapshotSettings.DEFAULTS,
+              List.of()));
 
   /** Lets fetches wait and answers votes. */
   private static final class Server implements Connection.Listener {

@@ -39,7 +39,8 @@ class HostedReplicaTest {
         new HostedReplica(
             log,
             0,
-            SingleReplica.context(SELF, new HeldBackground(), new VirtualTimers(clock), clock));
+            SingleReplica.context(SELF, new HeldBackground(), new VirtualTimers(clock), clock),
+            RoleListener.NONE);
   }
 
   private PartitionReplica apply(int leader, int leaderEpoch) {

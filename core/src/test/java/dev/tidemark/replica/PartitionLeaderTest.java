@@ -42,7 +42,7 @@ class PartitionLeaderTest {
   }
 
   private PartitionLeader leader(PartitionLog log, int leaderEpoch) {
-    return new PartitionLeader(
+    return SingleReplica.leader(
         log, leaderEpoch, SingleReplica.context(1, background, timers, clock));
   }
 

@@ -200,7 +200,8 @@ final class ReplicaCluster {
       return LeaderAnswer.failed(Errors.NOT_LEADER_OR_FOLLOWER);
     }
     FollowerAnswer answer =
-        leader.fetch(
+        DirectFetch.from(
+            leader,
             new FollowerFetch(
                 from.id,
                 from.ownEpoch,

@@ -75,7 +75,7 @@ final class ReplicaNode implements BrokerRegistry, Checkpoints {
     log =
         PartitionLog.open(
             ReplicaCluster.ID, folder, settings, new LogOpening(false, recoveryPoint, 0), clock);
-    replica = new HostedReplica(log, checkpointedHighWatermark, context());
+    replica = new HostedReplica(log, checkpointedHighWatermark, context(), RoleListener.NONE);
   }
 
   /** Applies what is committed: the role it names. */

@@ -203,7 +203,8 @@ class ReplicatedLeaderTest {
     cluster.leader(1).log().advanceLogStartOffset(3, 5);
     FollowerFetch below =
         new FollowerFetch(2, cluster.node(2).ownEpoch, 0, 2, 0, 0, 0, EVERYTHING, true);
-    assertThat(cluster.leader(1).fetch(below).error()).isEqualTo(Errors.OFFSET_OUT_OF_RANGE);
+    assertThat(DirectFetch.from(cluster.leader(1), below).error())
+        .isEqualTo(Errors.OFFSET_OUT_OF_RANGE);
     assertThat(cluster.leader(1).followerEndOffset(2)).isEqualTo(5);
   }
 
@@ -215,7 +216,7 @@ class ReplicatedLeaderTest {
     cluster.catchUp();
     FollowerFetch later =
         new FollowerFetch(2, cluster.node(2).ownEpoch, 0, 1, 7, 0, 0, EVERYTHING, true);
-    FollowerAnswer answer = cluster.leader(1).fetch(later);
+    FollowerAnswer answer = DirectFetch.from(cluster.leader(1), later);
     assertThat(answer.error()).isEqualTo(Errors.OFFSET_OUT_OF_RANGE);
     assertThat(answer.diverging()).isNull();
   }
@@ -228,7 +229,8 @@ class ReplicatedLeaderTest {
     cluster.kill(2);
     cluster.restart(2);
     cluster.fetch(2);
-    assertThat(cluster.leader(1).fetch(old).error()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+    assertThat(DirectFetch.from(cluster.leader(1), old).error())
+        .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
     assertThat(cluster.leader(1).followerEndOffset(2)).isZero();
   }
 
@@ -236,7 +238,8 @@ class ReplicatedLeaderTest {
   void whoIsNotAmongTheReplicasAsksAgainUntilTheLeaderKnowsToo() throws Exception {
     ReplicaCluster cluster = new ReplicaCluster(2, 1).start();
     FollowerFetch stranger = new FollowerFetch(9, 1, 0, 0, -1, 0, 0, EVERYTHING, true);
-    assertThat(cluster.leader(1).fetch(stranger).error()).isEqualTo(Errors.UNKNOWN_LEADER_EPOCH);
+    assertThat(DirectFetch.from(cluster.leader(1), stranger).error())
+        .isEqualTo(Errors.UNKNOWN_LEADER_EPOCH);
   }
 
   @Test
@@ -283,7 +286,7 @@ class ReplicatedLeaderTest {
     cluster.elect(2);
     assertThat(waits.answer()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
     assertThat(ended).containsExactly(true);
-    assertThat(before.fetch(fetchBy(cluster, 2, 0)).error())
+    assertThat(DirectFetch.from(before, fetchBy(cluster, 2, 0)).error())
         .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
     assertThat(before.checkEpoch(-1)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
   }

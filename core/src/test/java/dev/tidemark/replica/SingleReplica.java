@@ -3,6 +3,8 @@ package dev.tidemark.replica;
 import dev.tidemark.env.Background;
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Timers;
+import dev.tidemark.log.PartitionLog;
+import java.util.List;
 
 /** The context of a replica under test that has no followers and no controller. */
 public final class SingleReplica {
@@ -41,5 +43,13 @@ public final class SingleReplica {
         LagRule.defaults(),
         new FollowerContacts(),
         0);
+  }
+
+  /** Leads a log as its only replica, starting from no known high watermark. */
+  static PartitionLeader leader(PartitionLog log, int leaderEpoch, ReplicaContext context) {
+    List<Integer> self = List.of(context.brokerId());
+    CommittedPartition committed =
+        new CommittedPartition(context.brokerId(), leaderEpoch, 0, self, self);
+    return new PartitionLeader(log, committed, 0, 1, null, context);
   }
 }

@@ -45,7 +45,7 @@ class SyncBeforeAcknowledgementTest {
   }
 
   private PartitionLeader lead(PartitionLog log) {
-    return new PartitionLeader(log, 0, SingleReplica.context(1, background, timers, clock));
+    return SingleReplica.leader(log, 0, SingleReplica.context(1, background, timers, clock));
   }
 
   private PartitionLeader leader(LogSettings settings) throws IOException {

@@ -1,10 +1,17 @@
 package dev.tidemark.process;
 
+import dev.tidemark.api.cluster.AdvertisedFeatures;
+import dev.tidemark.api.cluster.ApiVersionsHandler;
+import dev.tidemark.api.controller.QuorumHandler;
+import dev.tidemark.env.Connection;
+import dev.tidemark.metrics.RequestMetrics;
+import dev.tidemark.network.ClientConnection;
+import dev.tidemark.network.ClientErrorLogLimiter;
+import dev.tidemark.network.HandlerRegistry;
 import dev.tidemark.quorum.Leadership;
 import dev.tidemark.quorum.MetadataBatch;
 import dev.tidemark.quorum.MetadataLog;
 import dev.tidemark.quorum.QuorumAddress;
-import dev.tidemark.quorum.QuorumConnection;
 import dev.tidemark.quorum.QuorumSettings;
 import dev.tidemark.quorum.QuorumTimeouts;
 import dev.tidemark.quorum.RaftMetadataLog;
@@ -28,6 +35,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.metadata.TopicRecord;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.jspecify.annotations.Nullable;
 
@@ -67,11 +76,7 @@ final class QuorumVoterProcess implements MetadataLog.Listener {
     inbound = new ShardNetwork(shard, NetworkSettings.defaults());
     outbound = new ShardNetwork(shard, NetworkSettings.defaults());
     dialer = new NettyDialer(outbound);
-    listener =
-        new NettyListener(
-            inbound,
-            LISTENER,
-            connection -> QuorumConnection.acceptor(log).onConnected(connection));
+    listener = new NettyListener(inbound, LISTENER, this::accept);
     this.port =
         listener.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)).getPort();
   }
@@ -99,7 +104,8 @@ final class QuorumVoterProcess implements MetadataLog.Listener {
             all,
             true,
             new QuorumTimeouts(1000, 1000, 2000, 2000, 20, 500), // for slow machines
-            SnapshotSettings.DEFAULTS);
+            SnapshotSettings.DEFAULTS,
+            List.of());
     onShard(
         () -> {
           RaftMetadataLog started = new RaftMetadataLog(folder(), settings, shard, dialer);
@@ -170,5 +176,17 @@ final class QuorumVoterProcess implements MetadataLog.Listener {
     outbound.close();
     shard.stop();
     pool.stop();
+  }
+
+  private Connection.Listener accept(Connection connection) {
+    HandlerRegistry registry = new HandlerRegistry();
+    registry.add(
+        ApiKeys.API_VERSIONS,
+        new ApiVersionsHandler(
+            registry, new AdvertisedFeatures(() -> MetadataImage.EMPTY)::make, "cluster", id));
+    RaftMetadataLog.handled().forEach(api -> registry.add(api, new QuorumHandler(log)));
+    RequestMetrics metrics = new RequestMetrics(shard.clock());
+    ClientErrorLogLimiter errors = new ClientErrorLogLimiter(shard.clock(), shard.timers());
+    return new ClientConnection(connection, shard, registry, metrics, errors);
   }
 }

@@ -3,6 +3,7 @@ package dev.tidemark.replica.fetch;
 import dev.tidemark.env.FileSlice;
 import dev.tidemark.log.LogRead;
 import dev.tidemark.protocol.FetchedPartitionData;
+import dev.tidemark.replica.DirectFetch;
 import dev.tidemark.replica.FollowerAnswer;
 import dev.tidemark.replica.FollowerFetch;
 import dev.tidemark.replica.PartitionLeader;
@@ -144,19 +145,18 @@ final class FakeLeader implements LeaderConnection {
 
   private PartitionData read(FetchRequestData request, FetchPartition wanted) throws Exception {
     FollowerAnswer answer =
-        leaders
-            .get(wanted.partition())
-            .fetch(
-                new FollowerFetch(
-                    request.replicaState().replicaId(),
-                    request.replicaState().replicaEpoch(),
-                    wanted.currentLeaderEpoch(),
-                    wanted.fetchOffset(),
-                    wanted.lastFetchedEpoch(),
-                    wanted.logStartOffset(),
-                    wanted.highWatermark(),
-                    wanted.partitionMaxBytes(),
-                    true));
+        DirectFetch.from(
+            leaders.get(wanted.partition()),
+            new FollowerFetch(
+                request.replicaState().replicaId(),
+                request.replicaState().replicaEpoch(),
+                wanted.currentLeaderEpoch(),
+                wanted.fetchOffset(),
+                wanted.lastFetchedEpoch(),
+                wanted.logStartOffset(),
+                wanted.highWatermark(),
+                wanted.partitionMaxBytes(),
+                true));
     PartitionData data =
         new PartitionData()
             .setPartitionIndex(wanted.partition())

@@ -1,0 +1,14 @@
+package dev.tidemark.replica;
+
+import java.io.IOException;
+
+/** A follower's fetch without a session or a wait. */
+public final class DirectFetch {
+  private DirectFetch() {}
+
+  public static FollowerAnswer from(PartitionLeader leader, FollowerFetch fetch)
+      throws IOException {
+    leader.note(fetch);
+    return leader.read(fetch);
+  }
+}
