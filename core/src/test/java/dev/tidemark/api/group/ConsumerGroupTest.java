@@ -7,11 +7,16 @@ import java.util.List;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ConsumerGroupDescribeRequest;
 import org.apache.kafka.common.requests.ConsumerGroupDescribeResponse;
 import org.apache.kafka.common.requests.ConsumerGroupHeartbeatRequest;
 import org.apache.kafka.common.requests.ConsumerGroupHeartbeatResponse;
+import org.apache.kafka.common.requests.OffsetCommitRequest;
+import org.apache.kafka.common.requests.OffsetCommitResponse;
 import org.junit.jupiter.api.Test;
 
 /** Groups whose members get their partitions from the broker (KIP-848). */
@@ -83,6 +88,34 @@ class ConsumerGroupTest {
     assertThat(second.leave()).isEqualTo(Errors.NONE);
     settle(first);
     assertThat(first.partitions()).containsExactly(0, 1);
+  }
+
+  @Test
+  void aCommitByNameWithAnOldEpochSucceedsOnlyForOwnedPartitions() {
+    ConsumerMember first = member();
+    settle(first);
+    int oldEpoch = first.epoch();
+    ConsumerMember second = member();
+    settle(first, second);
+
+    assertThat(first.epoch()).isGreaterThan(oldEpoch);
+    assertThat(commitByName(first, oldEpoch, first.partitions().get(0))).isEqualTo(Errors.NONE);
+    assertThat(commitByName(first, oldEpoch, second.partitions().get(0)))
+        .isEqualTo(Errors.STALE_MEMBER_EPOCH);
+  }
+
+  private Errors commitByName(ConsumerMember member, int epoch, int partition) {
+    var offset = new OffsetCommitRequestPartition().setPartitionIndex(partition);
+    var topic = new OffsetCommitRequestTopic().setName("orders").setPartitions(List.of(offset));
+    var data =
+        new OffsetCommitRequestData()
+            .setGroupId("c")
+            .setMemberId(member.id())
+            .setGenerationIdOrMemberEpoch(epoch)
+            .setTopics(List.of(topic));
+    var request = new OffsetCommitRequest(data, (short) 9);
+    return GroupClient.error(
+        groups.node().call(request, OffsetCommitResponse.class).data().topics());
   }
 
   @Test
