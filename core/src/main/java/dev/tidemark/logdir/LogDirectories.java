@@ -70,9 +70,10 @@ public final class LogDirectories {
       }
       identities.add(identity);
     }
-    requireMetadataLog(folders);
+    boolean canFetch = voters instanceof InitialVoters.Unknown;
+    requireMetadataLog(folders, canFetch);
     writeMetadata(folders.get(0), nodeId, identities.get(0).directoryId(), voters, clock);
-    requireMetadataLog(folders);
+    requireMetadataLog(folders, canFetch);
     return identities;
   }
 
@@ -147,6 +148,11 @@ public final class LogDirectories {
     return identities;
   }
 
+  /** Whether no broker has used the directory since it was formatted. */
+  public static boolean isUnused(Directory directory) throws IOException {
+    return !directory.exists(LogDirCheckpoint.FILE) && !holdsPartitions(directory);
+  }
+
   private static boolean holdsPartitions(Directory folder) {
     try {
       for (String name : folder.list()) {
@@ -174,8 +180,11 @@ public final class LogDirectories {
    * Refuses a node whose folders hold partitions but whose first folder has no metadata log: it
    * would start as an empty cluster and take its own data for strays; and one whose metadata log is
    * that of another node or cluster than its folders. Throws {@link LogDirRejectedException}.
+   *
+   * @param canFetch the node gets a missing metadata log from the quorum, so it may lack one
    */
-  public static void requireMetadataLog(List<Directory> folders) throws IOException {
+  public static void requireMetadataLog(List<Directory> folders, boolean canFetch)
+      throws IOException {
     String log = SingleVoterLog.LOG_ID.folderName();
     if (holdsMetadata(folders.get(0), log)) {
       LogDirIdentity identity = LogDirIdentity.read(folders.get(0)).orElseThrow();
@@ -188,6 +197,9 @@ public final class LogDirectories {
             "The metadata log is in %s, but log.dirs begins with %s, and metadata.log.dir has no effect: put %s first in log.dirs."
                 .formatted(folder.path(), folders.get(0).path(), folder.path()));
       }
+    }
+    if (canFetch) {
+      return;
     }
     for (Directory folder : folders) {
       for (String name : folder.list()) {

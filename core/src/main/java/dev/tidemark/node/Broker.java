@@ -138,13 +138,25 @@ public final class Broker {
         });
   }
 
+  /**
+   * A controller may start without its metadata log only as an observer: on a new directory, whose
+   * id has no vote, and without static voters, which could begin an empty cluster.
+   */
+  private boolean canFetchMetadataLog() throws IOException {
+    var cluster = settings.cluster();
+    return !cluster.isController()
+        || (!cluster.isAlone()
+            && cluster.staticVoters().isEmpty()
+            && LogDirectories.isUnused(directories.get(0)));
+  }
+
   private void startControl(
       List<BrokerIncarnation.Listener> advertised,
       List<BrokerIncarnation.Listener> advertisedController,
       Outcome outcome)
       throws IOException {
     List<LogDirIdentity> identities = LogDirectories.load(directories, settings.nodeId());
-    LogDirectories.requireMetadataLog(directories);
+    LogDirectories.requireMetadataLog(directories, canFetchMetadataLog());
     List<LogDirectory> folders = new ArrayList<>();
     for (int i = 0; i < directories.size(); i++) {
       folders.add(LogDirectory.load(directories.get(i), identities.get(i).directoryId(), bootId));

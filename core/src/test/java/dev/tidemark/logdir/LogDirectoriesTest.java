@@ -144,14 +144,16 @@ class LogDirectoriesTest {
     Directory folder = folders("a").get(0);
     new LogDirIdentity("edited", 3, identity.directoryId(), 1).write(folder);
     long changes = disk.faults().changes();
-    assertRefused("set cluster.id=c1 again", () -> LogDirectories.requireMetadataLog(folders("a")));
+    assertRefused(
+        "set cluster.id=c1 again", () -> LogDirectories.requireMetadataLog(folders("a"), false));
     assertRefused("set cluster.id=c1 again", () -> format("edited", 3, "a"));
     assertThat(disk.faults().changes()).isEqualTo(changes);
 
     new LogDirIdentity(CLUSTER, 4, identity.directoryId(), 1).write(folder);
-    assertRefused("set node.id=3 again", () -> LogDirectories.requireMetadataLog(folders("a")));
+    assertRefused(
+        "set node.id=3 again", () -> LogDirectories.requireMetadataLog(folders("a"), false));
     identity.write(folder);
-    LogDirectories.requireMetadataLog(folders("a"));
+    LogDirectories.requireMetadataLog(folders("a"), false);
   }
 
   @Test
@@ -159,9 +161,10 @@ class LogDirectoriesTest {
     LogDirIdentity identity = format(CLUSTER, 3, "a").get(0);
     Directory folder = folders("a").get(0);
     folder.directory(SingleVoterLog.LOG_ID.folderName()).delete(MetadataOwner.FILE);
-    LogDirectories.requireMetadataLog(folders("a"));
+    LogDirectories.requireMetadataLog(folders("a"), false);
     new LogDirIdentity("edited", 3, identity.directoryId(), 1).write(folder);
-    assertRefused("set cluster.id=c1 again", () -> LogDirectories.requireMetadataLog(folders("a")));
+    assertRefused(
+        "set cluster.id=c1 again", () -> LogDirectories.requireMetadataLog(folders("a"), false));
   }
 
   @Test
@@ -216,7 +219,7 @@ class LogDirectoriesTest {
             folders("a"), CLUSTER, 1, new InitialVoters.Unknown(), randomness, clock);
 
     assertThat(disk.root().directory("a").exists("__cluster_metadata-0")).isFalse();
-    LogDirectories.requireMetadataLog(folders("a"));
+    LogDirectories.requireMetadataLog(folders("a"), false);
   }
 
   @Test

@@ -43,6 +43,7 @@ public final class ClusterNode {
   private final InitialVoters voters;
   private final Map<String, String> properties = new TreeMap<>();
   private final List<String> failures = new ArrayList<>();
+  private List<String> onlineLogDirs = List.of("data");
   private NodeWatch watch = NodeWatch.NONE;
   private Runnable afterEvents = () -> {};
   private @Nullable Broker broker;
@@ -102,7 +103,7 @@ public final class ClusterNode {
 
   private void format() throws IOException {
     LogDirectories.format(
-        List.of(folder()),
+        logDirectories(),
         CLUSTER,
         id,
         voters,
@@ -162,6 +163,16 @@ public final class ClusterNode {
     return machine.disk().root().directory("data");
   }
 
+  List<Directory> logDirectories() {
+    return onlineLogDirs.stream().<Directory>map(machine.disk().root()::directory).toList();
+  }
+
+  /** Sets {@code log.dirs} for the next start, at which those in {@code failed} are unreadable. */
+  void setLogDirs(List<String> names, List<String> failed) {
+    properties.put("log.dirs", String.join(",", names));
+    onlineLogDirs = names.stream().filter(name -> !failed.contains(name)).toList();
+  }
+
   /** Starts the process; it is ready some virtual time later. */
   public void start() {
     life++;
@@ -176,7 +187,7 @@ public final class ClusterNode {
             settings,
             data,
             control,
-            List.of(folder()),
+            logDirectories(),
             this::onGivingUp,
             "boot " + powerLosses,
             NodeControls.none(),
