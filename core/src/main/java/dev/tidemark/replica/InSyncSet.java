@@ -79,6 +79,10 @@ final class InSyncSet {
     if (state.partitionEpoch() <= partitionEpoch) {
       return false;
     }
+    if (proposed != null && state.isr().equals(committed) && state.replicas().equals(replicas)) {
+      // A rejection raises the partition epoch, and that may arrive before the response.
+      refusedUntilMs = nowMs + REFUSED_PAUSE_MS;
+    }
     transitionToCommitted(state, nowMs);
     return true;
   }

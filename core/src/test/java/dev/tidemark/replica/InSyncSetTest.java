@@ -387,4 +387,16 @@ class InSyncSetTest {
     answer(Errors.NONE, new CommittedIsr(4, 8, List.of(1, 2, 3)));
     assertThat(changes).isZero();
   }
+
+  @Test
+  void aRejectionThatArrivesAsMetadataAlsoDelaysTheNextProposal() {
+    fetch(3, 5, 10);
+    isr.onMetadata(state(8, List.of(1, 2, 3), List.of(1, 2)), now());
+
+    fetch(3, 10, 10);
+    assertThat(proposals).hasSize(1);
+    timers.advanceMs(InSyncSet.REFUSED_PAUSE_MS);
+    fetch(3, 10, 10);
+    assertThat(proposals).hasSize(2);
+  }
 }

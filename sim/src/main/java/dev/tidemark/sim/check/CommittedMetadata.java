@@ -16,6 +16,11 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ReferenceEquality") // images share what has not changed
 final class CommittedMetadata {
+  private static final int MAX_CHANGES_PER_SECOND = 50;
+
+  private record Second(LogId id, long number) {}
+
+  private final Map<Second, Integer> changes = new HashMap<>();
   private final Violations violations;
   private final Listener listener;
   private final Map<LogId, PartitionRegistration> partitions = new HashMap<>();
@@ -80,6 +85,10 @@ final class CommittedMetadata {
           && !mayLead(before, now)) {
         violations.add(Invariant.CLEAN_ELECTION, id + " was " + before + " and is " + now);
       }
+    }
+    if (changes.merge(new Second(id, violations.nowMs() / 1_000), 1, Integer::sum)
+        == MAX_CHANGES_PER_SECOND) {
+      violations.add(Invariant.NO_EPOCH_STORM, id + " is " + now);
     }
     states.computeIfAbsent(id, key -> new ArrayList<>()).add(now);
     listener.onPartition(id, now);

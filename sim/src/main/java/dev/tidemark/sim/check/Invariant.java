@@ -22,6 +22,8 @@ public enum Invariant {
   SAME_PRODUCERS,
   /** Leader epochs and partition epochs never go back. */
   MONOTONIC_EPOCHS,
+  /** Controller and leader do not keep raising a partition epoch without pause. */
+  NO_EPOCH_STORM,
   /** At most one node may answer as the leader of a partition at any moment. */
   ONE_LEADER,
   /** What only a leader may say leaves a node only while its lease holds. */

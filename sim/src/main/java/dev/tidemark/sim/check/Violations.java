@@ -47,4 +47,8 @@ public final class Violations {
   public List<String> all() {
     return all;
   }
+
+  long nowMs() {
+    return nowMs.getAsLong();
+  }
 }
