@@ -7,10 +7,11 @@ import java.nio.charset.StandardCharsets;
 /**
  * A marker file in a partition's directory: the cluster may believe that the log reaches this
  * offset. Recovery removes the evidence of a loss, so the marker carries it over a crash until the
- * replica has left ISR and ELR. All methods block.
+ * replica has left ISR and ELR. It also shows the next start that the log had failed. All methods
+ * block.
  */
 public final class ExpectedEndMarker {
-  private static final String FILE = FileNames.TIDEMARKS + "expected-end";
+  static final String FILE = FileNames.TIDEMARKS + "expected-end";
 
   /** Records are missing, and it is not known how many. */
   static final long UNKNOWN = Long.MAX_VALUE;

@@ -32,6 +32,12 @@ public record LogOpening(
     this(cleanStop, recoveryPoint, logStartOffset, appendsSynced, afterFailure, false);
   }
 
+  /** The same for a log that had failed when its process was killed. */
+  public LogOpening rewriting() {
+    return new LogOpening(
+        cleanStop, recoveryPoint, logStartOffset, appendsSynced, true, marksDamage);
+  }
+
   /** The same for a log that other replicas may have to follow. */
   public LogOpening markingDamage() {
     return new LogOpening(

@@ -94,7 +94,7 @@ public final class LogSummary {
         }
         found++;
         foundActive |= base == active.baseOffset();
-      } else if (FileNames.isLeftover(name)) {
+      } else if (FileNames.isLeftover(name) || name.equals(ExpectedEndMarker.FILE)) {
         return false;
       }
     }

@@ -249,12 +249,9 @@ public final class LogDirectory {
     }
   }
 
-  /** What is known of a partition before its log is opened. */
-  LogOpening opening(LogId id) {
-    LogDirCheckpoint.Entry entry = known.of(id);
-    return entry == null
-        ? new LogOpening(cleanStop && !takenBack.contains(id.folderName()), 0, 0)
-        : new LogOpening(cleanStop, entry.recoveryPoint(), entry.logStartOffset());
+  /** The clean shutdown marker says nothing of a directory that was set aside at that time. */
+  boolean wasClosedCleanly(LogId id) {
+    return cleanStop && !takenBack.contains(id.folderName());
   }
 
   /** What is known of a partition whose disk failed in this run; see {@link #remember}. */

@@ -64,7 +64,7 @@ public final class LogOpener {
     }
     LogOpening opening =
         known == null
-            ? new LogOpening(folder.cleanStop(), 0, 0)
+            ? new LogOpening(folder.wasClosedCleanly(assigned.id()), 0, 0)
             : new LogOpening(
                 folder.cleanStop(),
                 Math.max(known.recoveryPoint(), syncedEnd(left, folder)),
@@ -132,22 +132,33 @@ public final class LogOpener {
         }
         return resumed;
       }
-      PartitionLog log = openChecked(assigned, opening.directory(), opening.opening(), clock);
-      markIfShort(log, opening.expectedEndOffset());
+      // A sync may have failed, and only a rewrite makes the kernel try its pages again.
+      boolean hadFailed = ExpectedEndMarker.read(opening.directory()) > 0;
+      PartitionLog log =
+          openChecked(
+              assigned,
+              opening.directory(),
+              hadFailed ? opening.opening().rewriting() : opening.opening(),
+              clock);
+      updateMarker(log, opening, hadFailed);
       return new Opened(assigned, log, null);
     } catch (IOException | RuntimeException e) {
       return new Opened(assigned, null, e);
     }
   }
 
-  private static void markIfShort(PartitionLog log, long expectedEndOffset) throws IOException {
-    if (log.logEndOffset() < expectedEndOffset) {
-      try {
-        ExpectedEndMarker.raise(log.folder(), expectedEndOffset);
-      } catch (IOException e) {
-        LogCloser.closeUnneeded(log);
-        throw e;
+  /** The marker of a replicated log stays until the replica is admitted. */
+  private static void updateMarker(PartitionLog log, Opening opening, boolean hadMarker)
+      throws IOException {
+    try {
+      if (log.logEndOffset() < opening.expectedEndOffset()) {
+        ExpectedEndMarker.raise(log.folder(), opening.expectedEndOffset());
+      } else if (hadMarker && !opening.opening().marksDamage()) {
+        ExpectedEndMarker.delete(log.folder());
       }
+    } catch (IOException e) {
+      LogCloser.closeUnneeded(log);
+      throw e;
     }
   }
 

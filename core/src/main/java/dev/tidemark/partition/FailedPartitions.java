@@ -16,7 +16,6 @@ import dev.tidemark.logdir.LogDirWork;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.metadata.Reply;
 import dev.tidemark.replica.HostedReplica;
-import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -140,7 +139,7 @@ public final class FailedPartitions {
       Failed one = withdraw(log.id());
       add(one);
       if (one.expectedEndOffset() > 0) {
-        // In case the process is killed before the withdrawal commits. Repeated before reopening.
+        // In case the process is killed first. A failure is repaired before reopening.
         work.run(QUEUE, () -> markExpectedEnd(one), (done, failure) -> {});
       }
     }
@@ -173,8 +172,7 @@ public final class FailedPartitions {
       return new Failed(id, true, 0);
     }
     withdrawals.onFailed(id, role.leaderEpoch());
-    boolean isSingle = role instanceof PartitionLeader leader && leader.isAlone();
-    return new Failed(id, true, isSingle ? 0 : role.heldEndOffset());
+    return new Failed(id, true, role.heldEndOffset());
   }
 
   private Failed markExpectedEnd(Failed one) throws IOException {

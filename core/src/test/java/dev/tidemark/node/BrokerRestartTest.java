@@ -339,4 +339,19 @@ class BrokerRestartTest {
         .filter(name -> name.endsWith(".log"))
         .toList();
   }
+
+  @Test
+  void aCleanShutdownDoesNotVouchForADirectoryThatWasSetAside() throws IOException {
+    client().create(TOPIC);
+    client().produce(TOPIC, 20);
+    Uuid id = broker.leader(TOPIC).log().id().topicId();
+    broker.stop();
+    folder().rename("events-0", "events-0." + id.toString().replace('-', '_') + "-stray");
+    folder().delete("tidemark-checkpoint");
+
+    broker = SimBroker.started(disk, clock);
+
+    assertThat(client().latest(TOPIC)).isEqualTo(20);
+    assertThat(broker.leader(TOPIC).log().recoveryPoint()).isZero();
+  }
 }

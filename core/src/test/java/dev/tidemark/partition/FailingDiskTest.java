@@ -145,4 +145,23 @@ class FailingDiskTest {
     assertThat(client().produce(TOPIC, 1)).isEqualTo(Errors.NONE);
     assertThat(client().latest("others")).isEqualTo(4);
   }
+
+  @Test
+  void pagesOfAFailedSyncAreRewrittenWhenAKillPreventsTheReopening() {
+    disk.faults().failedSyncsDrop(true);
+    client().create(TOPIC, "flush.messages", "2");
+    client().produce(TOPIC, 3);
+    disk.faults().failNext(Change.SYNC, 0);
+    client().produce(TOPIC, 1);
+    broker.advanceMs(1);
+    assertThat(broker.leader(TOPIC).log().failure()).isNotNull();
+
+    broker = broker.killedAndStarted();
+    client().produce(TOPIC, 2);
+    broker.advanceMs(1);
+    long synced = broker.leader(TOPIC).log().syncedEndOffset();
+    broker = broker.afterPowerLoss(3);
+
+    assertThat(client().latest(TOPIC)).isGreaterThanOrEqualTo(synced).isGreaterThan(4);
+  }
 }
