@@ -94,16 +94,22 @@ final class LogComparison {
     long commonEnd = own.commonEndOffset(theirs);
     return commonEnd == theirs.logEndOffset()
         || (commonEnd < own.logEndOffset()
-            && isLiveBranch(candidate, commonEnd)
-            && !isLiveBranch(other, commonEnd));
+            && isLiveBranch(candidate, theirs, commonEnd)
+            && !isLiveBranch(other, own, commonEnd));
   }
 
-  private boolean isLiveBranch(int replica, long divergingOffset) {
+  private boolean isLiveBranch(int replica, ReplicaReport rival, long divergingOffset) {
     ReplicaReport report = report(replica);
+    // The last leader may have been restored from a backup.
+    boolean isSuperseded =
+        rival.lastEpoch() > report.lastEpoch() && provesLive(rival, divergingOffset);
+    return provesLive(report, divergingOffset) || (lastLeader.contains(replica) && !isSuperseded);
+  }
+
+  private static boolean provesLive(ReplicaReport report, long divergingOffset) {
     // Losing the leader raised the epoch by one, so the epoch before is that of the last leader.
     return report.highWatermark() > divergingOffset
-        || report.lastEpoch() == report.leaderEpoch() - 1
-        || lastLeader.contains(replica);
+        || report.lastEpoch() == report.leaderEpoch() - 1;
   }
 
   private ReplicaReport report(int replica) {

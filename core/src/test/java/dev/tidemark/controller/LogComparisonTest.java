@@ -116,4 +116,9 @@ class LogComparisonTest {
 
     assertThat(of(log("00", 2), emptied, lost(0)).safeLeaders()).containsExactly(2, 1);
   }
+
+  @Test
+  void aLastLeaderThatWasRestoredToAnAbandonedBranchLoses() {
+    assertThat(of(log("088", 2), log("08", 1), log("00", 1)).safeLeaders()).containsExactly(1);
+  }
 }

@@ -385,6 +385,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
       if (!CommittedMetadata.contains(now.replicas, node.node.id())) {
         ReplicaTrack leaving = node.find(id);
         if (leaving != null) {
+          leaving.isMovedAway = true;
           recovered.onMovedAway(node.node.id(), leaving);
         }
         recovered.onMovedAway(node.node.id(), id);

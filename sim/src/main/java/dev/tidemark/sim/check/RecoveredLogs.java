@@ -89,7 +89,7 @@ final class RecoveredLogs {
 
   /** A running node has closed a log. If that had failed, it may reopen without unsynced pages. */
   void onClosed(int nodeId, ReplicaTrack replica) {
-    if (replica.log.failure() != null) {
+    if (replica.log.failure() != null && !replica.isMovedAway) {
       remember(nodeId, replica, true);
     }
   }

@@ -15,6 +15,10 @@ final class ReplicaTrack {
   final HostedReplica replica;
   final PartitionLog log;
   final PartitionTruth truth;
+
+  /** A committed reassignment has removed it, so its node will delete the log. */
+  boolean isMovedAway;
+
   private @Nullable PartitionLeader leader;
   private int leaderEpoch = -1;
   private int partitionEpoch = -1;
