@@ -179,6 +179,9 @@ public final class SupportedConfigs {
   public static final ConfigDefinition<Long> TIDEMARK_LOST_TAIL_MAX_BYTES =
       add(ConfigDefinition.ofLong("tidemark.lost.tail.max.bytes", 10_485_760L, 0));
 
+  public static final ConfigDefinition<Integer> GROUP_CONSUMER_ASSIGNMENT_INTERVAL_MS =
+      add(ConfigDefinition.ofInt("group.consumer.assignment.interval.ms", 0, 0));
+
   // Log defaults
   public static final ConfigDefinition<Integer> LOG_SEGMENT_BYTES =
       add(ConfigDefinition.ofInt("log.segment.bytes", 1_073_741_824, 1_048_576));

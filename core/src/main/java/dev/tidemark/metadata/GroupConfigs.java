@@ -10,8 +10,13 @@ import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
 public record GroupConfigs(GroupCoordinatorConfig coordinator, ShareGroupConfig share) {
   /** Throws IllegalArgumentException or KafkaException if values contradict each other. */
   public static GroupConfigs of(Map<String, String> properties) {
+    Map<String, String> coordinator = only(properties, GroupCoordinatorConfig.CONFIG_DEF);
+    // The interval is measured on the wall clock, so a step back would stall all rebalances.
+    coordinator.putIfAbsent(
+        "group.consumer.assignment.interval.ms",
+        coordinator.getOrDefault("group.consumer.min.assignment.interval.ms", "0"));
     return new GroupConfigs(
-        GroupCoordinatorConfig.fromProps(only(properties, GroupCoordinatorConfig.CONFIG_DEF)),
+        GroupCoordinatorConfig.fromProps(coordinator),
         ShareGroupConfig.fromProps(only(properties, ShareGroupConfig.CONFIG_DEF)));
   }
 

@@ -25,6 +25,7 @@ class BrokerConfigTest {
           "controller.quorum.fetch.timeout.ms",
           "log.dir",
           "queued.max.request.bytes",
+          "group.consumer.assignment.interval.ms",
           "default.replication.factor");
 
   @Test

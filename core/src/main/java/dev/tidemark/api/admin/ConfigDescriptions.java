@@ -222,7 +222,7 @@ public final class ConfigDescriptions {
 
   private static @Nullable String groupDefault(ConfigKey key) {
     ConfigKey broker = GroupConfig.brokerSynonym(key.name).map(BrokerKeys::find).orElse(null);
-    return ConfigDescription.defaultOf(broker == null ? key : broker);
+    return broker == null ? ConfigDescription.defaultOf(key) : brokerDefault(broker);
   }
 
   private List<DescribeConfigsResourceResult> clientMetrics(String name, Detail detail) {

@@ -198,4 +198,16 @@ class ConsumerGroupTest {
   private String memberIdOf(ConsumerGroupHeartbeatRequest request) {
     return groups.node().call(request, ConsumerGroupHeartbeatResponse.class).data().memberId();
   }
+
+  @Test
+  void aWallClockThatStepsBackDoesNotStallAssignments() {
+    ConsumerMember first = member();
+    settle(first);
+    groups.node().clock().jumpWallMs(-600_000);
+
+    ConsumerMember second = member();
+    settle(first, second);
+
+    assertThat(second.partitions()).hasSize(1);
+  }
 }
