@@ -49,6 +49,12 @@ final class InSyncSet {
   private int leaderEpoch;
   private int partitionEpoch;
   private int minIsrCap;
+
+  /**
+   * The partition epoch of the newest metadata; a response can raise {@link #partitionEpoch} first.
+   */
+  private int metadataPartitionEpoch;
+
   private List<Integer> replicas = List.of();
   private List<Integer> committed = List.of();
   private ReplicaProgress[] followers = NO_FOLLOWERS;
@@ -76,6 +82,9 @@ final class InSyncSet {
 
   /** Takes in newer metadata of this leader epoch; false when it is not newer. */
   boolean onMetadata(CommittedPartition state, long nowMs) {
+    if (state.partitionEpoch() > metadataPartitionEpoch) {
+      takeMinIsrCap(state);
+    }
     if (state.partitionEpoch() <= partitionEpoch) {
       return false;
     }
@@ -87,6 +96,12 @@ final class InSyncSet {
     return true;
   }
 
+  /** A response that completes a reassignment does not say so; only the metadata do. */
+  private void takeMinIsrCap(CommittedPartition state) {
+    metadataPartitionEpoch = state.partitionEpoch();
+    minIsrCap = state.minIsrCap();
+  }
+
   /** The role has ended: answers that are still to come mean nothing. */
   void stop() {
     proposed = null;
@@ -96,7 +111,7 @@ final class InSyncSet {
   private void transitionToCommitted(CommittedPartition state, long nowMs) {
     partitionEpoch = state.partitionEpoch();
     replicas = state.replicas();
-    minIsrCap = state.minIsrCap();
+    takeMinIsrCap(state);
     committed = realOnes(state.isr());
     proposed = null;
     proposalNumber++;

@@ -399,4 +399,18 @@ class InSyncSetTest {
     fetch(3, 10, 10);
     assertThat(proposals).hasSize(2);
   }
+
+  @Test
+  void aMoveThatAnIsrResponseCompletedRaisesTheCapOfMinIsr() {
+    List<Integer> all = List.of(1, 2, 3);
+    CommittedPartition moving = new CommittedPartition(1, 4, 8, all, List.of(1, 2), 2);
+    isr.onMetadata(moving, now());
+    fetch(3, 10, 10);
+    answer(Errors.NONE, new CommittedIsr(4, 9, all));
+
+    isr.onMetadata(state(9, all, all), now());
+    isr.onMetadata(moving, now());
+
+    assertThat(isr.isAtMinimum(3)).isTrue();
+  }
 }
