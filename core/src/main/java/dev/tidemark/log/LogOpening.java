@@ -11,8 +11,7 @@ package dev.tidemark.log;
  * @param afterFailure true when a sync may have failed, in this run or at the end of the one
  *     before: that may have left pages that count as synced though the disk has not got them, so
  *     all from the recovery point on is written once more
- * @param marksDamage true to leave an {@link ExpectedEndMarker} before a complete but invalid batch
- *     is truncated: unlike a partial one, it may have been acknowledged
+ * @param marking which truncations leave an {@link ExpectedEndMarker} first
  */
 public record LogOpening(
     boolean cleanStop,
@@ -20,7 +19,17 @@ public record LogOpening(
     long logStartOffset,
     boolean appendsSynced,
     boolean afterFailure,
-    boolean marksDamage) {
+    Marking marking) {
+
+  /** Which truncations in a recovery may remove records that other replicas count on. */
+  public enum Marking {
+    /** The log has no other replica. */
+    NONE,
+    /** After a power loss a partial batch is expected, but a complete and invalid one is not. */
+    INVALID_BATCH,
+    /** The page cache has survived, so nothing should be missing. */
+    ALL
+  }
 
   /** For a log that leaves no marker. */
   public LogOpening(
@@ -29,19 +38,23 @@ public record LogOpening(
       long logStartOffset,
       boolean appendsSynced,
       boolean afterFailure) {
-    this(cleanStop, recoveryPoint, logStartOffset, appendsSynced, afterFailure, false);
+    this(cleanStop, recoveryPoint, logStartOffset, appendsSynced, afterFailure, Marking.NONE);
   }
 
   /** The same for a log that had failed when its process was killed. */
   public LogOpening rewriting() {
-    return new LogOpening(
-        cleanStop, recoveryPoint, logStartOffset, appendsSynced, true, marksDamage);
+    return new LogOpening(cleanStop, recoveryPoint, logStartOffset, appendsSynced, true, marking);
   }
 
   /** The same for a log that other replicas may have to follow. */
-  public LogOpening markingDamage() {
+  public LogOpening markingDamage(boolean pageCacheSurvived) {
     return new LogOpening(
-        cleanStop, recoveryPoint, logStartOffset, appendsSynced, afterFailure, true);
+        cleanStop,
+        recoveryPoint,
+        logStartOffset,
+        appendsSynced,
+        afterFailure,
+        pageCacheSurvived ? Marking.ALL : Marking.INVALID_BATCH);
   }
 
   /** For a log whose appends are synced now and then. */
@@ -67,5 +80,9 @@ public record LogOpening(
   /** For a log that was open when its disk failed, or may have been. */
   public static LogOpening afterFailure(long recoveryPoint, long logStartOffset) {
     return new LogOpening(false, recoveryPoint, logStartOffset, false, true);
+  }
+
+  boolean marksTruncation(boolean ofCompleteBatch) {
+    return marking == Marking.ALL || (marking == Marking.INVALID_BATCH && ofCompleteBatch);
   }
 }

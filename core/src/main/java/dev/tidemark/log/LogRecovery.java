@@ -226,7 +226,7 @@ final class LogRecovery {
       requireUnsynced(segment, position, fault);
       throw damaged(segment, position, fault);
     }
-    if (isCompleteBatch && opening.marksDamage()) {
+    if (opening.marksTruncation(isCompleteBatch)) {
       ExpectedEndMarker.raise(state.folder, ExpectedEndMarker.UNKNOWN);
     }
     Probe.RECOVERY_CUTS_A_TAIL.reached();

@@ -188,7 +188,7 @@ public final class LogDirCheckpoint {
   }
 
   /** In the order in which they came. */
-  Iterable<Entry> all() {
+  public Iterable<Entry> all() {
     return entries.values();
   }
 }

@@ -77,7 +77,12 @@ public final class LogOpener {
             folder.knownHighWatermark(assigned.id()), summary == null ? 0 : summary.logEndOffset());
     inBackground.add(
         isReplicated
-            ? new Opening(assigned, directory, opening.markingDamage(), summary, expectedEnd)
+            ? new Opening(
+                assigned,
+                directory,
+                opening.markingDamage(folder.isSameBoot() || folder.cleanStop()),
+                summary,
+                expectedEnd)
             : new Opening(assigned, directory, opening, summary, 0));
   }
 
@@ -153,7 +158,7 @@ public final class LogOpener {
     try {
       if (log.logEndOffset() < opening.expectedEndOffset()) {
         ExpectedEndMarker.raise(log.folder(), opening.expectedEndOffset());
-      } else if (hadMarker && !opening.opening().marksDamage()) {
+      } else if (hadMarker && opening.opening().marking() == LogOpening.Marking.NONE) {
         ExpectedEndMarker.delete(log.folder());
       }
     } catch (IOException e) {

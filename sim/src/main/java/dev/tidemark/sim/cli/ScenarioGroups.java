@@ -81,7 +81,8 @@ final class ScenarioGroups {
               "Failed, damaged and restored disks",
               """
               broken-disk follower-disk-fails replaced-disk rotten-replica rot-before-checkpoint
-              shortened-replica shortened-after-shutdown restored-backup restored-hot-backup
+              shortened-replica shortened-before-checkpoint shortened-after-shutdown
+              restored-backup restored-hot-backup
               eligible-cannot-open eligible-without-files last-copy-is-damaged
               last-leader-had-nothing last-leader-is-empty unclean-leader-without-files
               """));

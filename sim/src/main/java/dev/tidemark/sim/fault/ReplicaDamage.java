@@ -2,8 +2,8 @@ package dev.tidemark.sim.fault;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
-import dev.tidemark.log.OffsetCheckpoint;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.logdir.LogDirCheckpoint;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.replica.PartitionReplica;
@@ -13,7 +13,6 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
@@ -68,18 +67,19 @@ final class ReplicaDamage {
     }
   }
 
-  /** Below the checkpointed high watermark: without a reboot, nothing can reveal a smaller loss. */
+  /** Below the checkpointed high watermark: without a reboot, a smaller loss may leave no trace. */
   private void shorten(ClusterNode node, String name) throws IOException {
     Directory folder = node.folder().directory(name);
     String newest = newestSegment(folder);
     if (newest == null) {
       return;
     }
-    long highWatermark =
-        OffsetCheckpoint.read(node.folder(), OffsetCheckpoint.HIGH_WATERMARKS).entrySet().stream()
-            .filter(entry -> entry.getKey().toString().equals(name))
-            .mapToLong(Map.Entry::getValue)
-            .sum();
+    long highWatermark = 0;
+    for (LogDirCheckpoint.Entry entry : LogDirCheckpoint.read(node.folder()).all()) {
+      if (entry.id().folderName().equals(name)) {
+        highWatermark = entry.highWatermark();
+      }
+    }
     int committedBytes = 0;
     for (RecordBatch batch :
         MemoryRecords.readableRecords(ByteBuffer.wrap(folder.readAll(newest))).batches()) {
