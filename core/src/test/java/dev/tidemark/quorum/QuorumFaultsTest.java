@@ -8,9 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Histories with faults from many seeds; each can be repeated from its seed. */
+@Tag("slow")
 class QuorumFaultsTest {
   private static final long ROUNDS = Long.getLong("tidemark.rounds", 1);
   private static final int SEEDS = 50;

@@ -2,9 +2,11 @@ package dev.tidemark.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Repeat a life with {@code -Dsurefire.extra=-Dtidemark.seed=N}. */
+@Tag("slow")
 class ReplicaLifeTest {
   private static final long ROUNDS = Long.getLong("tidemark.rounds", 1);
   private static final long FIRST_SEED = Long.getLong("tidemark.seed", 0);

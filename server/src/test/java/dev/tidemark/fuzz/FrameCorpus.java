@@ -21,8 +21,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionReplica;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.AddRaftVoterRequestData;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -44,6 +46,23 @@ final class FrameCorpus {
       }
     }
     return frames;
+  }
+
+  /** Voter changes. The fuzzed node is standalone and rejects them, so it dials no address. */
+  static List<byte[]> ofVoterChanges() {
+    AddRaftVoterRequestData add =
+        new AddRaftVoterRequestData().setVoterId(2).setVoterDirectoryId(new Uuid(2, 2));
+    add.listeners()
+        .add(
+            new AddRaftVoterRequestData.Listener()
+                .setName("CONTROLLER")
+                .setHost("127.0.0.1")
+                .setPort(9093));
+    RemoveRaftVoterRequestData remove =
+        new RemoveRaftVoterRequestData().setVoterId(2).setVoterDirectoryId(new Uuid(2, 2));
+    return List.of(
+        frame(ApiKeys.ADD_RAFT_VOTER, (short) 0, add),
+        frame(ApiKeys.REMOVE_RAFT_VOTER, (short) 0, remove));
   }
 
   /** The APIs of which there is a frame. */

@@ -54,6 +54,7 @@ class FrameFuzzTest {
         Uuid topicId = FrameCorpus.topicId(bootstrap);
         List<byte[]> corpus = new ArrayList<>(proxy.frames());
         corpus.addAll(SampleRequests.ofAllVersions("fuzz-a", topicId));
+        corpus.addAll(FrameCorpus.ofVoterChanges());
         corpus.addAll(ScriptFrames.all(topicId.toString()));
         assertThat(FrameCorpus.apisOf(corpus))
             .as("APIs with real content to spoil")

@@ -11,10 +11,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a partition costs that nobody uses: its log, its part of the metadata, everything. */
+@Tag("slow")
 class IdlePartitionHeapTest {
   private static final int FIRST = 1000;
   private static final int MORE = 4000;
