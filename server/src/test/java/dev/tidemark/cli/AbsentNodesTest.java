@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands that list what nodes know say which of them are not there, and what that costs. */
+@Tag("slow")
 class AbsentNodesTest {
   @TempDir Path folder;
   private final List<BrokerProcess> running = new ArrayList<>();

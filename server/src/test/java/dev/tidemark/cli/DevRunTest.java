@@ -12,12 +12,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code tidemark dev} does with its folder before the brokers are ready. */
+@Tag("slow")
 class DevRunTest {
   private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
   private static final long PAUSE_NS = 1_000_000;

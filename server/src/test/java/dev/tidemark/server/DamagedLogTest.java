@@ -21,10 +21,12 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the log file says of a partition whose files somebody changed under the broker. */
+@Tag("slow")
 class DamagedLogTest {
   private static final TopicPartition TIDES = new TopicPartition("tides", 0);
   private static final int LENGTH_AT = 8;
