@@ -20,6 +20,7 @@
     <module>virtual</module>
     <module>core</module>
     <module>sim</module>
+    <module>client</module>
     <module>server</module>
     <module>testkit</module>
     <module>examples</module>
@@ -101,6 +102,7 @@
       <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-env</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-virtual</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-core</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-sim</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-testkit</artifactId><version>${project.version}</version></dependency>

@@ -14,6 +14,10 @@
       <groupId>dev.tidemark</groupId>
       <artifactId>tidemark-core</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.tidemark</groupId>
+      <artifactId>tidemark-client</artifactId>
+    </dependency>
     <!-- In the release for 'tidemark sim'; no class of the server knows it. -->
     <dependency>
       <groupId>dev.tidemark</groupId>
