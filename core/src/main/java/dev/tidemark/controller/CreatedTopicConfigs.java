@@ -18,7 +18,7 @@ final class CreatedTopicConfigs {
   static List<CreatableTopicConfigs> list(
       MetadataImage image, EffectiveConfigs configs, Map<String, String> own) {
     List<CreatableTopicConfigs> all = new ArrayList<>();
-    for (ConfigKey key : TopicKeys.reported(own.keySet()).values()) {
+    for (ConfigKey key : TopicKeys.reported(image, own.keySet()).values()) {
       String name = key.name;
       CreatableTopicConfigs config = new CreatableTopicConfigs().setName(name);
       String value = own.get(name);

@@ -3,11 +3,14 @@ package dev.tidemark.controller;
 import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.MetadataBootstrap;
 import dev.tidemark.metadata.Refusal;
+import dev.tidemark.metadata.TidemarkTopicKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData.FeatureUpdateKey;
 import org.apache.kafka.common.message.UpdateFeaturesResponseData;
@@ -107,6 +110,7 @@ final class FeatureUpdate {
     }
     if (level < current) {
       checkDowngrade(update, current);
+      checkUnused(image, update);
     }
     checkDependencies(update, proposed);
   }
@@ -146,6 +150,19 @@ final class FeatureUpdate {
             MetadataVersion.fromFeatureLevel(update.maxVersionLevel()))) {
       throw refused(
           update, "metadata that was written at level %d might be lost".formatted(current));
+    }
+  }
+
+  /** A node of the lower level would ignore the topic config, and so break its guarantee. */
+  private static void checkUnused(MetadataImage image, FeatureUpdateKey update) {
+    for (String topic : new TreeSet<>(image.topics().topicsByName().keySet())) {
+      ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+      for (String key : new TreeSet<>(image.configs().configMapForResource(resource).keySet())) {
+        if (update.feature().equals(MetadataBootstrap.TIDEMARK_FEATURE)
+            && TidemarkTopicKeys.hasPrefix(key)) {
+          throw refused(update, "topic %s sets %s; unset it first".formatted(topic, key));
+        }
+      }
     }
   }
 

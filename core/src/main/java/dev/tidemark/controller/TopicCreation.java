@@ -141,7 +141,7 @@ final class TopicCreation {
   }
 
   private Created create(MetadataImage image, CreatableTopic topic) {
-    Map<String, String> own = ownConfigs(topic);
+    Map<String, String> own = ownConfigs(image, topic);
     List<List<Integer>> replicas =
         topic.assignments().isEmpty() ? automatic(image, topic) : manual(image, topic);
     Uuid topicId = freeId(image);
@@ -164,7 +164,7 @@ final class TopicCreation {
     return id;
   }
 
-  private static Map<String, String> ownConfigs(CreatableTopic topic) {
+  private static Map<String, String> ownConfigs(MetadataImage image, CreatableTopic topic) {
     Map<String, String> own = new TreeMap<>();
     for (CreatableTopicConfig config : topic.configs()) {
       if (config.value() == null) {
@@ -174,7 +174,7 @@ final class TopicCreation {
       own.put(config.name(), config.value());
     }
     if (!own.isEmpty()) {
-      ConfigRules.checkTopicValues(own);
+      ConfigRules.checkTopicValues(image, own);
     }
     return own;
   }

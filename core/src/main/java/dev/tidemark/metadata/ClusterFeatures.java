@@ -10,6 +10,9 @@ import org.apache.kafka.server.common.MetadataVersion;
 
 /** The features that this version supports, and the levels that a cluster has made final. */
 public final class ClusterFeatures {
+  /** The level of tidemark.version that adds read contracts and quorum commit. */
+  public static final short READ_CONTRACTS_LEVEL = 2;
+
   private static final short OFF = 0;
 
   private ClusterFeatures() {}
@@ -55,5 +58,14 @@ public final class ClusterFeatures {
     short level =
         image.features().finalizedVersions().getOrDefault(Feature.GROUP_VERSION.featureName(), OFF);
     return level >= GroupVersion.GV_1.featureLevel();
+  }
+
+  /** Whether all nodes implement read contracts and quorum commit. */
+  public static boolean hasReadContracts(MetadataImage image) {
+    return image
+            .features()
+            .finalizedVersions()
+            .getOrDefault(MetadataBootstrap.TIDEMARK_FEATURE, OFF)
+        >= READ_CONTRACTS_LEVEL;
   }
 }

@@ -78,13 +78,16 @@ public final class ConfigRules {
       throw new Refusal(
           Errors.UNKNOWN_TOPIC_OR_PARTITION, "There is no topic with the name '" + topic + "'.");
     }
-    checkTopicValues(proposed);
+    checkTopicValues(image, proposed);
   }
 
   /** Checks the values of a topic's own configs. */
-  public static void checkTopicValues(Map<String, String> proposed) {
+  public static void checkTopicValues(MetadataImage image, Map<String, String> proposed) {
+    TidemarkTopicKeys.check(image, proposed);
+    Map<String, String> kafkaConfigs = new TreeMap<>(proposed);
+    kafkaConfigs.keySet().removeIf(TidemarkTopicKeys::hasPrefix);
     try {
-      LogConfig.validate(proposed);
+      LogConfig.validate(kafkaConfigs);
     } catch (ConfigException | InvalidConfigurationException e) {
       throw new Refusal(Errors.INVALID_CONFIG, String.valueOf(e.getMessage()));
     }
@@ -124,6 +127,10 @@ public final class ConfigRules {
 
   /** Keys that Kafka does not know are taken, for plugins may know them; they have no effect. */
   private static void checkBrokerKey(String key, String value) {
+    if (TidemarkTopicKeys.DEFINITIONS.names().contains(key)) {
+      throw new Refusal(
+          Errors.INVALID_CONFIG, key + " has no broker or cluster default: set it on a topic.");
+    }
     ConfigKey dynamicOnly = DynamicOnlyKeys.find(key);
     ConfigKey definition = dynamicOnly == null ? BrokerKeys.find(key) : dynamicOnly;
     boolean fixed =

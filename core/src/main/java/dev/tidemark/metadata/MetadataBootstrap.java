@@ -21,7 +21,7 @@ public final class MetadataBootstrap {
   public static final String TIDEMARK_FEATURE = "tidemark.version";
 
   /** The newest level of {@link #TIDEMARK_FEATURE} this version understands. */
-  public static final short TIDEMARK_LEVEL = 1;
+  public static final short TIDEMARK_LEVEL = 2;
 
   /** What a new cluster asks of acks=all; capped by the number of replicas. */
   static final String MIN_INSYNC_REPLICAS = "2";

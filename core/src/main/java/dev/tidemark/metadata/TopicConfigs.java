@@ -83,10 +83,7 @@ public final class TopicConfigs {
   private TopicSettings deriveShared(MetadataImage image) {
     TopicSettings settings = TopicSettings.defaults();
     settings =
-        new TopicSettings(
-            settings.log().withProducerIdExpirationMs(producerIdExpirationMs(image)),
-            settings.minInsyncReplicas(),
-            settings.uncleanLeaderElection());
+        settings.withLog(settings.log().withProducerIdExpirationMs(producerIdExpirationMs(image)));
     for (String key : TopicSettings.keys()) {
       List<EffectiveConfigs.Level> levels = configs.ofTopic(image, null, key);
       if (!levels.isEmpty()) {

@@ -13,15 +13,17 @@ import org.apache.kafka.common.config.TopicConfig;
  * @param log what its logs obey
  * @param minInsyncReplicas what acks=all asks for, before it is capped by the number of replicas
  * @param uncleanLeaderElection whether a replica outside the ISR may lead
+ * @param reads how fresh reads must be
  */
-public record TopicSettings(LogSettings log, int minInsyncReplicas, boolean uncleanLeaderElection) {
+public record TopicSettings(
+    LogSettings log, int minInsyncReplicas, boolean uncleanLeaderElection, ReadConfig reads) {
 
   private static final Map<String, BiFunction<TopicSettings, String, TopicSettings>> SETTERS =
       setters();
 
   /** Kafka's defaults. */
   public static TopicSettings defaults() {
-    return new TopicSettings(LogSettings.defaults(), 1, false);
+    return new TopicSettings(LogSettings.defaults(), 1, false, ReadConfig.DEFAULT);
   }
 
   /** The keys that have an effect. */
@@ -35,18 +37,28 @@ public record TopicSettings(LogSettings log, int minInsyncReplicas, boolean uncl
     return setter == null ? this : setter.apply(this, value.trim());
   }
 
-  private TopicSettings withLog(LogSettings changed) {
-    return new TopicSettings(changed, minInsyncReplicas, uncleanLeaderElection);
+  TopicSettings withLog(LogSettings changed) {
+    return new TopicSettings(changed, minInsyncReplicas, uncleanLeaderElection, reads);
+  }
+
+  private TopicSettings withReads(ReadConfig changed) {
+    return new TopicSettings(log, minInsyncReplicas, uncleanLeaderElection, changed);
   }
 
   private static Map<String, BiFunction<TopicSettings, String, TopicSettings>> setters() {
     Map<String, BiFunction<TopicSettings, String, TopicSettings>> all = new HashMap<>();
     all.put(
         TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG,
-        (s, v) -> new TopicSettings(s.log, Integer.parseInt(v), s.uncleanLeaderElection));
+        (s, v) -> new TopicSettings(s.log, Integer.parseInt(v), s.uncleanLeaderElection, s.reads));
     all.put(
         TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG,
-        (s, v) -> new TopicSettings(s.log, s.minInsyncReplicas, Boolean.parseBoolean(v)));
+        (s, v) -> new TopicSettings(s.log, s.minInsyncReplicas, Boolean.parseBoolean(v), s.reads));
+    all.put(
+        ReadConfig.MAX_STALENESS_MS,
+        (s, v) -> s.withReads(new ReadConfig(toLong(v), s.reads.confirmByRound())));
+    all.put(
+        ReadConfig.CONFIRM,
+        (s, v) -> s.withReads(new ReadConfig(s.reads.maxStalenessMs(), v.equals("round"))));
     addLog(all, TopicConfig.SEGMENT_BYTES_CONFIG, (l, v) -> l.withSegmentBytes(toInt(v)));
     // Kafka's own tests and tools use this one to make segments smaller than 1 MiB.
     addLog(all, "internal.segment.bytes", (l, v) -> l.withSegmentBytes(toInt(v)));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.ConnectionBounds;
 import dev.tidemark.metadata.BrokerKeys;
+import dev.tidemark.metadata.ReadConfig;
 import dev.tidemark.metadata.TopicConfigs;
 import dev.tidemark.metadata.TopicKeys;
 import dev.tidemark.metadata.TopicSettings;
@@ -193,7 +194,8 @@ class DynamicConfigsTest {
     node.send(new ListGroupsRequest.Builder(new ListGroupsRequestData()).build());
     createTopic("t");
     List<String> set = new ArrayList<>();
-    set.addAll(setPadded(ConfigResource.Type.TOPIC, "t", TopicKeys.reported(Set.of())));
+    set.addAll(
+        setPadded(ConfigResource.Type.TOPIC, "t", TopicKeys.reported(node.image(), Set.of())));
     set.addAll(setPadded(ConfigResource.Type.BROKER, "", BrokerKeys.keys()));
     set.addAll(setPadded(ConfigResource.Type.GROUP, "g", GroupConfig.CONFIG_DEF.configKeys()));
     assertThat(set)
@@ -281,5 +283,25 @@ class DynamicConfigsTest {
                 .configs()
                 .configMapForResource(new ConfigResource(ConfigResource.Type.BROKER, "")))
         .containsEntry("min.insync.replicas", "1");
+  }
+
+  @Test
+  void read_configs_are_validated_described_and_applied() {
+    createTopic("t");
+    ConfigResource.Type topic = ConfigResource.Type.TOPIC;
+    String staleness = ReadConfig.MAX_STALENESS_MS;
+    assertThat(describe(topic, "t", staleness).get(0).value()).isEqualTo("-1");
+    assertThat(
+            List.of(
+                alter(topic, "t", OpType.SET, staleness, "-2"),
+                alter(topic, "t", OpType.SET, ReadConfig.CONFIRM, "vote"),
+                alter(topic, "t", OpType.SET, "tidemark.read.max", "1"),
+                alter(ConfigResource.Type.BROKER, "", OpType.SET, staleness, "1")))
+        .containsOnly(Errors.INVALID_CONFIG);
+    assertThat(alter(topic, "t", OpType.SET, staleness, "250")).isEqualTo(Errors.NONE);
+    assertThat(alter(topic, "t", OpType.SET, ReadConfig.CONFIRM, "round")).isEqualTo(Errors.NONE);
+    assertThat(describe(topic, "t", staleness).get(0).value()).isEqualTo("250");
+    assertThat(new TopicConfigs(1, PROPERTIES, 1).of(node.image(), "t").reads())
+        .isEqualTo(new ReadConfig(250, true));
   }
 }

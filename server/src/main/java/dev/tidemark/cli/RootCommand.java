@@ -28,6 +28,7 @@ import picocli.CommandLine.Spec;
       LogDirsCommand.class,
       BrokerCommand.class,
       QuorumCommand.class,
+      FeatureCommand.class,
       LostTailCommand.class,
       RandomUuidCommand.class
     })

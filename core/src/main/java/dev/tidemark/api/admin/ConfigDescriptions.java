@@ -76,7 +76,8 @@ public final class ConfigDescriptions {
     }
     List<DescribeConfigsResourceResult> all = new ArrayList<>();
     for (ConfigKey key :
-        TopicKeys.reported(dynamic(ConfigResource.Type.TOPIC, topic).keySet()).values()) {
+        TopicKeys.reported(view.image(), dynamic(ConfigResource.Type.TOPIC, topic).keySet())
+            .values()) {
       List<Level> levels = new ArrayList<>(effective.ofTopic(view.image(), topic, key.name));
       Level byDefault = topicDefault(key);
       if (byDefault != null) {

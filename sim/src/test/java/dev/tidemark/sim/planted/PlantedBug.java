@@ -13,11 +13,14 @@ import javax.tools.ToolProvider;
  *
  * @param name what goes wrong, in a few words
  * @param files what is changed
+ * @param scenarios the shipped scenarios that must each fail with it; without any, the simulator
+ *     must catch it
  */
-record PlantedBug(String name, List<ChangedFile> files) {
+record PlantedBug(String name, List<ChangedFile> files, List<String> scenarios) {
 
   private static final String NAME = "# ";
   private static final String SOURCE = "in ";
+  private static final String SCENARIO = "caught by ";
   private static final String CLASS_PATH = System.getProperty("java.class.path");
   private static final Path CORE = Path.of("..", "core", "src", "main", "java", "dev", "tidemark");
 
@@ -33,8 +36,9 @@ record PlantedBug(String name, List<ChangedFile> files) {
   record Change(List<String> taken, List<String> put) {}
 
   /**
-   * Reads a file of planted bugs: {@code # name}, {@code in file}, then lines with {@code -} that
-   * are taken out and lines with {@code +} that are put there; all others are prose.
+   * Reads a file of planted bugs: {@code # name}, optionally {@code caught by scenario-name},
+   * {@code in file}, then lines with {@code -} that are taken out and lines with {@code +} that are
+   * put there; all others are prose.
    */
   static List<PlantedBug> read(Path file) throws IOException {
     List<PlantedBug> bugs = new ArrayList<>();
@@ -42,7 +46,10 @@ record PlantedBug(String name, List<ChangedFile> files) {
     for (String line : Files.readAllLines(file)) {
       String kind = line.isEmpty() ? "" : line.substring(0, 1);
       if (line.startsWith(NAME)) {
-        bugs.add(new PlantedBug(line.substring(NAME.length()), new ArrayList<>()));
+        bugs.add(
+            new PlantedBug(line.substring(NAME.length()), new ArrayList<>(), new ArrayList<>()));
+      } else if (line.startsWith(SCENARIO)) {
+        lastOf(bugs).scenarios.add(line.substring(SCENARIO.length()));
       } else if (line.startsWith(SOURCE) && line.endsWith(".java")) {
         String source = line.substring(SOURCE.length());
         lastOf(bugs).files.add(new ChangedFile(source, new ArrayList<>()));

@@ -50,7 +50,7 @@ class PlantedBugsTest {
     if (ONLY != null) {
       return bug.name().matches(ONLY);
     }
-    return IS_LONG || bug.name().matches(QUICK);
+    return IS_LONG || !bug.scenarios().isEmpty() || bug.name().matches(QUICK);
   }
 
   @Test
@@ -77,11 +77,12 @@ class PlantedBugsTest {
       PlantedBug bug = bugs.get(i);
       Path classes = Files.createDirectory(folder.resolve(String.valueOf(i)));
       bug.compileInto(classes);
-      String told = new PlantedClasses(classes).run(SEEDS);
-      System.out.println(bug.name() + ": " + told);
-      // One that merely throws proves nothing of the checkers.
-      if (!told.startsWith(PlantedRun.CAUGHT) || told.contains("an event failed")) {
-        missed.add(bug.name());
+      for (String told : outcomes(bug, new PlantedClasses(classes))) {
+        System.out.println(bug.name() + ": " + told);
+        // One that merely throws proves nothing of the checkers.
+        if (!told.startsWith(PlantedRun.CAUGHT) || told.contains("an event failed")) {
+          missed.add(bug.name());
+        }
       }
     }
     assertThat(missed).isEmpty();
@@ -118,5 +119,14 @@ class PlantedBugsTest {
             " arrival",
             "BROKEN: high-watermark-counts-all",
             "BROKEN: seeds [7]");
+  }
+
+  private static List<String> outcomes(PlantedBug bug, PlantedClasses classes)
+      throws ReflectiveOperationException {
+    List<String> outcomes = new ArrayList<>();
+    for (String scenario : bug.scenarios()) {
+      outcomes.add(classes.play(scenario));
+    }
+    return outcomes.isEmpty() ? List.of(classes.run(SEEDS)) : outcomes;
   }
 }

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 
 /**
  * Tidemark's classes once more, some of them with a bug. Libraries are shared with the test, so
@@ -23,6 +24,15 @@ final class PlantedClasses extends ClassLoader {
   String run(int seeds) throws ReflectiveOperationException {
     Object run = loadClass(PlantedRun.class.getName()).getConstructor().newInstance();
     return String.valueOf(((IntFunction<?>) run).apply(seeds));
+  }
+
+  /** As {@link PlantedScenario}, with these classes. */
+  String play(String scenario) throws ReflectiveOperationException {
+    Object run =
+        loadClass(PlantedScenario.class.getName())
+            .getConstructor(String.class)
+            .newInstance(scenario);
+    return String.valueOf(((Supplier<?>) run).get());
   }
 
   @Override

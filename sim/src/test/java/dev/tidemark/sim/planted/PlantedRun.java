@@ -7,7 +7,7 @@ import java.util.function.IntFunction;
 
 /** Simulations until one of them breaks a promise; loaded beside the classes of a planted bug. */
 public final class PlantedRun implements IntFunction<String> {
-  static final String CAUGHT = "caught by seed ";
+  static final String CAUGHT = "caught by ";
 
   /** The runs that {@code SimulationTest} finds clean without the bug. */
   private static final Simulation.Plan PLAN = new Simulation.Plan(Layout.USUAL, 60);
@@ -28,7 +28,7 @@ public final class PlantedRun implements IntFunction<String> {
             new Simulation(seed / VOTERS_APART_EVERY, VOTERS_APART, null).run().violations();
       }
       if (!violations.isEmpty()) {
-        return CAUGHT + seed + ": " + violations.get(0).lines().findFirst().orElse("");
+        return CAUGHT + "seed " + seed + ": " + violations.get(0).lines().findFirst().orElse("");
       }
     }
     return "not caught by seeds 1 to " + last;

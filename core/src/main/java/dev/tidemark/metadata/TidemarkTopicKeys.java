@@ -1,0 +1,71 @@
+package dev.tidemark.metadata;
+
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.image.MetadataImage;
+
+/** The topic configs that Kafka does not have. All need level 2 of tidemark.version. */
+public final class TidemarkTopicKeys {
+  private static final String PREFIX = "tidemark.";
+
+  static final ConfigDef DEFINITIONS =
+      new ConfigDef()
+          .define(
+              ReadConfig.MAX_STALENESS_MS,
+              ConfigDef.Type.LONG,
+              -1L,
+              ConfigDef.Range.atLeast(-1),
+              ConfigDef.Importance.MEDIUM,
+              "A Fetch response covers all records that were committed this long before the request arrived. 0 makes reads linearizable; -1 sets no bound.")
+          .define(
+              ReadConfig.CONFIRM,
+              ConfigDef.Type.STRING,
+              "lease",
+              ConfigDef.ValidString.in("lease", "round"),
+              ConfigDef.Importance.LOW,
+              "How a leader knows that it still leads when it serves a fresh read: by its lease, or by a round trip to the controller.");
+
+  private TidemarkTopicKeys() {}
+
+  /** Whether the name has Tidemark's prefix; it may still be unknown. */
+  public static boolean hasPrefix(String key) {
+    return key.startsWith(PREFIX);
+  }
+
+  /** Validates Tidemark's keys among a topic's configs. Throws {@link Refusal}. */
+  static void check(MetadataImage image, Map<String, String> configs) {
+    for (String key : configs.keySet()) {
+      if (hasPrefix(key)) {
+        checkName(image, key);
+      }
+    }
+    try {
+      DEFINITIONS.parse(configs);
+    } catch (ConfigException e) {
+      throw new Refusal(Errors.INVALID_CONFIG, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static void checkName(MetadataImage image, String key) {
+    if (!DEFINITIONS.names().contains(key)) {
+      List<String> known =
+          DEFINITIONS.configKeys().values().stream()
+              .filter(one -> !one.internalConfig)
+              .map(one -> one.name)
+              .toList();
+      throw new Refusal(
+          Errors.INVALID_CONFIG,
+          "Unknown topic config name: %s. Tidemark's topic configs are %s."
+              .formatted(key, String.join(", ", known)));
+    }
+    if (!ClusterFeatures.hasReadContracts(image)) {
+      throw new Refusal(
+          Errors.INVALID_CONFIG,
+          "%s needs level %d of tidemark.version. Upgrade all nodes, then run 'tidemark feature upgrade'."
+              .formatted(key, ClusterFeatures.READ_CONTRACTS_LEVEL));
+    }
+  }
+}

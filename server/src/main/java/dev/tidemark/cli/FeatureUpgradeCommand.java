@@ -1,0 +1,29 @@
+package dev.tidemark.cli;
+
+import dev.tidemark.metadata.MetadataBootstrap;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.FeatureUpdate;
+import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
+import picocli.CommandLine.Command;
+
+/** {@code tidemark feature upgrade}. */
+@Command(
+    name = "upgrade",
+    description =
+        "Raises tidemark.version to this release's level. Upgrade all brokers and controllers first.")
+final class FeatureUpgradeCommand extends AdminCommand {
+  @Override
+  boolean isDecidedByController() {
+    return true;
+  }
+
+  @Override
+  void run(Admin admin) throws CommandFailure, InterruptedException {
+    String feature = MetadataBootstrap.TIDEMARK_FEATURE;
+    FeatureUpdate update =
+        new FeatureUpdate(MetadataBootstrap.TIDEMARK_LEVEL, FeatureUpdate.UpgradeType.UPGRADE);
+    await(admin.updateFeatures(Map.of(feature, update), new UpdateFeaturesOptions()).all());
+    System.out.println(feature + " is at level " + update.maxVersionLevel() + ".");
+  }
+}
