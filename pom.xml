@@ -42,6 +42,8 @@
     <jackson.version>2.21.7</jackson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <netty.version>4.2.18.Final</netty.version>
+    <prometheus.version>1.10.0</prometheus.version>
+    <uplot.version>1.6.30</uplot.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
     <jspecify.version>1.0.0</jspecify.version>
@@ -54,6 +56,8 @@
     <assertj.version>3.27.7</assertj.version>
     <asm.version>9.9.1</asm.version>
     <archunit.version>1.5.0</archunit.version>
+    <swagger-parser.version>2.1.49</swagger-parser.version>
+    <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <jmh.version>1.37</jmh.version>
     <commons-validator.version>1.10.1</commons-validator.version>
     <log4j.version>2.25.5</log4j.version>
@@ -143,6 +147,18 @@
       <dependency><groupId>io.netty</groupId><artifactId>netty-common</artifactId><version>${netty.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId><version>${netty.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><version>${netty.version}</version><classifier>linux-x86_64</classifier></dependency>
+      <dependency>
+        <groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId><version>${netty.version}</version>
+        <exclusions>
+          <exclusion><groupId>io.netty</groupId><artifactId>netty-codec-compression</artifactId></exclusion>
+          <exclusion><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></exclusion>
+        </exclusions>
+      </dependency>
+      <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-model</artifactId><version>${prometheus.version}</version></dependency>
+      <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>${prometheus.version}</version></dependency>
+      <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>${uplot.version}</version></dependency>
+      <dependency><groupId>io.swagger.parser.v3</groupId><artifactId>swagger-parser-v3</artifactId><version>${swagger-parser.version}</version></dependency>
+      <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><version>${json-schema-validator.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-jdk14</artifactId><version>${slf4j.version}</version></dependency>
