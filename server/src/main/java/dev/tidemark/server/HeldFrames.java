@@ -77,10 +77,6 @@ final class HeldFrames {
     holders.remove(connection);
   }
 
-  int size() {
-    return holders.size();
-  }
-
   /** Somebody waits for memory; {@code waits} tells whether that is still so. */
   void onPressure(BooleanSupplier waits) {
     if (!looks) {

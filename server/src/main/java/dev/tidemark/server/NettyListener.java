@@ -31,14 +31,10 @@ public final class NettyListener {
   /**
    * A listener that does not listen yet.
    *
-   * @param network what it shares with the shard's other listeners
+   * @param admission decides which connections it keeps
    * @param name the listener's name, e.g. PLAINTEXT
    * @param onAccept gives who hears of a new connection; called on the shard
    */
-  public NettyListener(ShardNetwork network, String name, Connection.Acceptor onAccept) {
-    this(new ConnectionAdmission(network, null, false), name, onAccept);
-  }
-
   NettyListener(ConnectionAdmission admission, String name, Connection.Acceptor onAccept) {
     this.admission = admission;
     this.network = admission.clients();

@@ -121,15 +121,6 @@ final class OpenFile {
     }
   }
 
-  boolean hasDescriptor() {
-    lock.lock();
-    try {
-      return channel != null;
-    } finally {
-      lock.unlock();
-    }
-  }
-
   private FileChannel openChannel() throws IOException {
     if (inode != null && !inode.equals(readInode())) {
       throw new IOException("another program has replaced it");

@@ -17,6 +17,7 @@ import dev.tidemark.quorum.QuorumTimeouts;
 import dev.tidemark.quorum.RaftMetadataLog;
 import dev.tidemark.quorum.SnapshotSettings;
 import dev.tidemark.server.BackgroundPool;
+import dev.tidemark.server.ClientListeners;
 import dev.tidemark.server.FileDirectory;
 import dev.tidemark.server.NettyDialer;
 import dev.tidemark.server.NettyIo;
@@ -76,7 +77,7 @@ final class QuorumVoterProcess implements MetadataLog.Listener {
     inbound = new ShardNetwork(shard, NetworkSettings.defaults());
     outbound = new ShardNetwork(shard, NetworkSettings.defaults());
     dialer = new NettyDialer(outbound);
-    listener = new NettyListener(inbound, LISTENER, this::accept);
+    listener = ClientListeners.create(inbound, LISTENER, this::accept);
     this.port =
         listener.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)).getPort();
   }

@@ -104,7 +104,7 @@ class ConnectionsTest {
     @Test
     void aPortInUseIsNamedWithTheRemedy() throws Exception {
       listen(NetworkSettings.defaults(), new Echo());
-      NettyListener second = new NettyListener(network(), "PLAINTEXT", c -> new Echo());
+      NettyListener second = ClientListeners.create(network(), "PLAINTEXT", c -> new Echo());
       assertThatThrownBy(() -> second.bind(loopback(port())))
           .isInstanceOf(BindFailure.class)
           .hasMessageContaining("port " + port())

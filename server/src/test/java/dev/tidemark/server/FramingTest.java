@@ -1,6 +1,7 @@
 package dev.tidemark.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.Directory;
@@ -12,6 +13,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -156,9 +158,8 @@ class FramingTest {
         }
       }
       file.close();
-      assertThat(java.util.Objects.requireNonNull(open.get()).hasDescriptor())
-          .as("closed with its last slice")
-          .isFalse();
+      assertThatThrownBy(open.get()::pin, "closed with its last slice")
+          .isInstanceOf(ClosedChannelException.class);
     }
 
     @Test

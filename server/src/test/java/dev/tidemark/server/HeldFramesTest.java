@@ -131,8 +131,11 @@ class HeldFramesTest {
   @Test
   void whoHoldsNothingIsForgotten() {
     pressure();
-    assertThat(held.size()).isZero();
     assertThat(peer.isHolder).isFalse();
+    peer.unfinished = MIB;
+    look();
+    look();
+    assertThat(peer.ended).as("it is no longer checked").isFalse();
   }
 
   private static final class Time implements Clock, Timers {

@@ -81,7 +81,7 @@ abstract class ListenerFixture {
   void listen(ShardNetwork shared, Connection.Acceptor acceptor)
       throws IOException, InterruptedException {
     network = shared;
-    NettyListener listener = new NettyListener(shared, "PLAINTEXT", acceptor);
+    NettyListener listener = ClientListeners.create(shared, "PLAINTEXT", acceptor);
     listeners.add(listener);
     port = listener.bind(loopback(0)).getPort();
     listener.accept();

@@ -15,6 +15,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -130,7 +131,8 @@ class UnreadAnswersTest {
         assertThat(starved.getInputStream().read()).isEqualTo(-1);
         assertThat(echoOf(other)).hasSize(10);
       }
-      assertThat(slice.file().hasDescriptor()).as("the slice is still held").isFalse();
+      assertThatThrownBy(slice.file()::pin, "the slice is still held")
+          .isInstanceOf(ClosedChannelException.class);
       assertThat(events).isEmpty();
     }
 
