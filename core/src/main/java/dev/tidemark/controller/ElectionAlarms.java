@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Counts unclean elections and logs why partitions stay offline. Owned by the control shard. */
-final class ElectionAlarms {
+public final class ElectionAlarms {
   private static final Logger LOG = LoggerFactory.getLogger(ElectionAlarms.class);
   private static final long CHECK_INTERVAL_MS = 10_000;
   private static final int MAX_LOGGED_PARTITIONS = 20;
@@ -49,7 +49,8 @@ final class ElectionAlarms {
     }
   }
 
-  private static boolean isUnclean(PartitionRegistration before, PartitionRegistration after) {
+  /** Whether this change elects a leader that may lack committed records. */
+  public static boolean isUnclean(PartitionRegistration before, PartitionRegistration after) {
     return after.hasLeader()
         && after.replicas.length > 1
         && !Replicas.contains(before.isr, after.leader)

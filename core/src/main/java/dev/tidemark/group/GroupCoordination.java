@@ -114,6 +114,10 @@ public final class GroupCoordination implements MetadataListener {
     heapUsage.checkRoomFor(groupId);
   }
 
+  boolean mayHaveGroups() {
+    return !stopped && view.image().topics().getTopic(OFFSETS) != null;
+  }
+
   /** Begins to load groups ahead of the first request, where there are some. */
   public void warmUp() {
     if (view.image().topics().getTopic(OFFSETS) != null) {

@@ -8,7 +8,7 @@ import org.HdrHistogram.IntCountsHistogram;
  * minutes, with an error of at most one per cent. Owned by one shard; nothing is allocated per
  * value, and a duration that nobody asks for ages without a timer.
  */
-final class Latency {
+public final class Latency {
   private static final long WINDOW_NS = TimeUnit.MINUTES.toNanos(1);
   private static final int DIGITS = 2;
 
@@ -18,11 +18,11 @@ final class Latency {
   private long count;
   private long sumNs;
 
-  Latency(long nowNs) {
+  public Latency(long nowNs) {
     windowStartNs = nowNs;
   }
 
-  void add(long tookNs, long nowNs) {
+  public void add(long tookNs, long nowNs) {
     rotate(nowNs);
     current.recordValue(tookNs / 1000);
     count++;
@@ -45,7 +45,7 @@ final class Latency {
   }
 
   /** Milliseconds; 0 when there was nothing of late. */
-  double[] quantilesMs(double[] quantiles, long nowNs) {
+  public double[] quantilesMs(double[] quantiles, long nowNs) {
     rotate(nowNs);
     IntCountsHistogram both = current.copy();
     both.add(previous);
@@ -56,11 +56,11 @@ final class Latency {
     return values;
   }
 
-  long count() {
+  public long count() {
     return count;
   }
 
-  double sumMs() {
+  public double sumMs() {
     return sumNs / 1e6;
   }
 }

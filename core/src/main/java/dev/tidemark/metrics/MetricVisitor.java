@@ -1,14 +1,17 @@
 package dev.tidemark.metrics;
 
+import java.util.List;
+
 /**
  * Takes in metrics one by one, on the data shard. Names are those of Kafka's JMX exporter rules.
+ * Labels alternate between name and value.
  */
 public interface MetricVisitor {
   /** A number that goes up and down. */
-  void gauge(String name, String labels, long value);
+  void gauge(String name, List<String> labels, long value);
 
   /** A number that only grows; it begins at zero with the process. */
-  void counter(String name, String labels, long value);
+  void counter(String name, List<String> labels, long value);
 
   /**
    * A distribution.
@@ -17,5 +20,10 @@ public interface MetricVisitor {
    * @param values the value of each quantile
    */
   void summary(
-      String name, String labels, double[] quantiles, double[] values, long count, double sum);
+      String name,
+      List<String> labels,
+      double[] quantiles,
+      double[] values,
+      long count,
+      double sum);
 }

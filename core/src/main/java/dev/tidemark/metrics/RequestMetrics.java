@@ -2,8 +2,11 @@ package dev.tidemark.metrics;
 
 import dev.tidemark.env.Clock;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.FetchRequest;
 
 /**
  * How many requests of each API were answered and how long that took, from the whole frame to the
@@ -14,9 +17,13 @@ public final class RequestMetrics {
 
   private final Clock clock;
   private final Map<ApiKeys, Latency> byApi = new EnumMap<>(ApiKeys.class);
+  private final Latency followerFetches;
+  private final Latency consumerFetches;
 
   public RequestMetrics(Clock clock) {
     this.clock = clock;
+    this.followerFetches = new Latency(clock.monotonicNs());
+    this.consumerFetches = new Latency(clock.monotonicNs());
   }
 
   /** When a request begins, for {@link #onAnswered}. */
@@ -24,7 +31,8 @@ public final class RequestMetrics {
     return clock.monotonicNs();
   }
 
-  public void onAnswered(ApiKeys api, long startedNs) {
+  public void onAnswered(AbstractRequest request, long startedNs) {
+    ApiKeys api = request.apiKey();
     long nowNs = clock.monotonicNs();
     Latency latency = byApi.get(api);
     if (latency == null) {
@@ -32,22 +40,28 @@ public final class RequestMetrics {
       byApi.put(api, latency);
     }
     latency.add(nowNs - startedNs, nowNs);
+    if (request instanceof FetchRequest fetch) {
+      (fetch.isFromFollower() ? followerFetches : consumerFetches).add(nowNs - startedNs, nowNs);
+    }
   }
 
   /** Tells of every API that was asked at least once, in the order of the API keys. */
   public void visit(MetricVisitor visitor) {
     long nowNs = clock.monotonicNs();
-    byApi.forEach(
-        (api, latency) -> {
-          String labels = "request=\"" + api.name + "\"";
-          visitor.counter("kafka_network_requestmetrics_requests_total", labels, latency.count());
-          visitor.summary(
-              "kafka_network_requestmetrics_totaltimems",
-              labels,
-              QUANTILES,
-              latency.quantilesMs(QUANTILES, nowNs),
-              latency.count(),
-              latency.sumMs());
-        });
+    byApi.forEach((api, latency) -> visit(visitor, api.name, latency, nowNs));
+    visit(visitor, "FetchFollower", followerFetches, nowNs);
+    visit(visitor, "FetchConsumer", consumerFetches, nowNs);
+  }
+
+  private static void visit(MetricVisitor visitor, String request, Latency latency, long nowNs) {
+    List<String> labels = List.of("request", request);
+    visitor.counter("kafka_network_requestmetrics_requests_total", labels, latency.count());
+    visitor.summary(
+        "kafka_network_requestmetrics_totaltimems",
+        labels,
+        QUANTILES,
+        latency.quantilesMs(QUANTILES, nowNs),
+        latency.count(),
+        latency.sumMs());
   }
 }

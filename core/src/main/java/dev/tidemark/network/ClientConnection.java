@@ -199,7 +199,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   @Override
   public void onAnswered(Request request) {
     shard.requireCurrent();
-    metrics.onAnswered(request.api(), request.startedNs());
+    metrics.onAnswered(request.body(), request.startedNs());
     if (closed) {
       request.abandon();
     }

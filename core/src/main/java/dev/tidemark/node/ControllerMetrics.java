@@ -2,6 +2,7 @@ package dev.tidemark.node;
 
 import dev.tidemark.membership.ActiveController;
 import dev.tidemark.metrics.MetricVisitor;
+import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.image.MetadataImage;
@@ -58,11 +59,11 @@ public final class ControllerMetrics {
     gauge(visitor, "offlinepartitionscount", leaderless);
     visitor.counter(
         "kafka_controller_controllerstats_uncleanleaderelections_total",
-        "",
+        List.of(),
         uncleanElections.getAsLong());
   }
 
   private static void gauge(MetricVisitor visitor, String name, long value) {
-    visitor.gauge("kafka_controller_kafkacontroller_" + name, "", value);
+    visitor.gauge("kafka_controller_kafkacontroller_" + name, List.of(), value);
   }
 }

@@ -100,7 +100,7 @@ final class DataShard {
 
   NodeMetrics metrics(ControllerMetrics controller) {
     HostedLogs logs = requireNonNull(storage, "the broker has not started").logs();
-    return new NodeMetrics(partitions, requestMetrics, logs, controller);
+    return new NodeMetrics(partitions, requestMetrics, logs, controller, handlers.monitor());
   }
 
   /** How often periodic work has looked at a partition. */

@@ -49,6 +49,8 @@ import dev.tidemark.group.GroupCoordination;
 import dev.tidemark.log.LogId;
 import dev.tidemark.logdir.LogDirStatus;
 import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.monitor.ReplicationMonitor;
+import dev.tidemark.monitor.SnapshotHandler;
 import dev.tidemark.network.HandlerRegistry;
 import dev.tidemark.partition.HostedLostTails;
 import dev.tidemark.partition.LogDirMoveAccess;
@@ -70,6 +72,7 @@ final class Handlers {
   private final MetadataView view;
   private final Partitions partitions;
   private final GroupCoordination groups;
+  private final ReplicationMonitor monitor;
   private final LoggerConfigs loggers;
 
   Handlers(
@@ -92,6 +95,11 @@ final class Handlers {
             settings.texts(),
             this::maxMessageBytes,
             settings.heap().groupBytes());
+    this.monitor = new ReplicationMonitor(settings.nodeId(), data, partitions, groups);
+  }
+
+  ReplicationMonitor monitor() {
+    return monitor;
   }
 
   private int maxMessageBytes(String topic) {
@@ -131,6 +139,7 @@ final class Handlers {
     registerTopics(registry, router, controller, self.room());
     registerConfigs(registry, controller);
     registerGroups(registry, self.lease());
+    monitor.watch(view);
   }
 
   /** What is asked of data folders, and of what was lost from the logs in them. */
@@ -146,7 +155,11 @@ final class Handlers {
         .add(
             ApiKeys.DESCRIBE_LOG_DIRS,
             new LostTailHandler(
-                new DescribeLogDirsHandler(router, dirs, moves, data.timers()), tails))
+                new SnapshotHandler(
+                    new DescribeLogDirsHandler(router, dirs, moves, data.timers()),
+                    monitor,
+                    data.background()),
+                tails))
         .add(
             ApiKeys.ALTER_REPLICA_LOG_DIRS,
             new LostTailHandler(new AlterReplicaLogDirsHandler(moves), tails));

@@ -3,6 +3,7 @@ package dev.tidemark.node;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.metrics.MetricVisitor;
 import dev.tidemark.metrics.RequestMetrics;
+import dev.tidemark.monitor.ReplicationMonitor;
 import dev.tidemark.partition.HostedLogs;
 import dev.tidemark.partition.HostedTopic;
 import dev.tidemark.partition.Partitions;
@@ -24,19 +25,22 @@ public final class NodeMetrics {
   /** Kafka's number for a broker that serves. */
   private static final int RUNNING = 3;
 
-  private static final String NO_LABELS = "";
+  private static final List<String> NO_LABELS = List.of();
 
   private final Partitions partitions;
 
   private final RequestMetrics requests;
   private final HostedLogs logs;
   private final ControllerMetrics controller;
+  private final ReplicationMonitor replication;
 
   NodeMetrics(
       Partitions partitions,
       RequestMetrics requests,
       HostedLogs logs,
-      ControllerMetrics controller) {
+      ControllerMetrics controller,
+      ReplicationMonitor replication) {
+    this.replication = replication;
     this.logs = logs;
     this.controller = controller;
     this.partitions = partitions;
@@ -51,6 +55,11 @@ public final class NodeMetrics {
         : "the broker has not heard from an active controller for too long to serve";
   }
 
+  /** The source of per-partition and per-follower measurements. */
+  public ReplicationMonitor replication() {
+    return replication;
+  }
+
   /** Tells of the node as a whole. */
   public void visitNode(MetricVisitor visitor) {
     visitor.gauge("kafka_server_kafkaserver_brokerstate", NO_LABELS, RUNNING);
@@ -58,6 +67,7 @@ public final class NodeMetrics {
     controller.visit(visitor);
     visitTraffic(visitor, NO_LABELS, partitions.traffic());
     requests.visit(visitor);
+    replication.visit(visitor);
   }
 
   /** How many replicas are here, and how the partitions are that are led here. */
@@ -101,7 +111,7 @@ public final class NodeMetrics {
     visitor.gauge(name, NO_LABELS, value);
   }
 
-  private static void visitTraffic(MetricVisitor visitor, String labels, Traffic traffic) {
+  private static void visitTraffic(MetricVisitor visitor, List<String> labels, Traffic traffic) {
     String prefix = "kafka_server_brokertopicmetrics_";
     visitor.counter(prefix + "messagesin_total", labels, traffic.messagesIn());
     visitor.counter(prefix + "bytesin_total", labels, traffic.bytesIn());
@@ -123,7 +133,7 @@ public final class NodeMetrics {
     int told = 0;
     for (HostedTopic topic : partitions.topicsAfter(after)) {
       List<HostedReplica> hosted = topic.hosted();
-      visitTraffic(visitor, "topic=\"" + topic.name() + "\"", topic.traffic());
+      visitTraffic(visitor, List.of("topic", topic.name()), topic.traffic());
       hosted.forEach(partition -> visitLog(visitor, partition.log()));
       told += hosted.size();
       if (told >= PARTITIONS_AT_A_TIME) {
@@ -134,7 +144,8 @@ public final class NodeMetrics {
   }
 
   private static void visitLog(MetricVisitor visitor, PartitionLog log) {
-    String labels = "topic=\"" + log.id().topic() + "\",partition=\"" + log.id().partition() + "\"";
+    List<String> labels =
+        List.of("topic", log.id().topic(), "partition", String.valueOf(log.id().partition()));
     visitor.gauge("kafka_log_log_size", labels, log.sizeInBytes());
     visitor.gauge("kafka_log_log_numlogsegments", labels, log.segmentCount());
     visitor.gauge("kafka_log_log_logstartoffset", labels, log.logStartOffset());

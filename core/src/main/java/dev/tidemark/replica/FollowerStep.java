@@ -17,6 +17,9 @@ public enum FollowerStep {
   /** Nothing until what its log has and the leader's has not is kept and cut off. */
   AWAIT_CUT,
 
+  /** Nothing until its {@link FetchHold} changes. */
+  AWAIT_RELEASE,
+
   /** Nothing until newer metadata comes: its leader leads no more. */
   AWAIT_METADATA,
 

@@ -36,6 +36,7 @@ public final class PartitionFollower extends PartitionReplica {
   private @Nullable SeenLeader seen;
   private @Nullable SeenLeader named;
   private FollowerStep need;
+  private FetchHold hold = FetchHold.NONE;
   private Runnable attention = () -> {};
 
   /** While it awaits a cut: what is kept, and once that is done where the log is to end. */
@@ -138,7 +139,17 @@ public final class PartitionFollower extends PartitionReplica {
     if (need == FollowerStep.FETCH && heldEndOffset() < log().logEndOffset()) {
       return FollowerStep.AWAIT_SYNC;
     }
-    return need;
+    return need == FollowerStep.FETCH && hold == FetchHold.HELD ? FollowerStep.AWAIT_RELEASE : need;
+  }
+
+  public FetchHold hold() {
+    return hold;
+  }
+
+  /** Holds, steps or releases this follower. To the leader, a held follower is a slow one. */
+  public void hold(FetchHold next) {
+    hold = next;
+    attention.run();
   }
 
   /** From where to ask, and in which state; not while it awaits a sync. */
@@ -174,9 +185,12 @@ public final class PartitionFollower extends PartitionReplica {
    * @throws IOException when the disk failed; the log takes no more appends
    */
   public FollowerStep onAnswer(FetchPosition asked, LeaderAnswer answer) throws IOException {
-    if (!isCurrent(asked) || need != FollowerStep.FETCH) {
+    if (!isCurrent(asked) || need != FollowerStep.FETCH || hold == FetchHold.HELD) {
       Probe.OUTDATED_FETCH_ANSWER.reached();
       return step();
+    }
+    if (hold == FetchHold.ONE_FETCH) {
+      hold = FetchHold.HELD;
     }
     EpochEnd diverging = answer.diverging();
     if (answer.error() == Errors.OFFSET_OUT_OF_RANGE && diverging != null) {
@@ -424,7 +438,11 @@ public final class PartitionFollower extends PartitionReplica {
 
   private void cut(long offset) throws IOException {
     context().checkpoints().lower(log(), offset);
+    long endBefore = log().logEndOffset();
     log().truncateTo(offset);
+    if (log().logEndOffset() < endBefore) {
+      events().onTruncated(log().id(), leaderEpoch(), log().logEndOffset(), endBefore);
+    }
     onShorter();
   }
 

@@ -35,6 +35,8 @@ public final class PartitionLeader extends PartitionReplica {
 
   private @Nullable ElectionLoss loss;
   private @Nullable LeaderDrain drain;
+  private LeaderMeters meters;
+  private boolean keepsLaggards;
   private long epochStartMs;
   private long epochStartOffset;
   private int minInSyncReplicas;
@@ -73,6 +75,7 @@ public final class PartitionLeader extends PartitionReplica {
     log().assignEpochStart(committed.leaderEpoch());
     epochStartOffset = log().logEndOffset();
     epochStartMs = context().clock().monotonicMs();
+    meters = new LeaderMeters(this, epochStartMs);
     inSync.transitionToEpoch(committed, epochStartMs);
     requireLogStartOfFollowers();
   }
@@ -128,7 +131,7 @@ public final class PartitionLeader extends PartitionReplica {
    * to time, at most half of {@code replica.lag.time.max.ms} apart.
    */
   public void checkInSync() {
-    if (!isStopped() && !inSync.isAlone()) {
+    if (!isStopped() && !inSync.isAlone() && !keepsLaggards) {
       inSync.maybeRemoveLaggards(log().logEndOffset(), context().clock().monotonicMs());
       advanceHighWatermark(); // who is outside the ISR may hold it back no longer
       checkJoins();
@@ -276,6 +279,7 @@ public final class PartitionLeader extends PartitionReplica {
     if (!result.duplicate()) {
       inSync.onLeaderEnd(endBefore);
       countAppended(result.lastOffset() - result.baseOffset() + 1, bytes);
+      meters.onAppended(endBefore, bytes);
     }
     syncIfDue();
     advanceHighWatermark();
@@ -380,6 +384,7 @@ public final class PartitionLeader extends PartitionReplica {
     boolean moves = end > highWatermark();
     if (moves) {
       setHighWatermark(end);
+      meters.onHighWatermark();
     }
     waitingForCommit.reached(committedEndOffset());
     if (moves) {
@@ -442,7 +447,7 @@ public final class PartitionLeader extends PartitionReplica {
    * @throws IOException if the records cannot be read
    */
   public FollowerAnswer read(FollowerFetch fetch) throws IOException {
-    return reads.read(fetch);
+    return meters.onRead(inSync.progressOf(fetch.replicaId()), reads.read(fetch));
   }
 
   private void onFollowerAt(ReplicaProgress follower, FollowerFetch fetch) {
@@ -499,6 +504,16 @@ public final class PartitionLeader extends PartitionReplica {
   public List<Integer> proposedInSyncReplicas() {
     List<Integer> proposed = inSync.proposed();
     return proposed == null ? NO_ISR : proposed;
+  }
+
+  /** Returns the current rates, latency and follower lag. */
+  public LeaderStatus status() {
+    return meters.status(inSync);
+  }
+
+  /** Suspends {@link #checkInSync}, so that a guided tour can go at its reader's pace. */
+  public void keepLaggards(boolean keep) {
+    keepsLaggards = keep;
   }
 
   public int partitionEpoch() {

@@ -82,6 +82,10 @@ public abstract sealed class PartitionReplica implements AutoCloseable
     }
   }
 
+  final ReplicaEvents events() {
+    return traffic == null ? ReplicaEvents.NONE : traffic.events();
+  }
+
   final void countTruncationBelowHighWatermark() {
     if (traffic != null) {
       traffic.truncatedBelowHighWatermark();

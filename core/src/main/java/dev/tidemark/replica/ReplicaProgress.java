@@ -9,6 +9,7 @@ final class ReplicaProgress {
   private static final long NEVER = Long.MIN_VALUE;
 
   private final int brokerId;
+  private final FollowerMeter meter;
   private long brokerEpoch = UNKNOWN;
   private long endOffset = UNKNOWN;
   private long logStartOffset = UNKNOWN;
@@ -22,7 +23,17 @@ final class ReplicaProgress {
   /** The lag clock of an in-sync follower starts with the leader, or there would be no time. */
   ReplicaProgress(int brokerId, boolean inSync, long nowMs) {
     this.brokerId = brokerId;
+    this.meter = new FollowerMeter(nowMs);
     this.lastCaughtUpMs = inSync ? nowMs : NEVER;
+  }
+
+  FollowerMeter meter() {
+    return meter;
+  }
+
+  /** When it last had the whole log of the leader; {@link Long#MIN_VALUE} for never. */
+  long lastCaughtUpMs() {
+    return lastCaughtUpMs;
   }
 
   int brokerId() {
@@ -75,6 +86,7 @@ final class ReplicaProgress {
       lastCaughtUpMs = Math.max(lastCaughtUpMs, lastFetchMs);
     }
     lastFetchMs = nowMs;
+    meter.onFetch(fetch.fetchOffset(), nowMs);
     leaderEndAtLastFetch = leaderEndOffset;
     endOffset = fetch.fetchOffset();
     lastFetchedEpoch = fetch.lastFetchedEpoch();

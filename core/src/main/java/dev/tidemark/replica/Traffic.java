@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 /** What was written and read: of a topic, and through it of the node. Owned by one shard. */
 public final class Traffic {
   private final @Nullable Traffic whole;
+  private ReplicaEvents events = ReplicaEvents.NONE;
   private long messagesIn;
   private long bytesIn;
   private long bytesOut;
@@ -21,6 +22,15 @@ public final class Traffic {
    */
   public Traffic(@Nullable Traffic whole) {
     this.whole = whole;
+  }
+
+  /** Sets the receiver for all replicas that count here; for the node's traffic only. */
+  public void reportTo(ReplicaEvents receiver) {
+    events = receiver;
+  }
+
+  ReplicaEvents events() {
+    return whole == null ? events : whole.events();
   }
 
   void appended(long messages, long bytes) {

@@ -46,6 +46,7 @@ class ModuleTableTest {
       replication:    BASE config membership
       partition:      BASE logdir membership replication
       maintenance:    BASE config logdir replication partition
+      monitor:        BASE controller group metrics network partition
       api:            metadata controller config network logdir membership partition
       api.produce:    metadata api network partition transaction
       api.fetch:      metadata api network partition

@@ -30,9 +30,14 @@ public final class LoneCall {
    * @throws java.net.SocketTimeoutException when it did not answer in time
    */
   public static ByteBuffer send(String host, int port, ByteBuffer frame) throws IOException {
+    return send(host, port, frame, ANSWER_TIMEOUT_MS);
+  }
+
+  private static ByteBuffer send(String host, int port, ByteBuffer frame, int timeoutMs)
+      throws IOException {
     try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(host, port), CONNECT_TIMEOUT_MS);
-      socket.setSoTimeout(ANSWER_TIMEOUT_MS);
+      socket.connect(new InetSocketAddress(host, port), Math.min(timeoutMs, CONNECT_TIMEOUT_MS));
+      socket.setSoTimeout(timeoutMs);
       socket.getOutputStream().write(frame.array(), frame.arrayOffset(), frame.remaining());
       DataInputStream in = new DataInputStream(socket.getInputStream());
       int bytes = in.readInt();
@@ -48,13 +53,18 @@ public final class LoneCall {
   /** Sends a request in this version and parses its response. */
   public static ApiMessage call(String host, int port, ApiMessage request, int version)
       throws IOException {
+    return call(host, port, request, version, ANSWER_TIMEOUT_MS);
+  }
+
+  static ApiMessage call(String host, int port, ApiMessage request, int version, int timeoutMs)
+      throws IOException {
     ApiKeys api = ApiKeys.forId(request.apiKey());
     RequestHeader header = new RequestHeader(api, (short) version, "tidemark-cli", 0);
     ByteBuffer body =
         RequestUtils.serialize(header.data(), header.headerVersion(), request, (short) version);
     ByteBuffer frame =
         ByteBuffer.allocate(Integer.BYTES + body.remaining()).putInt(body.remaining()).put(body);
-    ByteBuffer response = send(host, port, frame.flip());
+    ByteBuffer response = send(host, port, frame.flip(), timeoutMs);
     try {
       ResponseHeader unused =
           ResponseHeader.parse(response, api.responseHeaderVersion((short) version));

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -120,7 +121,7 @@ public final class NettyListener {
 
   /** Tells how many connections there are; on the shard. */
   void visit(MetricVisitor visitor) {
-    String labels = "listener=\"" + name + "\"";
+    List<String> labels = List.of("listener", name);
     visitor.gauge("kafka_server_socketservermetrics_connection_count", labels, connections.size());
     visitor.counter(
         "kafka_server_socketservermetrics_connection_creation_total", labels, connectionCounter);

@@ -3,6 +3,7 @@ package dev.tidemark.server;
 import dev.tidemark.metrics.MetricVisitor;
 import dev.tidemark.network.ClientErrorLogLimiter;
 import io.netty.buffer.ByteBuf;
+import java.util.List;
 
 /**
  * What all listeners of a shard share, so that its bounds hold for all of them together: memory for
@@ -44,8 +45,8 @@ public final class ShardNetwork {
 
   /** Tells how much memory the clients take; on the shard. */
   void visit(MetricVisitor visitor) {
-    visitor.gauge("tidemark_network_frame_memory_bytes", "", memory.usedBytes());
-    visitor.gauge("tidemark_network_unsent_answer_bytes", "", unsent.bytes());
+    visitor.gauge("tidemark_network_frame_memory_bytes", List.of(), memory.usedBytes());
+    visitor.gauge("tidemark_network_unsent_answer_bytes", List.of(), unsent.bytes());
   }
 
   /** The end of use, once all listeners are closed; callable anywhere. */

@@ -44,12 +44,12 @@ class BrokerMetricsTest {
       assertThat(metrics.lines().filter(line -> !line.startsWith("#")))
           .allMatch(
               line -> line.matches("[a-z_]+(\\{[a-z]+=\"[^\"]*\"(,[a-z]+=\"[^\"]*\")*})? \\S+"));
-      assertThat(metrics.lines())
+      assertThat(metrics.lines().map(line -> line.replaceFirst("\\.0$", "")))
           .contains(
               "kafka_server_brokertopicmetrics_messagesin_total{topic=\"lines\"} " + RECORDS,
               "kafka_server_brokertopicmetrics_failedproducerequests_total{topic=\"lines\"} 0",
-              "kafka_log_log_logendoffset{topic=\"lines\",partition=\"0\"} " + RECORDS,
-              "kafka_log_log_logstartoffset{topic=\"lines\",partition=\"0\"} 0",
+              "kafka_log_log_logendoffset{partition=\"0\",topic=\"lines\"} " + RECORDS,
+              "kafka_log_log_logstartoffset{partition=\"0\",topic=\"lines\"} 0",
               "kafka_network_requestmetrics_requests_total{request=\"Produce\"} " + RECORDS,
               "kafka_server_replicamanager_leadercount 1",
               "kafka_server_replicamanager_offlinereplicacount 0",

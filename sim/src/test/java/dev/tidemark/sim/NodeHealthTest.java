@@ -7,6 +7,7 @@ import dev.tidemark.node.NodeMetrics;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -31,18 +32,23 @@ class NodeHealthTest {
   /** Notes gauges and counters without labels. */
   record Gauges(Map<String, Long> values) implements MetricVisitor {
     @Override
-    public void gauge(String name, String labels, long value) {
+    public void gauge(String name, List<String> labels, long value) {
       values.put(name, value);
     }
 
     @Override
-    public void counter(String name, String labels, long value) {
+    public void counter(String name, List<String> labels, long value) {
       values.put(name, value);
     }
 
     @Override
     public void summary(
-        String name, String labels, double[] quantiles, double[] values, long count, double sum) {}
+        String name,
+        List<String> labels,
+        double[] quantiles,
+        double[] values,
+        long count,
+        double sum) {}
   }
 
   @Test

@@ -2,6 +2,8 @@ package dev.tidemark.server.http;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.tidemark.server.metrics.Scrape;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -93,7 +95,7 @@ public final class HttpEndpoint implements AutoCloseable {
     }
   }
 
-  private Answer answer(HttpExchange exchange) throws InterruptedException {
+  private Answer answer(HttpExchange exchange) throws InterruptedException, IOException {
     String method = exchange.getRequestMethod();
     if (!method.equals("GET") && !method.equals("HEAD")) {
       return Answer.plain(METHOD_NOT_ALLOWED, "only GET is answered");
@@ -107,13 +109,14 @@ public final class HttpEndpoint implements AutoCloseable {
     };
   }
 
-  private Answer metrics() throws InterruptedException {
-    PrometheusText text = new PrometheusText();
-    if (!probe.collect(text)) {
+  private Answer metrics() throws InterruptedException, IOException {
+    Scrape scrape = new Scrape();
+    if (!probe.collect(scrape)) {
       return Answer.plain(UNAVAILABLE, "the broker does not answer; see /livez");
     }
-    ProcessMetrics.visit(text);
-    return new Answer(OK, PrometheusText.CONTENT_TYPE, text.toString());
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    scrape.writeTo(out);
+    return new Answer(OK, Scrape.CONTENT_TYPE, out.toString(StandardCharsets.UTF_8));
   }
 
   /** Ends what is being answered. */

@@ -49,13 +49,13 @@ class HttpEndpointTest implements BrokerProbe {
 
   @Override
   public boolean collect(MetricVisitor text) {
-    text.gauge("a_size", "", 7);
-    text.counter("b_total", "x=\"1\"", 1);
-    text.gauge("a_size", "x=\"2\"", 8);
+    text.gauge("a_size", List.of(), 7);
+    text.counter("b_total", List.of("x", "1"), 1);
+    text.gauge("a_size", List.of("x", "2"), 8);
     for (int i = 0; i < more; i++) {
-      text.gauge("d_size", "x=\"" + i + "\"", i);
+      text.gauge("d_size", List.of("x", "" + i), i);
     }
-    text.summary("c", "", new double[] {0.5}, new double[] {1.5}, 2, 3.5);
+    text.summary("c", List.of(), new double[] {0.5}, new double[] {1.5}, 2, 3.5);
     return answers;
   }
 
@@ -97,14 +97,14 @@ class HttpEndpointTest implements BrokerProbe {
         .startsWith(
             """
             # TYPE a_size gauge
-            a_size 7
-            a_size{x="2"} 8
+            a_size 7.0
+            a_size{x="2"} 8.0
             # TYPE b_total counter
-            b_total{x="1"} 1
+            b_total{x="1"} 1.0
             # TYPE c summary
             c{quantile="0.5"} 1.5
-            c_sum 3.5
             c_count 2
+            c_sum 3.5
             """)
         .contains("process_open_fds ", "jvm_memory_bytes_used{area=\"heap\"} ");
   }

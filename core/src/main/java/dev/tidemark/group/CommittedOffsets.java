@@ -1,0 +1,118 @@
+package dev.tidemark.group;
+
+import dev.tidemark.env.Shard;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Consumer;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.network.ClientInformation;
+import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.RequestContext;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.coordinator.group.GroupCoordinator;
+
+/**
+ * Lists one coordinator's groups with their committed offsets, one group per event on the data
+ * shard.
+ */
+public final class CommittedOffsets {
+  // Clients choose how many groups exist; these limits bound a scrape.
+  private static final int MAX_GROUPS = 1_000;
+  private static final int MAX_OFFSETS = 10_000;
+
+  private final GroupCoordinator coordinator;
+  private final Shard shard;
+  private final Consumer<List<GroupStatus>> callback;
+  private final List<GroupStatus> groups = new ArrayList<>();
+  private int offsetCount;
+
+  private CommittedOffsets(
+      GroupCoordinator coordinator, Shard shard, Consumer<List<GroupStatus>> callback) {
+    this.coordinator = coordinator;
+    this.shard = shard;
+    this.callback = callback;
+  }
+
+  /**
+   * Calls back on the shard with the groups in name order; with none while the coordinator loads.
+   */
+  public static void list(
+      GroupCoordination coordination, Shard shard, Consumer<List<GroupStatus>> callback) {
+    if (!coordination.mayHaveGroups()) {
+      callback.accept(List.of());
+      return;
+    }
+    CommittedOffsets listing = new CommittedOffsets(coordination.coordinator(), shard, callback);
+    var unused =
+        listing
+            .coordinator
+            .listGroups(context(ApiKeys.LIST_GROUPS), new ListGroupsRequestData())
+            .whenComplete(
+                (response, failure) -> {
+                  List<ListedGroup> listed = failure == null ? response.groups() : List.of();
+                  listing.fetchNext(
+                      listed.stream()
+                          .sorted(Comparator.comparing(ListedGroup::groupId))
+                          .limit(MAX_GROUPS)
+                          .iterator());
+                });
+  }
+
+  private void fetchNext(Iterator<ListedGroup> remaining) {
+    if (!remaining.hasNext() || offsetCount >= MAX_OFFSETS) {
+      callback.accept(groups);
+      return;
+    }
+    ListedGroup group = remaining.next();
+    OffsetFetchRequestGroup all =
+        new OffsetFetchRequestGroup().setGroupId(group.groupId()).setTopics(null);
+    var unused =
+        coordinator
+            .fetchOffsets(context(ApiKeys.OFFSET_FETCH), all, false)
+            .whenComplete(
+                (response, failure) -> {
+                  if (failure == null) {
+                    add(group, response);
+                  }
+                  shard.execute(() -> fetchNext(remaining));
+                });
+  }
+
+  private void add(ListedGroup group, OffsetFetchResponseGroup response) {
+    List<GroupStatus.Offset> offsets =
+        response.topics().stream()
+            .flatMap(
+                topic ->
+                    topic.partitions().stream()
+                        .map(
+                            one ->
+                                new GroupStatus.Offset(
+                                    topic.name(), one.partitionIndex(), one.committedOffset())))
+            .filter(one -> one.offset() >= 0)
+            .limit(MAX_OFFSETS - offsetCount)
+            .toList();
+    offsetCount += offsets.size();
+    groups.add(new GroupStatus(group.groupId(), group.groupState(), offsets));
+  }
+
+  private static RequestContext context(ApiKeys api) {
+    return new RequestContext(
+        new RequestHeader(api, api.latestVersion(), "monitor", 0),
+        "monitor",
+        InetAddress.getLoopbackAddress(),
+        KafkaPrincipal.ANONYMOUS,
+        ListenerName.forSecurityProtocol(SecurityProtocol.PLAINTEXT),
+        SecurityProtocol.PLAINTEXT,
+        ClientInformation.EMPTY,
+        false);
+  }
+}

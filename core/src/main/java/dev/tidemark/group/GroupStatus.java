@@ -1,0 +1,13 @@
+package dev.tidemark.group;
+
+import java.util.List;
+
+/**
+ * A consumer group as its coordinator sees it.
+ *
+ * @param state Kafka's name for it, such as {@code Stable}
+ */
+public record GroupStatus(String groupId, String state, List<Offset> offsets) {
+  /** A committed offset: the next one that the group reads. */
+  public record Offset(String topic, int partition, long offset) {}
+}

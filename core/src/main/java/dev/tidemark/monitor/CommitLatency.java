@@ -1,0 +1,7 @@
+package dev.tidemark.monitor;
+
+/**
+ * The time from append to commit per batch. Quantiles cover the last one to two minutes; count and
+ * sum, the process's life.
+ */
+public record CommitLatency(double p50Ms, double p99Ms, double p999Ms, long count, double sumMs) {}

@@ -1,0 +1,30 @@
+package dev.tidemark.monitor;
+
+import dev.tidemark.replica.LeaderStatus;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One replica as its own broker sees it. High watermark and log end offset are exclusive.
+ *
+ * @param leaderId -1 while the partition has no leader
+ * @param recentElections the partition's elections in the last ten minutes, counted up to 16
+ * @param held whether the controls of a development cluster keep it from fetching
+ * @param leader null on a follower
+ */
+public record ReplicaStatus(
+    String topic,
+    int partition,
+    int leaderId,
+    int leaderEpoch,
+    long logStartOffset,
+    long highWatermark,
+    long logEndOffset,
+    long sizeBytes,
+    int recentElections,
+    boolean held,
+    @Nullable LeaderStatus leader) {
+  public TopicPartition topicPartition() {
+    return new TopicPartition(topic, partition);
+  }
+}

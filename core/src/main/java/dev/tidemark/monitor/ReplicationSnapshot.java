@@ -1,0 +1,32 @@
+package dev.tidemark.monitor;
+
+import dev.tidemark.group.GroupStatus;
+import java.util.List;
+
+/**
+ * One broker's view of replication. Component names, also of the nested records, are part of the
+ * wire format.
+ *
+ * @param timestampMs the broker's wall clock
+ * @param serving whether it holds its lease; without it, others may already lead its partitions
+ * @param summary of all partitions that it leads, whichever were requested
+ * @param replicas the requested replicas that are online here, by topic and partition
+ * @param hasMore whether further replicas follow those listed
+ * @param events the latest events, oldest first
+ * @param groups the groups that it coordinates, if requested
+ */
+public record ReplicationSnapshot(
+    int brokerId,
+    long timestampMs,
+    boolean serving,
+    LeaderSummary summary,
+    List<ReplicaStatus> replicas,
+    boolean hasMore,
+    List<ReplicationEvent> events,
+    List<GroupStatus> groups) {
+  /** Returns this snapshot with the replicas of all its pages. */
+  public ReplicationSnapshot withReplicas(List<ReplicaStatus> all) {
+    return new ReplicationSnapshot(
+        brokerId, timestampMs, serving, summary, all, false, events, groups);
+  }
+}

@@ -1,0 +1,113 @@
+package dev.tidemark.monitor;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopic;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries a {@link ReplicationSnapshot} in a tagged field of DescribeLogDirs, which other brokers
+ * and clients skip.
+ *
+ * <p>The request's topic list selects the partitions. Its field holds the rest of the query: int64
+ * event time, int8 groups flag, int32 partition (-1 on the first page) and that partition's topic
+ * in UTF-8. The response's field is JSON, so that later releases can add to it.
+ */
+public final class SnapshotField {
+  /** The request version to send. */
+  public static final short VERSION = 4;
+
+  private static final int TAG = 10_070;
+  private static final int FIXED_BYTES = Long.BYTES + 1 + Integer.BYTES;
+
+  private SnapshotField() {}
+
+  /** Loaded on first use, and never on the data shard. */
+  private static final class Json {
+    static final ObjectMapper MAPPER =
+        new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+  }
+
+  /** Returns the request for one page. */
+  public static DescribeLogDirsRequestData request(SnapshotQuery query) {
+    DescribeLogDirsRequestData request = new DescribeLogDirsRequestData();
+    if (query.partitions() == null) {
+      request.setTopics(null);
+    } else {
+      for (TopicPartition one : query.partitions()) {
+        if (request.topics().find(one.topic()) == null) {
+          request.topics().add(new DescribableLogDirTopic().setTopic(one.topic()));
+        }
+        request.topics().find(one.topic()).partitions().add(one.partition());
+      }
+    }
+    TopicPartition after = Objects.requireNonNullElse(query.after(), new TopicPartition("", -1));
+    byte[] topic = after.topic().getBytes(UTF_8);
+    ByteBuffer field =
+        ByteBuffer.allocate(FIXED_BYTES + topic.length)
+            .putLong(query.eventsSinceMs())
+            .put((byte) (query.groups() ? 1 : 0))
+            .putInt(after.partition())
+            .put(topic);
+    request.unknownTaggedFields().add(new RawTaggedField(TAG, field.array()));
+    return request;
+  }
+
+  static @Nullable SnapshotQuery queryIn(DescribeLogDirsRequestData request) {
+    byte[] bytes = find(request);
+    if (bytes == null || bytes.length < FIXED_BYTES) {
+      return null;
+    }
+    ByteBuffer field = ByteBuffer.wrap(bytes);
+    long eventsSinceMs = field.getLong();
+    boolean groups = field.get() != 0;
+    int after = field.getInt();
+    List<TopicPartition> partitions =
+        request.topics() == null
+            ? null
+            : request.topics().stream()
+                .flatMap(
+                    topic ->
+                        topic.partitions().stream()
+                            .map(index -> new TopicPartition(topic.topic(), index)))
+                .toList();
+    return new SnapshotQuery(
+        partitions,
+        after < 0 ? null : new TopicPartition(UTF_8.decode(field).toString(), after),
+        eventsSinceMs,
+        groups);
+  }
+
+  static ApiMessage response(ReplicationSnapshot page) throws IOException {
+    ApiMessage response = new DescribeLogDirsResponseData();
+    response
+        .unknownTaggedFields()
+        .add(new RawTaggedField(TAG, Json.MAPPER.writeValueAsBytes(page)));
+    return response;
+  }
+
+  /** Returns the page in a response; null if the broker does not know the field. */
+  public static @Nullable ReplicationSnapshot snapshotIn(ApiMessage response) throws IOException {
+    byte[] json = find(response);
+    return json == null ? null : Json.MAPPER.readValue(json, ReplicationSnapshot.class);
+  }
+
+  private static byte @Nullable [] find(ApiMessage message) {
+    return message.unknownTaggedFields().stream()
+        .filter(field -> field.tag() == TAG)
+        .findFirst()
+        .map(RawTaggedField::data)
+        .orElse(null);
+  }
+}

@@ -1,0 +1,47 @@
+package dev.tidemark.monitor;
+
+import dev.tidemark.env.Background;
+import dev.tidemark.network.Request;
+import dev.tidemark.network.RequestHandler;
+import java.util.Objects;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+
+/**
+ * Handles DescribeLogDirs requests that carry a {@link SnapshotField}, and passes on the others.
+ */
+public final class SnapshotHandler implements RequestHandler {
+  private final RequestHandler next;
+  private final ReplicationMonitor monitor;
+  private final Background background;
+
+  public SnapshotHandler(RequestHandler next, ReplicationMonitor monitor, Background background) {
+    this.next = next;
+    this.monitor = monitor;
+    this.background = background;
+  }
+
+  @Override
+  public void handle(Request request) {
+    SnapshotQuery query = SnapshotField.queryIn(request.data(DescribeLogDirsRequestData.class));
+    if (query == null) {
+      next.handle(request);
+      return;
+    }
+    request.takesLonger(); // one page in memory per connection, however many requests it pipelines
+    monitor.snapshot(query, page -> respond(request, page));
+  }
+
+  private void respond(Request request, ReplicationSnapshot page) {
+    background.run(
+        "snapshots",
+        () -> SnapshotField.response(page),
+        (response, failure) -> {
+          if (response == null) {
+            request.fail(Objects.requireNonNull(failure));
+          } else {
+            request.answer(response);
+          }
+          request.tookIn();
+        });
+  }
+}

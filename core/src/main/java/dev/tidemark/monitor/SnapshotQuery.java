@@ -1,0 +1,31 @@
+package dev.tidemark.monitor;
+
+import java.util.List;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a {@link ReplicationSnapshot} is to contain.
+ *
+ * @param partitions null for all
+ * @param after the last replica of the previous page, or null. Later pages hold replicas only
+ * @param eventsSinceMs the oldest event of interest, on the broker's wall clock
+ * @param groups whether to include consumer groups
+ */
+public record SnapshotQuery(
+    @Nullable List<TopicPartition> partitions,
+    @Nullable TopicPartition after,
+    long eventsSinceMs,
+    boolean groups) {
+  /** All replicas and events, without groups. */
+  public static final SnapshotQuery ALL = new SnapshotQuery(null, null, 0, false);
+
+  /** Returns the query for the page that follows {@code page}. */
+  public SnapshotQuery next(ReplicationSnapshot page) {
+    return new SnapshotQuery(
+        partitions,
+        page.replicas().get(page.replicas().size() - 1).topicPartition(),
+        Long.MAX_VALUE,
+        false);
+  }
+}

@@ -1,0 +1,59 @@
+package dev.tidemark.replica;
+
+import dev.tidemark.log.LogRead;
+import dev.tidemark.log.PartitionLog;
+import java.io.IOException;
+
+/** Measures one follower's apply rate and its lag in bytes, at the leader. */
+final class FollowerMeter {
+  private final RateMeter applied;
+  private long sentFromOffset = -1;
+  private int sentBytes;
+
+  // The last index lookup. It stays valid while the follower stands still, so that watching a dead
+  // broker does not keep opening the files of idle partitions.
+  private long lookupOffset = -1;
+  private long lookupUnwrittenBytes;
+  private long bytesBelowOffset;
+
+  FollowerMeter(long nowMs) {
+    applied = new RateMeter(nowMs);
+  }
+
+  void onSent(LogRead read) {
+    sentFromOffset = read.startOffset();
+    sentBytes = read.length();
+  }
+
+  /** A fetch from a higher offset confirms the last response. */
+  void onFetch(long fetchOffset, long nowMs) {
+    if (sentFromOffset >= 0 && fetchOffset > sentFromOffset) {
+      applied.add(fetchOffset - sentFromOffset, sentBytes, nowMs);
+      sentFromOffset = -1;
+    }
+  }
+
+  Throughput applyRate(long nowMs) {
+    return applied.read(nowMs);
+  }
+
+  /**
+   * Returns the log's size from {@code offset} on; {@code writtenBytes} counts this epoch's
+   * appends.
+   */
+  long bytesFrom(PartitionLog log, long offset, long writtenBytes) {
+    long size = log.sizeInBytes();
+    long unwrittenBytes = size - writtenBytes; // retention and compaction change this
+    if (offset != lookupOffset || unwrittenBytes != lookupUnwrittenBytes) {
+      try {
+        bytesBelowOffset =
+            size - log.bytesBetween(Math.max(offset, log.logStartOffset()), log.logEndOffset());
+      } catch (IOException e) {
+        return size; // an upper bound; the follower's next fetch reports the failure
+      }
+      lookupOffset = offset;
+      lookupUnwrittenBytes = unwrittenBytes;
+    }
+    return size - bytesBelowOffset;
+  }
+}

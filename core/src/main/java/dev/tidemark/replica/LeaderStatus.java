@@ -1,0 +1,20 @@
+package dev.tidemark.replica;
+
+import java.util.List;
+
+/**
+ * What only the leader knows of a partition.
+ *
+ * @param isr the committed ISR
+ * @param underMinIsr whether {@code acks=all} is rejected
+ * @param commitLatencyMs a moving average of the time from append to commit; 0 without recent
+ *     writes
+ * @param stalledMs how long the high watermark has stood still below the log end offset
+ */
+public record LeaderStatus(
+    List<Integer> isr,
+    boolean underMinIsr,
+    Throughput writeRate,
+    double commitLatencyMs,
+    long stalledMs,
+    List<FollowerStatus> followers) {}

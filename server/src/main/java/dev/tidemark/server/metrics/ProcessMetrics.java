@@ -1,0 +1,48 @@
+package dev.tidemark.server.metrics;
+
+import com.sun.management.UnixOperatingSystemMXBean;
+import io.prometheus.metrics.model.snapshots.Labels;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryUsage;
+import java.util.List;
+
+/**
+ * CPU, memory and threads. The Prometheus client's own JVM collector uses other names than those
+ * released here.
+ */
+final class ProcessMetrics {
+  private ProcessMetrics() {}
+
+  static void addTo(Scrape scrape) {
+    if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
+      scrape.counter(
+          "process_cpu_seconds_total", Labels.EMPTY, Math.max(0, system.getProcessCpuTime()) / 1e9);
+      scrape.gauge("process_open_fds", List.of(), system.getOpenFileDescriptorCount());
+      scrape.gauge("process_max_fds", List.of(), system.getMaxFileDescriptorCount());
+    }
+    long startMs = ManagementFactory.getRuntimeMXBean().getStartTime();
+    scrape.gauge("process_start_time_seconds", List.of(), startMs / 1000);
+    memory(scrape, "heap", ManagementFactory.getMemoryMXBean().getHeapMemoryUsage());
+    memory(scrape, "nonheap", ManagementFactory.getMemoryMXBean().getNonHeapMemoryUsage());
+    scrape.gauge(
+        "jvm_threads_current", List.of(), ManagementFactory.getThreadMXBean().getThreadCount());
+    double[] noQuantiles = {};
+    for (GarbageCollectorMXBean gc : ManagementFactory.getGarbageCollectorMXBeans()) {
+      scrape.summary(
+          "jvm_gc_collection_seconds",
+          List.of("gc", gc.getName()),
+          noQuantiles,
+          noQuantiles,
+          gc.getCollectionCount(),
+          gc.getCollectionTime() / 1000.0);
+    }
+  }
+
+  private static void memory(Scrape scrape, String area, MemoryUsage usage) {
+    List<String> labels = List.of("area", area);
+    scrape.gauge("jvm_memory_bytes_used", labels, usage.getUsed());
+    scrape.gauge("jvm_memory_bytes_committed", labels, usage.getCommitted());
+    scrape.gauge("jvm_memory_bytes_max", labels, usage.getMax());
+  }
+}
