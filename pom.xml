@@ -54,6 +54,7 @@
     <spring-boot.version>4.1.0</spring-boot.version>
     <spring.version>7.0.8</spring.version>
     <assertj.version>3.27.7</assertj.version>
+    <h2.version>2.3.232</h2.version>
     <asm.version>9.9.1</asm.version>
     <archunit.version>1.5.0</archunit.version>
     <swagger-parser.version>2.1.49</swagger-parser.version>
@@ -165,6 +166,7 @@
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
+      <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><version>${h2.version}</version></dependency>
       <dependency><groupId>junit</groupId><artifactId>junit</artifactId><version>${junit4.version}</version></dependency>
       <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-kafka</artifactId><version>${spring-boot.version}</version></dependency>
       <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-test</artifactId><version>${spring-boot.version}</version></dependency>

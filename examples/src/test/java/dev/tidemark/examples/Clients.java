@@ -31,7 +31,7 @@ final class Clients {
     return new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer());
   }
 
-  private static Map<String, Object> config(String servers, String... more) {
+  static Map<String, Object> config(String servers, String... more) {
     Map<String, Object> config = new HashMap<>(Map.of("bootstrap.servers", servers));
     for (int i = 0; i < more.length; i += 2) {
       config.put(more[i], more[i + 1]);

@@ -2,7 +2,9 @@ package dev.tidemark.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.tidemark.client.TidemarkClient;
 import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -20,6 +22,7 @@ import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,6 +38,7 @@ final class ConsumeCommand implements Callable<Integer> {
   private static final long LEAVE_TIMEOUT_MS = 5_000;
 
   @Mixin BootstrapOptions bootstrap = new BootstrapOptions();
+  @Mixin ConsistentRead consistent = new ConsistentRead();
 
   @Parameters(paramLabel = "TOPIC", description = "The topic.")
   String topic = "";
@@ -74,6 +78,9 @@ final class ConsumeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandFailure {
     refuseMistakes();
+    if (consistent.isRequested()) {
+      return readConsistently();
+    }
     Properties settings = settings();
     try (KafkaConsumer<byte[], byte[]> consumer =
         new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
@@ -88,6 +95,37 @@ final class ConsumeCommand implements Callable<Integer> {
       throw CommandFailure.failed("reading " + topic + " failed: " + FailureText.of(e));
     } catch (IOException e) {
       return ExitCodes.OK; // who read our output has had enough
+    }
+    return ExitCodes.OK;
+  }
+
+  private int readConsistently() throws CommandFailure {
+    consistent.validate();
+    if (group != null) {
+      throw CommandFailure.usage(
+          "--group cannot be combined with a consistency level; for groups, set the topic config tidemark.read.max.staleness.ms");
+    }
+    Properties settings = bootstrap.clientProperties(properties);
+    if (timeoutMs != Long.MAX_VALUE) {
+      settings.putIfAbsent("default.api.timeout.ms", Long.toString(timeoutMs));
+    }
+    byte[] separator = keySeparator == null ? null : keySeparator.getBytes(UTF_8);
+    try (TidemarkClient client = TidemarkClient.connect(Utils.propsToMap(settings))) {
+      ByteArrayOutputStream line = new ByteArrayOutputStream();
+      consistent.run(
+          client,
+          topic,
+          maxMessages,
+          record -> {
+            line.reset();
+            print(record, separator, line);
+            line.writeTo(System.out);
+            if (System.out.checkError()) {
+              throw new IOException("standard output is closed");
+            }
+          });
+    } catch (IOException e) {
+      // As after '| head': the reader has all that it wants.
     }
     return ExitCodes.OK;
   }

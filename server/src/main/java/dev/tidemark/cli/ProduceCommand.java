@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -12,11 +13,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
-import org.apache.kafka.clients.producer.Callback;
-import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,7 +30,6 @@ final class ProduceCommand implements Callable<Integer> {
   private static final Set<String> ACKS = Set.of("all", "-1", "1", "0");
   private static final Set<String> COMPRESSIONS = Set.of("none", "gzip", "snappy", "lz4", "zstd");
 
-  /** For what a failure left unsent; all else was flushed before. */
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
   @Mixin BootstrapOptions bootstrap = new BootstrapOptions();
@@ -67,6 +65,11 @@ final class ProduceCommand implements Callable<Integer> {
       description = "A setting of Kafka's producer; may be repeated.")
   Properties properties = new Properties();
 
+  @Option(
+      names = "--print-token",
+      description = "Print each record's token, for 'consume --token'.")
+  boolean printToken;
+
   private final AtomicLong acknowledged = new AtomicLong();
   private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
 
@@ -75,14 +78,11 @@ final class ProduceCommand implements Callable<Integer> {
     refuseMistakes();
     Properties settings = settings();
     requireTopic(settings);
-    try {
-      KafkaProducer<byte[], byte[]> producer =
-          new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
-      try {
-        sendAll(producer);
-      } finally {
-        producer.close(CLOSE_TIMEOUT);
-      }
+    try (RecordSink sink =
+        printToken
+            ? new RecordSink.WithTokens(settings, this::count)
+            : new RecordSink.Plain(settings, this::count)) {
+      sendAll(sink);
     } catch (KafkaException e) {
       throw failed(e);
     }
@@ -115,10 +115,16 @@ final class ProduceCommand implements Callable<Integer> {
         });
     Admin admin = Admin.create(connection);
     try {
-      if (!Topics.exists(admin, topic) && !Brokers.createTopicsOnUse(admin)) {
+      if (Topics.exists(admin, topic)) {
+        return;
+      }
+      if (!Brokers.createTopicsOnUse(admin)) {
         throw CommandFailure.failed(
             "there is no topic %s, and the broker creates none on use (auto.create.topics.enable=false); create it with 'tidemark topic create %s'"
                 .formatted(topic, topic));
+      }
+      if (printToken) {
+        Topics.createIfAbsent(admin, new NewTopic(topic, Optional.empty(), Optional.empty()));
       }
     } finally {
       admin.close(CLOSE_TIMEOUT);
@@ -133,6 +139,9 @@ final class ProduceCommand implements Callable<Integer> {
     }
     if (!ACKS.contains(acks)) {
       throw CommandFailure.usage("--acks " + acks + " is not one of all, 1, 0");
+    }
+    if (printToken && acks.equals("0")) {
+      throw CommandFailure.usage("--print-token needs an acknowledgement; use --acks all or 1");
     }
     if (!COMPRESSIONS.contains(compression)) {
       throw CommandFailure.usage(
@@ -153,17 +162,18 @@ final class ProduceCommand implements Callable<Integer> {
         "writing to " + topic + " failed after " + records() + ": " + FailureText.of(cause));
   }
 
-  private void sendAll(KafkaProducer<byte[], byte[]> producer) throws CommandFailure, IOException {
+  private void count(@Nullable Exception outcome) {
+    if (outcome == null) {
+      acknowledged.incrementAndGet();
+    } else {
+      failure.compareAndSet(null, outcome);
+    }
+  }
+
+  private void sendAll(RecordSink producer) throws CommandFailure, IOException {
     LineReader lines = new LineReader(System.in);
     byte[] separator = keySeparator == null ? null : keySeparator.getBytes(UTF_8);
-    Callback callback =
-        (metadata, exception) -> {
-          if (exception == null) {
-            acknowledged.incrementAndGet();
-          } else {
-            failure.compareAndSet(null, exception);
-          }
-        };
+
     long number = 0;
     for (byte[] line = lines.next(); line != null; line = lines.next()) {
       number++;
@@ -175,7 +185,7 @@ final class ProduceCommand implements Callable<Integer> {
         producer.flush();
         throw withoutSeparator(line, number);
       }
-      Object unused = producer.send(record, callback);
+      producer.send(record);
       if (failure.get() != null) {
         return;
       }

@@ -23,6 +23,7 @@ import picocli.CommandLine.Spec;
       TopicCommand.class,
       ProduceCommand.class,
       ConsumeCommand.class,
+      FenceCommand.class,
       GroupCommand.class,
       ConfigCommand.class,
       LogDirsCommand.class,

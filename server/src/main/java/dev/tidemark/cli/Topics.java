@@ -3,9 +3,11 @@ package dev.tidemark.cli;
 import java.util.Collection;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
@@ -76,5 +78,16 @@ final class Topics {
 
   private static boolean isUnknown(CommandFailure e) {
     return e.getCause() instanceof UnknownTopicOrPartitionException;
+  }
+
+  static void createIfAbsent(Admin admin, NewTopic topic)
+      throws CommandFailure, InterruptedException {
+    try {
+      AdminCommand.await(admin.createTopics(List.of(topic)).all());
+    } catch (CommandFailure e) {
+      if (!(e.getCause() instanceof TopicExistsException)) {
+        throw e;
+      }
+    }
   }
 }

@@ -3,6 +3,7 @@ package dev.tidemark.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -39,6 +40,13 @@ public record CommandUnderTest(int exitCode, String out, String err, long tookMs
       System.setOut(outBefore);
       System.setErr(errBefore);
     }
+  }
+
+  /** Runs a command line whose arguments contain no spaces. */
+  public static CommandUnderTest against(String servers, String input, String command) {
+    return run(
+        new ByteArrayInputStream(input.getBytes(UTF_8)),
+        (command + " --bootstrap-server " + servers).split(" "));
   }
 
   /** It failed soon, in one line that has all of the parts. */

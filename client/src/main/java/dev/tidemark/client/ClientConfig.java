@@ -1,0 +1,134 @@
+package dev.tidemark.client;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.common.config.ConfigException;
+
+/** Validates the application's configs, and derives those of the underlying Kafka clients. */
+final class ClientConfig {
+  /** How a consumer fetches. */
+  enum Route {
+    /** From the replica in {@code client.rack}, if the leader names one. */
+    NEAREST,
+    LEADER,
+    /** From the leader, one batch per fetch, which reveals the epoch even of a control batch. */
+    SINGLE_BATCH
+  }
+
+  private static final String WAIT = "tidemark.read.wait.ms";
+  private static final String TIMEOUT = "default.api.timeout.ms";
+  private static final Set<String> RESERVED =
+      Set.of(
+          "group.id",
+          "group.instance.id",
+          "transactional.id",
+          "isolation.level",
+          "partitioner.class",
+          "partitioner.ignore.keys",
+          "interceptor.classes");
+  private static final AtomicLong CLIENT_SEQUENCE = new AtomicLong();
+
+  private final Map<String, Object> given;
+  private final Duration timeout;
+  private final Duration followerWait;
+
+  ClientConfig(Map<String, ?> configs) {
+    given = new HashMap<>(configs);
+    timeout = removeMillis(TIMEOUT, 30_000);
+    followerWait = removeMillis(WAIT, 50);
+    for (String key : given.keySet()) {
+      if (RESERVED.contains(key)) {
+        throw new ConfigException(
+            key + " cannot be combined with tokens or consistency levels. Remove it.");
+      }
+      if (key.startsWith("tidemark.")) {
+        throw new ConfigException(
+            "Unknown client config " + key + ". The only one of its kind is " + WAIT + ".");
+      }
+    }
+    if (!Set.of("all", "-1", "1").contains(acks())) {
+      throw new ConfigException("acks", acks(), "a token needs an acknowledgement; use all or 1");
+    }
+  }
+
+  private Duration removeMillis(String key, int defaultMs) {
+    String text = Objects.requireNonNullElse(given.remove(key), defaultMs).toString().strip();
+    if (!text.matches("[1-9][0-9]{0,8}")) {
+      throw new ConfigException(key, text, "use 1 to 999999999 milliseconds");
+    }
+    return Duration.ofMillis(Long.parseLong(text));
+  }
+
+  Deadline deadline() {
+    return Deadline.after(timeout);
+  }
+
+  Duration timeout() {
+    return timeout;
+  }
+
+  Duration followerWait() {
+    return followerWait;
+  }
+
+  String acks() {
+    return String.valueOf(given.getOrDefault("acks", "all")).strip();
+  }
+
+  boolean hasRack() {
+    return !Objects.toString(given.get("client.rack"), "").isBlank();
+  }
+
+  Map<String, Object> admin() {
+    Map<String, Object> configs = common("admin");
+    // Kafka's 30 s would spend a whole call on a frozen broker.
+    configs.putIfAbsent("request.timeout.ms", 5_000);
+    return configs;
+  }
+
+  Map<String, Object> producer(String acks) {
+    Map<String, Object> configs = common("producer");
+    configs.put("acks", acks);
+    configs.putIfAbsent("linger.ms", 0);
+    configs.putIfAbsent("max.block.ms", timeout.toMillis());
+    return configs;
+  }
+
+  Map<String, Object> consumer(Route route) {
+    Map<String, Object> configs = common("consumer");
+    configs.putIfAbsent("request.timeout.ms", 5_000);
+    // Also the time after which the leader chooses the read replica again.
+    configs.putIfAbsent("metadata.max.age.ms", 30_000);
+    configs.put("group.protocol", "classic");
+    configs.put("enable.auto.commit", false);
+    configs.put("auto.offset.reset", "none");
+    configs.put("allow.auto.create.topics", false);
+    configs.put("max.poll.records", Integer.MAX_VALUE);
+    // A prefetch that waits at the log end delays the fetch after the next seek.
+    configs.put("fetch.max.wait.ms", 1);
+    if (route != Route.NEAREST) {
+      configs.remove("client.rack");
+    }
+    if (route == Route.SINGLE_BATCH) {
+      configs.put("max.partition.fetch.bytes", 1);
+    }
+    return configs;
+  }
+
+  private Map<String, Object> common(String role) {
+    Map<String, Object> configs = new HashMap<>(given);
+    configs.put(
+        "client.id",
+        given.getOrDefault("client.id", "tidemark")
+            + "-"
+            + role
+            + "-"
+            + CLIENT_SEQUENCE.incrementAndGet());
+    configs.putIfAbsent("enable.metrics.push", false);
+    return configs;
+  }
+}

@@ -1,0 +1,154 @@
+package dev.tidemark.client;
+
+import dev.tidemark.client.ClientConfig.Route;
+import dev.tidemark.client.PositionException.Reason;
+import java.util.function.Function;
+import org.apache.kafka.clients.consumer.LogTruncationException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leader's committed log as of a new read point. Only it can reject a token, because a follower
+ * may merely be behind.
+ *
+ * <p>Verdicts use batch headers, not OffsetForLeaderEpoch: on a replica that was copied from a
+ * compacted log, epochs start too late, and a lost record would pass.
+ */
+final class LeaderLog {
+  /** An election or a deletion has invalidated the read point. */
+  private static final class Outdated extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+  }
+
+  private final TopicPartition partition;
+  private final ReadPoints points;
+  private final CursorPool cursors;
+  private final Deadline deadline;
+  private final ReadPoint point;
+
+  private LeaderLog(
+      TopicPartition partition, ReadPoints points, CursorPool cursors, Deadline deadline) {
+    this.partition = partition;
+    this.points = points;
+    this.cursors = cursors;
+    this.deadline = deadline;
+    this.point = points.request(partition, deadline);
+  }
+
+  /** Repeats {@code query} until it runs within one leader epoch and finds nothing pending. */
+  static <T> T query(
+      TopicPartition partition,
+      ReadPoints points,
+      CursorPool cursors,
+      Deadline deadline,
+      Function<LeaderLog, T> query) {
+    PositionException pending = null;
+    try {
+      while (true) {
+        try {
+          LeaderLog log = new LeaderLog(partition, points, cursors, deadline);
+          T result = query.apply(log);
+          log.requireSameEpoch();
+          return result;
+        } catch (Outdated | LogTruncationException e) {
+          pending = null;
+        } catch (PositionException e) {
+          if (e.reason() != Reason.POSITION_PENDING) {
+            throw e;
+          }
+          pending = e;
+        }
+        deadline.backOff("the leader of " + partition);
+      }
+    } catch (TimeoutException e) {
+      throw pending == null ? e : pending;
+    }
+  }
+
+  ReadPoint point() {
+    return point;
+  }
+
+  long startOffset() {
+    return points.logStartOffset(partition, deadline);
+  }
+
+  Page read(long offset) {
+    return present(
+        cursors.with(
+            Cursor.Key.of(partition, point, Route.LEADER),
+            cursor -> cursor.read(offset, point.highWatermark(), Cursor.RESPONSE_WAIT, deadline)));
+  }
+
+  /** Returns the first batch at or after {@code offset}, or null if none is committed. */
+  @Nullable Page batchAt(long offset) {
+    long from = Math.max(offset, startOffset());
+    return from >= point.highWatermark()
+        ? null
+        : present(
+            cursors.committedAt(
+                Cursor.Key.of(partition, point, Route.SINGLE_BATCH), from, deadline));
+  }
+
+  /** Throws {@link PositionException} unless the token's record is committed. */
+  void verify(Token token) {
+    long offset = token.offset();
+    if (!token.topicId().equals(point.topicId())) {
+      throw failure(Reason.TOPIC_REPLACED, offset, token);
+    }
+    if (token.isStart()) {
+      return;
+    }
+    if (offset >= point.highWatermark()) {
+      // A read point is at or above the start of its epoch, so all earlier epochs end below it.
+      throw failure(
+          token.leaderEpoch() < point.leaderEpoch()
+              ? Reason.POSITION_LOST
+              : Reason.POSITION_PENDING,
+          offset,
+          token);
+    }
+    Page batch = batchAt(offset);
+    if (batch == null || !batch.proves(token)) {
+      throw mismatch(batch, offset, token);
+    }
+  }
+
+  /** The verdict when {@link #batchAt} a committed offset did not return the expected record. */
+  PositionException mismatch(@Nullable Page batch, long offset, @Nullable Token token) {
+    boolean overwritten =
+        batch != null
+            && (batch.last().offset() == offset
+                || batch.records().stream().anyMatch(record -> record.offset() == offset));
+    return failure(overwritten ? Reason.POSITION_LOST : Reason.POSITION_EXPIRED, offset, token);
+  }
+
+  PositionException failure(Reason reason, long offset, @Nullable Token token) {
+    Page lastBatch = batchAt(point.highWatermark() - 1);
+    Token current =
+        lastBatch == null ? Token.start(point.topicId(), partition.partition()) : lastBatch.last();
+    requireSameEpoch();
+    // Until a later epoch commits something, a replica that has the record may still be elected.
+    boolean mayReturn =
+        reason == Reason.POSITION_LOST
+            && token != null
+            && current.compareTo(token) < 0
+            && current.offset() < offset;
+    return new PositionException(
+        reason, reason != Reason.POSITION_PENDING && !mayReturn, partition, offset, token, current);
+  }
+
+  private void requireSameEpoch() {
+    if (!points.request(partition, deadline).sameEpoch(point)) {
+      throw new Outdated();
+    }
+  }
+
+  private static Page present(@Nullable Page page) {
+    if (page == null) {
+      throw new Outdated();
+    }
+    return page;
+  }
+}

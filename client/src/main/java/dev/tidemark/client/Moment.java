@@ -1,0 +1,23 @@
+package dev.tidemark.client;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/** A reading of both local clocks. The monotonic one alone stops while the machine is suspended. */
+record Moment(long monotonicNs, long wallMs) {
+  static Moment now() {
+    return new Moment(System.nanoTime(), System.currentTimeMillis());
+  }
+
+  /**
+   * Returns an upper bound of the time since {@code earlier}; zero only if that is in fact later.
+   */
+  Duration since(Moment earlier) {
+    long elapsedNs = monotonicNs - earlier.monotonicNs;
+    if (elapsedNs < 0) {
+      return Duration.ZERO;
+    }
+    return Duration.ofNanos(
+        Math.max(elapsedNs + 1, TimeUnit.MILLISECONDS.toNanos(wallMs - earlier.wallMs)));
+  }
+}

@@ -1,0 +1,99 @@
+package dev.tidemark.client;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.jspecify.annotations.Nullable;
+
+/** Gets read points with ListOffsets, and keeps the newest of each partition. */
+final class ReadPoints {
+  private final Admin admin;
+  private final TopicCache topics;
+  private final Map<TopicPartition, ReadPoint> newest = new ConcurrentHashMap<>();
+
+  ReadPoints(Admin admin, TopicCache topics) {
+    this.admin = admin;
+    this.topics = topics;
+  }
+
+  @Nullable ReadPoint cached(TopicPartition partition, Uuid topicId) {
+    ReadPoint point = newest.get(partition);
+    return point != null && point.topicId().equals(topicId) ? point : null;
+  }
+
+  /** Returns the point that a read must reach, or null if its level needs none. */
+  @Nullable ReadPoint requiredBy(Consistency level, TopicPartition partition, Deadline deadline) {
+    Duration bound = level.maxStaleness();
+    if (bound == null) {
+      return null;
+    }
+    ReadPoint point = cached(partition, topics.id(partition, deadline));
+    return point != null && point.stalenessAt(deadline.start()).compareTo(bound) <= 0
+        ? point
+        : request(partition, deadline);
+  }
+
+  /** Returns a point that was requested after this call began. */
+  ReadPoint request(TopicPartition partition, Deadline deadline) {
+    while (true) {
+      Uuid topicId = topics.id(partition, deadline);
+      Moment requestedAt = Moment.now();
+      ListOffsetsResultInfo latest = latestOffset(partition, deadline);
+      if (topics.isCurrent(partition.topic(), topicId, deadline) && latest != null) {
+        int epoch =
+            latest
+                .leaderEpoch()
+                .orElseThrow(
+                    () ->
+                        new KafkaException(
+                            "The leader of "
+                                + partition
+                                + " reports no leader epoch. Upgrade the broker."));
+        ReadPoint point = new ReadPoint(topicId, epoch, latest.offset(), requestedAt);
+        // Otherwise a deposed leader has responded.
+        if (newest.merge(partition, point, ReadPoints::newer).sameEpoch(point)) {
+          return point;
+        }
+      }
+      deadline.backOff("the leader of " + partition);
+    }
+  }
+
+  long logStartOffset(TopicPartition partition, Deadline deadline) {
+    return list(partition, OffsetSpec.earliest(), deadline).offset();
+  }
+
+  private @Nullable ListOffsetsResultInfo latestOffset(
+      TopicPartition partition, Deadline deadline) {
+    try {
+      return list(partition, OffsetSpec.latest(), deadline);
+    } catch (UnknownTopicOrPartitionException e) {
+      return null;
+    }
+  }
+
+  private ListOffsetsResultInfo list(TopicPartition partition, OffsetSpec spec, Deadline deadline) {
+    return HedgedRequest.call(
+        ms ->
+            admin
+                .listOffsets(Map.of(partition, spec), new ListOffsetsOptions().timeoutMs(ms))
+                .partitionResult(partition),
+        deadline,
+        "the leader of " + partition);
+  }
+
+  private static ReadPoint newer(ReadPoint a, ReadPoint b) {
+    if (a.topicId().equals(b.topicId()) && a.leaderEpoch() != b.leaderEpoch()) {
+      return a.leaderEpoch() > b.leaderEpoch() ? a : b;
+    }
+    return a.requestedAt().monotonicNs() - b.requestedAt().monotonicNs() > 0 ? a : b;
+  }
+}

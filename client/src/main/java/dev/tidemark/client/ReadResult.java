@@ -1,0 +1,33 @@
+package dev.tidemark.client;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+
+/**
+ * A page of committed records. The consistency level applies to {@code highWatermark}: while {@link
+ * #hasMore} holds, the caller has not yet seen everything that the level promises.
+ *
+ * @param records the records in offset order
+ * @param nextOffset where the next page starts
+ * @param highWatermark the end (exclusive) of the committed prefix that this page is part of
+ * @param token the later of the last offset read and the tokens presented; a session read with it
+ *     never goes back
+ * @param staleness the prefix holds all that was committed this long before the read began; empty
+ *     if unknown
+ * @param redirected whether the leader served the read because the replica in {@code client.rack}
+ *     lags
+ */
+public record ReadResult(
+    List<ConsumerRecord<byte[], byte[]>> records,
+    long nextOffset,
+    long highWatermark,
+    Token token,
+    Optional<Duration> staleness,
+    boolean redirected) {
+  /** Returns whether the page ends below the high watermark. */
+  public boolean hasMore() {
+    return nextOffset < highWatermark;
+  }
+}

@@ -1,0 +1,134 @@
+package dev.tidemark.client;
+
+import static java.util.Objects.requireNonNull;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.DescribeConfigsOptions;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.TopicCollection;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.UnknownTopicIdException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.jspecify.annotations.Nullable;
+
+/** Topic ids and partition counts. Producers and consumers expose only the name of a topic. */
+final class TopicCache {
+  /** How long a new topic may take to reach every broker's metadata. */
+  private static final Duration PROPAGATION = Duration.ofSeconds(1);
+
+  private final Admin admin;
+  private final Map<String, TopicDescription> topics = new ConcurrentHashMap<>();
+
+  TopicCache(Admin admin) {
+    this.admin = admin;
+  }
+
+  int partitionCount(String topic, Deadline deadline) {
+    return get(new TopicPartition(topic, 0), deadline).partitions().size();
+  }
+
+  /** Returns the last known id, and fails if the partition does not exist. */
+  Uuid id(TopicPartition partition, Deadline deadline) {
+    return get(partition, deadline).topicId();
+  }
+
+  /**
+   * Returns whether the topic still has this id. Ids are never reused, so the requests made by name
+   * since the id was learned have reached that topic.
+   */
+  boolean isCurrent(String topic, Uuid id, Deadline deadline) {
+    try {
+      topics.put(
+          topic,
+          HedgedRequest.call(
+              ms ->
+                  requireNonNull(
+                      admin
+                          .describeTopics(
+                              TopicCollection.ofTopicIds(List.of(id)),
+                              new DescribeTopicsOptions().timeoutMs(ms))
+                          .topicIdValues()
+                          .get(id)),
+              deadline,
+              "the metadata of " + topic));
+      return true;
+    } catch (UnknownTopicIdException | UnknownTopicOrPartitionException e) {
+      topics.remove(topic);
+      return false;
+    }
+  }
+
+  private TopicDescription get(TopicPartition partition, Deadline deadline) {
+    if (partition.partition() < 0) {
+      throw new IllegalArgumentException(
+          "Partitions are numbered from 0, not " + partition.partition());
+    }
+    TopicDescription topic = topics.get(partition.topic());
+    Deadline propagation = null;
+    while (topic == null || partition.partition() >= topic.partitions().size()) {
+      if (propagation != null) {
+        if (propagation.remainingMs() == 0) {
+          throw new UnknownTopicOrPartitionException(
+              topic == null
+                  ? "Topic " + partition.topic() + " does not exist. Create it first."
+                  : "%s does not exist. Use a partition from 0 to %d."
+                      .formatted(partition, topic.partitions().size() - 1));
+        }
+        deadline.backOff(partition + " to exist");
+      }
+      topic = describe(partition.topic(), deadline);
+      propagation = propagation == null ? Deadline.after(PROPAGATION) : propagation;
+    }
+    return topic;
+  }
+
+  /** Asks a broker; returns null if it does not know the topic. */
+  @Nullable TopicDescription describe(String name, Deadline deadline) {
+    try {
+      TopicDescription topic =
+          HedgedRequest.call(
+              ms ->
+                  requireNonNull(
+                      admin
+                          .describeTopics(List.of(name), new DescribeTopicsOptions().timeoutMs(ms))
+                          .topicNameValues()
+                          .get(name)),
+              deadline,
+              "the metadata of " + name);
+      topics.put(name, topic);
+      return topic;
+    } catch (UnknownTopicOrPartitionException e) {
+      return null;
+    }
+  }
+
+  Config configs(String topic, Deadline deadline) {
+    ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+    while (true) {
+      var unused = get(new TopicPartition(topic, 0), deadline);
+      try {
+        return HedgedRequest.call(
+            ms ->
+                requireNonNull(
+                    admin
+                        .describeConfigs(
+                            List.of(resource), new DescribeConfigsOptions().timeoutMs(ms))
+                        .values()
+                        .get(resource)),
+            deadline,
+            "the configs of " + topic);
+      } catch (UnknownTopicOrPartitionException e) {
+        topics.remove(topic);
+        deadline.backOff("the configs of " + topic);
+      }
+    }
+  }
+}
