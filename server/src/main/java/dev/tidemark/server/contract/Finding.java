@@ -1,0 +1,31 @@
+package dev.tidemark.server.contract;
+
+/**
+ * A problem and its remedy. Component names are JSON fields of {@code contract} and {@code doctor}.
+ *
+ * @param check a stable name for the kind of problem
+ * @param subject the topic, partition or broker
+ * @param command fixes the problem or, where that takes work on a machine, shows its progress
+ */
+public record Finding(
+    Severity severity,
+    String check,
+    String subject,
+    String problem,
+    String remedy,
+    String command) {
+  /** The worst first. */
+  public enum Severity {
+    /** Requests fail, or committed records were lost. */
+    CRITICAL,
+    /** One more failure can cause that, or a promise is not kept. */
+    WARNING,
+    /** A usual trade-off. */
+    INFO
+  }
+
+  /** Returns this finding with options appended to its command. */
+  public Finding withOptions(String options) {
+    return new Finding(severity, check, subject, problem, remedy, command + options);
+  }
+}

@@ -1,0 +1,22 @@
+package dev.tidemark.server.contract;
+
+import java.util.List;
+
+/**
+ * A partition's metadata.
+ *
+ * @param leader -1 without one
+ * @param adding the replicas that a reassignment is adding
+ */
+public record PartitionFacts(
+    int partition,
+    int leader,
+    int leaderEpoch,
+    List<Integer> replicas,
+    List<Integer> isr,
+    List<Integer> adding) {
+  /** Replicas that are being added do not count yet. */
+  public int replicationFactor() {
+    return Math.max(1, replicas.size() - adding.size());
+  }
+}

@@ -1,0 +1,191 @@
+package dev.tidemark.server.contract;
+
+import dev.tidemark.metadata.ReadConfig;
+import dev.tidemark.server.contract.Finding.Severity;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.internals.Topic;
+
+/** Finds what weakens one topic's contract. */
+final class WeakLinks {
+  private static final int MAX_LISTED_PARTITIONS = 5;
+
+  private final String topic;
+  private final TopicRules rules;
+  private final BrokerFacts brokers;
+  private final List<Finding> found = new ArrayList<>();
+
+  WeakLinks(String topic, TopicRules rules, BrokerFacts brokers) {
+    this.topic = topic;
+    this.rules = rules;
+    this.brokers = brokers;
+  }
+
+  List<Finding> find(List<PartitionFacts> partitions, PartitionFacts smallest) {
+    checkAvailability(partitions);
+    if (rules.uncleanElection()) {
+      add(
+          Severity.WARNING,
+          "unclean-election-enabled",
+          "A replica that lacks committed records can be elected.",
+          "Disable unclean elections.",
+          set(TopicRules.UNCLEAN + "=false"));
+    }
+    checkCopies(smallest);
+    checkRacks(partitions);
+    checkReads();
+    if (!rules.syncs()) {
+      add(
+          Severity.INFO,
+          "not-synced",
+          "A power outage of all replicas that hold a record can lose it.",
+          "Sync before acknowledging, at a cost in latency.",
+          set(TopicRules.FLUSH + "=1"));
+    }
+    return found.stream().sorted(Comparator.comparing(Finding::severity)).toList();
+  }
+
+  private void checkAvailability(List<PartitionFacts> partitions) {
+    List<PartitionFacts> offline = partitions.stream().filter(one -> one.leader() < 0).toList();
+    if (!offline.isEmpty()) {
+      add(
+          Severity.CRITICAL,
+          "offline",
+          "There is no leader for " + names(offline) + ".",
+          "Start the replicas' brokers, or see what an unclean election would lose.",
+          brokers.tidemark()
+              ? "tidemark failover --partition=%s-%d --dry-run"
+                  .formatted(topic, offline.get(0).partition())
+              : "tidemark topic describe " + topic);
+    }
+    List<PartitionFacts> belowMin =
+        partitions.stream().filter(one -> one.leader() >= 0 && rules.copiesNow(one) == 0).toList();
+    if (!belowMin.isEmpty()) {
+      add(
+          Severity.CRITICAL,
+          "under-min-isr",
+          "The ISR of " + names(belowMin) + " is too small for acks=all.",
+          "Start the missing brokers, and let them catch up.",
+          "tidemark broker list");
+    }
+  }
+
+  private void checkCopies(PartitionFacts smallest) {
+    int replicas = smallest.replicationFactor();
+    int clusterSize = brokers.racks().size();
+    int wanted = Math.max(3, replicas + 1);
+    // A cluster that is too small for more replicas is usually a development cluster.
+    Severity severity = clusterSize > replicas ? Severity.WARNING : Severity.INFO;
+    String remedy = clusterSize > replicas ? "Add replicas." : "Add brokers, then replicas.";
+    String grow =
+        clusterSize > replicas
+            ? reassign() + " --replication-factor " + Math.min(wanted, clusterSize)
+            : "tidemark broker list";
+    if (replicas == 1) {
+      add(
+          severity,
+          "single-replica",
+          "With one replica, a lost disk loses the partition.",
+          remedy,
+          grow);
+    } else if (rules.minCopies(smallest) == 1) {
+      add(
+          Severity.WARNING,
+          "min-isr-one",
+          "Once the ISR shrinks, the leader alone acknowledges acks=all.",
+          "Require two copies.",
+          set(TopicRules.MIN_ISR + "=2"));
+    } else if (rules.requiredIsr(smallest) == replicas) {
+      String problem =
+          "Min ISR equals the replication factor, so any restart stops acks=all writes.";
+      if (replicas > 2) {
+        add(
+            Severity.WARNING,
+            "no-spare-replica",
+            problem,
+            "Lower min ISR.",
+            set(TopicRules.MIN_ISR + "=" + (replicas - 1)));
+      } else {
+        add(severity, "no-spare-replica", problem, remedy, grow);
+      }
+    }
+  }
+
+  private void checkRacks(List<PartitionFacts> partitions) {
+    List<PartitionFacts> confined =
+        partitions.stream()
+            .filter(
+                one ->
+                    one.replicas().size() > 1
+                        && one.replicas().stream().map(this::rack).distinct().count() == 1)
+            .toList();
+    if (confined.isEmpty()) {
+      return;
+    }
+    PartitionFacts first = confined.get(0);
+    List<Integer> replicas = new ArrayList<>(first.replicas());
+    String rack = rack(replicas.get(0));
+    Optional<Integer> elsewhere =
+        brokers.racks().keySet().stream()
+            .filter(id -> !rack(id).isEmpty() && !rack(id).equals(rack))
+            .min(Integer::compare);
+    if (!rack.isEmpty() && elsewhere.isPresent()) {
+      replicas.set(replicas.size() - 1, elsewhere.get());
+      add(
+          Severity.WARNING,
+          "single-rack",
+          "All replicas of " + names(confined) + " are in one rack.",
+          "Move a replica of each to another rack.",
+          "tidemark topic reassign %s --partition %d --replicas %s"
+              .formatted(topic, first.partition(), join(replicas.stream())));
+    }
+  }
+
+  private void checkReads() {
+    if (brokers.followerReads()
+        && rules.maxStalenessMs() < 0
+        && brokers.tidemark()
+        && !Topic.isInternal(topic)) {
+      add(
+          Severity.WARNING,
+          "unbounded-staleness",
+          "A follower that is cut off keeps serving its old log.",
+          "Set a staleness bound.",
+          set(ReadConfig.MAX_STALENESS_MS + "=1000"));
+    }
+  }
+
+  private String rack(int broker) {
+    return brokers.racks().getOrDefault(broker, "");
+  }
+
+  private String reassign() {
+    return "tidemark topic reassign "
+        + topic
+        + " --brokers "
+        + join(brokers.racks().keySet().stream().sorted());
+  }
+
+  private String set(String config) {
+    return "tidemark config set --topic=" + topic + " " + config;
+  }
+
+  private void add(Severity severity, String check, String problem, String remedy, String command) {
+    found.add(new Finding(severity, check, topic, problem, remedy, command));
+  }
+
+  private static String names(List<PartitionFacts> partitions) {
+    int more = partitions.size() - MAX_LISTED_PARTITIONS;
+    return (partitions.size() == 1 ? "partition " : "partitions ")
+        + join(partitions.stream().limit(MAX_LISTED_PARTITIONS).map(PartitionFacts::partition))
+        + (more > 0 ? " and " + more + " more" : "");
+  }
+
+  private static String join(Stream<Integer> ids) {
+    return ids.map(String::valueOf).collect(Collectors.joining(","));
+  }
+}
