@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param recentElections the partition's elections in the last ten minutes, counted up to 16
  * @param held whether the controls of a development cluster keep it from fetching
  * @param leader null on a follower
+ * @param leaderless null while the partition has a leader
  */
 public record ReplicaStatus(
     String topic,
@@ -23,7 +24,8 @@ public record ReplicaStatus(
     long sizeBytes,
     int recentElections,
     boolean held,
-    @Nullable LeaderStatus leader) {
+    @Nullable LeaderStatus leader,
+    @Nullable LeaderlessLog leaderless) {
   public TopicPartition topicPartition() {
     return new TopicPartition(topic, partition);
   }

@@ -117,6 +117,7 @@ public final class ReplicationMonitor {
         log.sizeInBytes(),
         history.recentElections(log.id()),
         replica instanceof PartitionFollower follower && follower.hold() != FetchHold.NONE,
-        replica instanceof PartitionLeader leader ? leader.status() : null);
+        replica instanceof PartitionLeader leader ? leader.status() : null,
+        LeaderlessLog.of(replica));
   }
 }

@@ -56,8 +56,9 @@ public final class LoneCall {
     return call(host, port, request, version, ANSWER_TIMEOUT_MS);
   }
 
-  static ApiMessage call(String host, int port, ApiMessage request, int version, int timeoutMs)
-      throws IOException {
+  /** The same with a timeout for connecting and for each read. */
+  public static ApiMessage call(
+      String host, int port, ApiMessage request, int version, int timeoutMs) throws IOException {
     ApiKeys api = ApiKeys.forId(request.apiKey());
     RequestHeader header = new RequestHeader(api, (short) version, "tidemark-cli", 0);
     ByteBuffer body =

@@ -1,0 +1,33 @@
+package dev.tidemark.monitor;
+
+import dev.tidemark.log.EpochStart;
+import dev.tidemark.replica.PartitionFollower;
+import dev.tidemark.replica.PartitionReplica;
+import dev.tidemark.replica.SeenLeader;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What is needed to compare the replicas of a partition without a leader.
+ *
+ * @param epochs the last leader epochs that have records, ascending
+ * @param seenEpoch the epoch of the last leader that reported its log end offset; -1 if none has
+ * @param seenEndOffset that offset; the leader may have appended more afterwards
+ */
+public record LeaderlessLog(List<EpochStart> epochs, int seenEpoch, long seenEndOffset) {
+  private static final int MAX_EPOCHS = 16;
+
+  static @Nullable LeaderlessLog of(PartitionReplica replica) {
+    if (!(replica instanceof PartitionFollower follower) || follower.leaderId() >= 0) {
+      return null;
+    }
+    long endOffset = replica.log().logEndOffset();
+    List<EpochStart> all =
+        replica.log().epochStarts().stream().filter(one -> one.startOffset() < endOffset).toList();
+    List<EpochStart> last = all.subList(Math.max(0, all.size() - MAX_EPOCHS), all.size());
+    SeenLeader seen = follower.seenLeader();
+    return seen == null
+        ? new LeaderlessLog(last, -1, -1)
+        : new LeaderlessLog(last, seen.leaderEpoch(), seen.logEndOffset());
+  }
+}
