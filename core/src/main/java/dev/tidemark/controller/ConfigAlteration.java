@@ -1,5 +1,6 @@
 package dev.tidemark.controller;
 
+import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.ConfigRules;
 import dev.tidemark.metadata.Refusal;
 import java.util.ArrayList;
@@ -27,8 +28,10 @@ import org.jspecify.annotations.Nullable;
 /** Decides IncrementalAlterConfigs (KIP-339) and the older AlterConfigs, which replaces all. */
 final class ConfigAlteration {
   private final ConfigRules rules;
+  private final PartitionPolicy policy;
 
-  ConfigAlteration(ConfigRules rules) {
+  ConfigAlteration(ConfigRules rules, PartitionPolicy policy) {
+    this.policy = policy;
     this.rules = rules;
   }
 
@@ -37,6 +40,7 @@ final class ConfigAlteration {
     List<ApiMessageAndVersion> records = new ArrayList<>();
     IncrementalAlterConfigsResponseData response = new IncrementalAlterConfigsResponseData();
     Set<ConfigResource> seen = new HashSet<>();
+    CommitConfigRules commit = new CommitConfigRules(image, policy);
     for (AlterConfigsResource asked : request.resources()) {
       ConfigResource resource = resource(asked.resourceType(), asked.resourceName());
       AlterConfigsResourceResponse result =
@@ -47,7 +51,7 @@ final class ConfigAlteration {
         refuseTwice(seen, resource);
         Map<String, String> current = image.configs().configMapForResource(resource);
         Map<String, @Nullable String> proposed = changed(resource, current, asked);
-        records.addAll(decideOne(image, resource, current, proposed));
+        records.addAll(decideOne(image, commit, resource, current, proposed));
       } catch (Refusal e) {
         result.setErrorCode(e.error().code()).setErrorMessage(e.message());
       }
@@ -60,6 +64,7 @@ final class ConfigAlteration {
     List<ApiMessageAndVersion> records = new ArrayList<>();
     AlterConfigsResponseData response = new AlterConfigsResponseData();
     Set<ConfigResource> seen = new HashSet<>();
+    CommitConfigRules commit = new CommitConfigRules(image, policy);
     for (AlterConfigsRequestData.AlterConfigsResource asked : request.resources()) {
       ConfigResource resource = resource(asked.resourceType(), asked.resourceName());
       AlterConfigsResponseData.AlterConfigsResourceResponse result =
@@ -73,7 +78,7 @@ final class ConfigAlteration {
         for (AlterConfigsRequestData.AlterableConfig config : asked.configs()) {
           proposed.put(config.name(), notNull(config.name(), config.value()));
         }
-        records.addAll(decideOne(image, resource, current, proposed));
+        records.addAll(decideOne(image, commit, resource, current, proposed));
       } catch (Refusal e) {
         result.setErrorCode(e.error().code()).setErrorMessage(e.message());
       }
@@ -96,10 +101,14 @@ final class ConfigAlteration {
 
   private List<ApiMessageAndVersion> decideOne(
       MetadataImage image,
+      CommitConfigRules commit,
       ConfigResource resource,
       Map<String, String> current,
       Map<String, @Nullable String> proposed) {
     rules.check(image, resource, current, proposed);
+    if (resource.type() == ConfigResource.Type.TOPIC) {
+      commit.onAlter(image.topics().getTopic(resource.name()), current, proposed);
+    }
     List<ApiMessageAndVersion> records = new ArrayList<>();
     for (String key : new TreeMap<>(current).keySet()) {
       if (!proposed.containsKey(key)) {
@@ -114,8 +123,7 @@ final class ConfigAlteration {
     return records;
   }
 
-  private static ApiMessageAndVersion record(
-      ConfigResource resource, String key, @Nullable String value) {
+  static ApiMessageAndVersion record(ConfigResource resource, String key, @Nullable String value) {
     return new ApiMessageAndVersion(
         new ConfigRecord()
             .setResourceType(resource.type().id())
@@ -156,6 +164,10 @@ final class ConfigAlteration {
         }
         default -> throw new Refusal(Errors.INVALID_REQUEST, "Unknown operation " + operation);
       }
+    }
+    if (keys.contains(CommitConfig.SLACK) && !keys.contains(CommitConfig.DRAINING)) {
+      proposed.remove(
+          CommitConfig.DRAINING); // the latest choice of a rule overrides a pending switch
     }
     return proposed;
   }

@@ -41,7 +41,8 @@ final class ConfigEffects {
         elections.note(config);
       }
     }
-    if (floors.isEmpty() && elections.isEmpty()) {
+    Set<String> switched = CommitSwitch.topicsIn(decision.records());
+    if (floors.isEmpty() && elections.isEmpty() && switched.isEmpty()) {
       return decision;
     }
     MetadataDraft draft = context.draft(after(image, decision.records()));
@@ -52,6 +53,7 @@ final class ConfigEffects {
       // Safe before the configs change, too: fewer may lead, or nobody who may not.
       return Decision.first(draft.records(), redo);
     }
+    switched.forEach(topic -> CommitSwitch.startEpochs(image, draft, topic));
     List<ApiMessageAndVersion> records = new ArrayList<>(decision.records());
     records.addAll(draft.records());
     return new Decision<>(records, decision.response(), null);
@@ -74,7 +76,7 @@ final class ConfigEffects {
     return true;
   }
 
-  private static MetadataImage after(MetadataImage image, List<ApiMessageAndVersion> records) {
+  static MetadataImage after(MetadataImage image, List<ApiMessageAndVersion> records) {
     MetadataDelta delta = new MetadataDelta.Builder().setImage(image).build();
     records.forEach(record -> delta.replay(record.message()));
     return delta.apply(image.provenance());

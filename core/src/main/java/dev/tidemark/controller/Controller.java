@@ -98,7 +98,8 @@ public final class Controller {
             new BrokerLiveness(brokerSettings.sessionTimeoutMs()),
             new LeadershipHandovers(),
             new MinIsrChanges(),
-            new ReplicaReports());
+            new ReplicaReports(),
+            new LateReports(control.timers(), this::retryElection));
     this.alarms = new ElectionAlarms(loop, context, control.timers());
     this.lifecycle =
         new ClusterControl(
@@ -110,7 +111,8 @@ public final class Controller {
         new TopicCreation(control.randomness().fork("topic-ids"), names, placement, configs);
     this.topicDeletion = new TopicDeletion(settings.deleteTopicEnable());
     this.partitionAddition = new PartitionAddition(placement);
-    this.configAlteration = new ConfigAlteration(new ConfigRules(settings.properties()));
+    this.configAlteration =
+        new ConfigAlteration(new ConfigRules(settings.properties()), context.policy());
     this.configEffects = new ConfigEffects(context);
   }
 
@@ -239,7 +241,7 @@ public final class Controller {
         new Reply<LeaderElection.Outcome>() {
           @Override
           public void succeed(LeaderElection.Outcome outcome) {
-            electionAnswers.await(outcome.response(), outcome.moving(), request.timeoutMs(), reply);
+            electionAnswers.await(outcome, request.timeoutMs(), reply);
           }
 
           @Override
@@ -265,6 +267,13 @@ public final class Controller {
   /** Reserves producer ids that no other broker hands out. */
   public void allocateProducerIds(int brokerId, long brokerEpoch, Reply<ProducerIdsBlock> reply) {
     loop.decide(now -> ProducerIdBlocks.decide(now, brokerId, brokerEpoch), reply);
+  }
+
+  private void retryElection(PartitionKey key) {
+    if (loop.isActive()) {
+      context.handovers().ready().add(key);
+      lifecycle.electReady();
+    }
   }
 
   private <T> void decideConfigs(Function<MetadataImage, Decision<T>> decider, Reply<T> reply) {
@@ -303,6 +312,7 @@ public final class Controller {
       names.onMetadataUpdate(delta);
       placement.onMetadataUpdate(delta);
       context.index().onMetadataUpdate(delta);
+      context.lateReports().retain(context.index().leaderless());
       if (loop.isActive()) {
         context
             .handovers()

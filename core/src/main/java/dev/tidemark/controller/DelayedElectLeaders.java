@@ -6,12 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.message.ElectLeadersResponseData.PartitionResult;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.TopicDelta;
+import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,17 +28,14 @@ final class DelayedElectLeaders {
     this.timers = timers;
   }
 
-  /** Answers once none of {@code moving} is without a leader. */
+  /** Answers once none of the moving partitions is without a leader. */
   void await(
-      ElectLeadersResponseData response,
-      Map<PartitionKey, PartitionResult> moving,
-      long timeoutMs,
-      Reply<ElectLeadersResponseData> reply) {
-    if (moving.isEmpty()) {
-      reply.succeed(response);
+      LeaderElection.Outcome outcome, long timeoutMs, Reply<ElectLeadersResponseData> reply) {
+    if (outcome.moving().isEmpty()) {
+      reply.succeed(outcome.response());
       return;
     }
-    Waiting one = new Waiting(response, new TreeMap<>(moving), reply);
+    Waiting one = new Waiting(outcome, reply);
     waiting.add(one);
     one.timer = timers.schedule(Math.max(0, timeoutMs), () -> timeOut(one));
   }
@@ -55,7 +54,7 @@ final class DelayedElectLeaders {
             .forEach(
                 (index, state) -> {
                   if (state.hasLeader()) {
-                    one.moving.remove(new PartitionKey(topic.id(), index));
+                    one.onElected(new PartitionKey(topic.id(), index), state);
                   }
                 });
       }
@@ -93,17 +92,27 @@ final class DelayedElectLeaders {
   /** One request. */
   private static final class Waiting {
     final ElectLeadersResponseData response;
+    final ElectionType type;
     final Map<PartitionKey, PartitionResult> moving;
     final Reply<ElectLeadersResponseData> reply;
     Timers.@Nullable Timer timer;
 
-    Waiting(
-        ElectLeadersResponseData response,
-        Map<PartitionKey, PartitionResult> moving,
-        Reply<ElectLeadersResponseData> reply) {
-      this.response = response;
-      this.moving = moving;
+    Waiting(LeaderElection.Outcome outcome, Reply<ElectLeadersResponseData> reply) {
+      this.response = outcome.response();
+      this.type = outcome.type();
+      this.moving = new TreeMap<>(outcome.moving());
       this.reply = reply;
+    }
+
+    void onElected(PartitionKey key, PartitionRegistration state) {
+      PartitionResult result = moving.remove(key);
+      if (result != null && type == ElectionType.PREFERRED && !state.hasPreferredLeader()) {
+        result
+            .setErrorCode(Errors.PREFERRED_LEADER_NOT_AVAILABLE.code())
+            .setErrorMessage(
+                "Broker %d was elected, because broker %d, the preferred leader, was behind or did not respond. Elect again once it has caught up"
+                    .formatted(state.leader, state.replicas[0]));
+      }
     }
   }
 }

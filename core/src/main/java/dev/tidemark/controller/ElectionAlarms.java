@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.metadata.LeaderRecoveryState;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 import org.slf4j.Logger;
@@ -51,10 +52,13 @@ public final class ElectionAlarms {
 
   /** Whether this change elects a leader that may lack committed records. */
   public static boolean isUnclean(PartitionRegistration before, PartitionRegistration after) {
-    return after.hasLeader()
-        && after.replicas.length > 1
-        && !Replicas.contains(before.isr, after.leader)
-        && !Replicas.contains(before.elr, after.leader);
+    boolean wasEligible =
+        Replicas.contains(before.isr, after.leader) || Replicas.contains(before.elr, after.leader);
+    // Under quorum commit, the election of an eligible replica can be unclean too.
+    boolean startsRecovery =
+        before.leaderRecoveryState == LeaderRecoveryState.RECOVERED
+            && after.leaderRecoveryState == LeaderRecoveryState.RECOVERING;
+    return after.hasLeader() && after.replicas.length > 1 && (!wasEligible || startsRecovery);
   }
 
   private void logOfflinePartitions() {
@@ -86,7 +90,13 @@ public final class ElectionAlarms {
         Stream.concat(partition.isr().stream(), partition.elr().stream()).toList();
     List<Integer> awaited = eligible.isEmpty() ? logs.safeLeaders() : eligible;
     String cause;
-    if (!awaited.isEmpty()) {
+    if (partition.commitSlack() > 0) {
+      cause =
+          eligible.size() > partition.commitSlack()
+              ? "quorum commit needs the logs of %d of the brokers %s, and the best of them running"
+                  .formatted(partition.commitSlack() + 1, eligible)
+              : "too few replicas are eligible for quorum commit, so it needs the logs of all";
+    } else if (!awaited.isEmpty()) {
       cause = "it waits for one of the brokers %s, which may lead it".formatted(awaited);
     } else if (!logs.missing().isEmpty()) {
       cause =

@@ -7,7 +7,8 @@ record ElectionContext(
     BrokerLiveness liveness,
     LeadershipHandovers handovers,
     MinIsrChanges floors,
-    ReplicaReports reports) {
+    ReplicaReports reports,
+    LateReports lateReports) {
 
   MetadataDraft draft(org.apache.kafka.image.MetadataImage image) {
     return new MetadataDraft(image, this);

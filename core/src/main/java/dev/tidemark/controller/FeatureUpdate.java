@@ -1,6 +1,7 @@
 package dev.tidemark.controller;
 
 import dev.tidemark.metadata.ClusterFeatures;
+import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.MetadataBootstrap;
 import dev.tidemark.metadata.Refusal;
 import dev.tidemark.metadata.TidemarkTopicKeys;
@@ -21,6 +22,7 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.VersionRange;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
+import org.apache.kafka.server.common.EligibleLeaderReplicasVersion;
 import org.apache.kafka.server.common.Feature;
 import org.apache.kafka.server.common.MetadataVersion;
 
@@ -158,12 +160,18 @@ final class FeatureUpdate {
     for (String topic : new TreeSet<>(image.topics().topicsByName().keySet())) {
       ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
       for (String key : new TreeSet<>(image.configs().configMapForResource(resource).keySet())) {
-        if (update.feature().equals(MetadataBootstrap.TIDEMARK_FEATURE)
-            && TidemarkTopicKeys.hasPrefix(key)) {
+        if (needs(key, update.feature())) {
           throw refused(update, "topic %s sets %s; unset it first".formatted(topic, key));
         }
       }
     }
+  }
+
+  private static boolean needs(String topicKey, String feature) {
+    return feature.equals(MetadataBootstrap.TIDEMARK_FEATURE)
+        ? TidemarkTopicKeys.hasPrefix(topicKey)
+        : feature.equals(EligibleLeaderReplicasVersion.FEATURE_NAME)
+            && topicKey.equals(CommitConfig.SLACK);
   }
 
   /** What one feature asks of others; ours and those of the log itself ask nothing. */

@@ -71,6 +71,11 @@ final class HeartbeatDecision {
     MetadataDraft draft = context.draft(image);
     boolean hasReports = context.reports().onHeartbeat(request);
     context.handovers().onAcknowledged(broker.id(), request.currentMetadataOffset());
+    List<ApiMessageAndVersion> switched =
+        hasReports ? CommitSwitch.finishDraining(image, context, broker.id()) : List.of();
+    if (!switched.isEmpty()) {
+      return Decision.first(switched, this::decide);
+    }
     if (!loseDirectories(draft, broker)) {
       return Decision.first(draft.records(), this::decide);
     }

@@ -152,7 +152,7 @@ final class IsrAlteration {
   private AlterPartitionResponseData.PartitionData renew(
       PartitionKey key, PartitionRegistration state) {
     PartitionChange change = draft.change(key);
-    if (state.isr.length > 1 || state.elr.length > 0) {
+    if (state.isr.length > 1 || state.elr.length > 0 || change.commitSlack() > 0) {
       change.stopUncleanly(leaderId);
     } else {
       change.renewEpoch();

@@ -37,7 +37,10 @@ final class LeaderElection {
    * @param moving partitions that wait for their old leader to stop, with their place in the
    *     response
    */
-  record Outcome(ElectLeadersResponseData response, Map<PartitionKey, PartitionResult> moving) {}
+  record Outcome(
+      ElectionType type,
+      ElectLeadersResponseData response,
+      Map<PartitionKey, PartitionResult> moving) {}
 
   /** One partition; {@code isWanted}: named by the request, so that every outcome is told. */
   private record Asked(ReplicaElectionResult result, int partition, boolean isWanted) {}
@@ -101,7 +104,7 @@ final class LeaderElection {
       }
       one.result.partitionResult().add(result);
     }
-    return draft.decision(new Outcome(response, moving));
+    return draft.decision(new Outcome(type, response, moving));
   }
 
   private void elect(MetadataDraft draft, String topicName, PartitionResult result) {
@@ -148,7 +151,7 @@ final class LeaderElection {
   }
 
   private static String whyNotPreferred(MetadataDraft draft, PartitionChange change) {
-    if (change.isr().isEmpty()) {
+    if (change.isr().isEmpty() || change.awaitsReports()) {
       return ElectionAlarms.whyOffline(change);
     }
     int preferred = change.replicas().get(0);

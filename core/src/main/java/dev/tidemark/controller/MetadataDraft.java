@@ -1,5 +1,6 @@
 package dev.tidemark.controller;
 
+import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.ReplicaReport;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,7 +40,8 @@ final class MetadataDraft {
   private final TreeMap<PartitionKey, PartitionChange> changes = new TreeMap<>();
   private final Map<Uuid, TopicPolicy> policies = new HashMap<>();
 
-  private record TopicPolicy(int minInsyncReplicas, boolean allowsUncleanElection) {}
+  private record TopicPolicy(
+      int minInsyncReplicas, boolean allowsUncleanElection, int commitSlack) {}
 
   MetadataDraft(MetadataImage image, ElectionContext context) {
     this.image = image;
@@ -168,7 +170,9 @@ final class MetadataDraft {
           String name = topic == null ? "" : topic.name();
           PartitionPolicy policy = context.policy();
           return new TopicPolicy(
-              policy.minInsyncReplicas(image, name), policy.allowsUncleanElection(image, name));
+              policy.minInsyncReplicas(image, name),
+              policy.allowsUncleanElection(image, name),
+              CommitConfig.of(image, name).slack());
         });
   }
 
@@ -225,6 +229,16 @@ final class MetadataDraft {
     @Override
     public int minInsyncReplicas() {
       return policy(key.topicId()).minInsyncReplicas();
+    }
+
+    @Override
+    public int commitSlack() {
+      return policy(key.topicId()).commitSlack();
+    }
+
+    @Override
+    public boolean awaitsLateReports() {
+      return context.lateReports().awaits(key);
     }
 
     @Override

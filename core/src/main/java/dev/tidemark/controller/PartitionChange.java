@@ -51,6 +51,12 @@ final class PartitionChange {
 
     boolean allowsUncleanElection();
 
+    /** {@code tidemark.commit.slack}; 0 under the ISR rule. */
+    int commitSlack();
+
+    /** Starts or continues the bounded wait for more reports; false once it has expired. */
+    boolean awaitsLateReports();
+
     /** What the broker has reported of its replica in the committed leader epoch, or null. */
     @Nullable ReplicaReport report(int brokerId);
   }
@@ -105,6 +111,30 @@ final class PartitionChange {
 
   boolean hasLeader() {
     return leader != NOBODY;
+  }
+
+  int commitSlack() {
+    return facts.commitSlack();
+  }
+
+  /** It uses quorum commit and has no leader, so only its replicas' reports can elect one. */
+  boolean awaitsReports() {
+    return commitSlack() > 0 && !hasLeader();
+  }
+
+  /**
+   * The ISR alone can take over from the quorum: it is complete, and large enough to need no ELR.
+   */
+  boolean isDrained() {
+    ReplicaReport report = hasLeader() ? facts.report(leader) : null;
+    return report != null
+        && report.status() == ReplicaReport.Status.DRAINED
+        && isr.size() >= floor();
+  }
+
+  /** Only this replica's leadership would keep the reassignment from completing. */
+  boolean blocksReassignment(int replica) {
+    return removing.contains(replica) && isr.containsAll(without(replicas, removing));
   }
 
   /** The record will begin a new leader epoch. */
@@ -227,7 +257,10 @@ final class PartitionChange {
   /** Gives the partition to its preferred replica; false if that cannot lead or leads already. */
   boolean electPreferred() {
     int preferred = replicas.get(0);
-    if (leader == preferred || !isr.contains(preferred) || !isActive(preferred)) {
+    if (leader == preferred
+        || !isr.contains(preferred)
+        || !isActive(preferred)
+        || awaitsReports()) {
       return false;
     }
     loseLeader();
@@ -241,7 +274,10 @@ final class PartitionChange {
    * Where an old leader may still serve, nobody is elected yet.
    */
   boolean electUncleanly() {
-    LeaderChoice choice = LeaderChoice.of(replicas, isr, elr, logs(), true, this::isActive);
+    LeaderChoice choice =
+        awaitsReports()
+            ? new QuorumElection(this, facts).chooseUncleanly()
+            : LeaderChoice.of(replicas, isr, elr, logs(), true, this::isActive);
     if (hasLeader() || choice.leader() == NOBODY || logs().isOffline(choice.leader())) {
       return false;
     }
@@ -263,7 +299,8 @@ final class PartitionChange {
       isr = newIsr.isEmpty() ? isr : newIsr; // the last one stays, or none could ever lead again
       return;
     }
-    if (newIsr.size() >= floor()) {
+    // Under quorum commit, a replica that leaves the ISR may have records that the ISR lacks.
+    if (newIsr.size() >= floor() && commitSlack() == 0) {
       elr = List.of();
     } else {
       Set<Integer> eligible = new LinkedHashSet<>(elr);
@@ -287,6 +324,11 @@ final class PartitionChange {
   private void elect() {
     if (isr.isEmpty() && both(lastKnown, elr).stream().anyMatch(facts::isRecovering)) {
       return; // it may have synced acks=1 records that no other replica has
+    }
+    if (awaitsReports()) {
+      // Logs are final only in an epoch without a leader, so that epoch must commit first.
+      take(base.hasLeader() ? LeaderChoice.NOBODY : new QuorumElection(this, facts).choose());
+      return;
     }
     LeaderChoice choice =
         LeaderChoice.of(replicas, isr, elr, logs(), facts.allowsUncleanElection(), this::isActive);
@@ -316,7 +358,9 @@ final class PartitionChange {
       recovery = LeaderRecoveryState.RECOVERING;
       unclean = true;
     } else if (!isr.contains(leader)) {
-      replaceIsr(List.of(leader), List.of());
+      List<Integer> joined = new ArrayList<>(commitSlack() > 0 ? isr : List.of());
+      joined.add(leader);
+      replaceIsr(joined, List.of());
     }
   }
 

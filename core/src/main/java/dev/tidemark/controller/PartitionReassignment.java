@@ -115,6 +115,7 @@ final class PartitionReassignment {
     List<Integer> replicas = new ArrayList<>(target);
     replicas.addAll(removing);
     PartitionChange change = draft.change(key);
+    checkQuorumFits(name, change, originals, target);
     checkCopiesRemain(name, change, replicas);
     for (int added : adding) {
       if (!change.replicas().contains(added)) {
@@ -124,14 +125,26 @@ final class PartitionReassignment {
     change.setReplicas(replicas, adding, removing);
   }
 
+  private static void checkQuorumFits(
+      String name, PartitionChange partition, List<Integer> originals, List<Integer> target) {
+    int needed = Math.min(partition.floor() + partition.commitSlack(), originals.size());
+    if (partition.commitSlack() > 0 && target.size() < needed) {
+      throw new Refusal(
+          Errors.INVALID_REPLICA_ASSIGNMENT,
+          "%s uses quorum commit and needs %d replicas, not %d: assign more, or switch the topic to the ISR rule first."
+              .formatted(name, needed, target.size()));
+    }
+  }
+
   /** A replica that was being added may hold committed records that too few others have. */
   private static void checkCopiesRemain(
       String name, PartitionChange partition, List<Integer> remaining) {
     List<Integer> complete = new ArrayList<>(partition.isr());
     complete.addAll(partition.elr());
+    int slack = partition.commitSlack(); // so many of them may lack a committed record
     List<Integer> dropped =
-        without(complete.isEmpty() ? partition.replicas() : complete, remaining);
-    if (!dropped.isEmpty() && complete.size() - dropped.size() < partition.floor()) {
+        without(complete.size() <= slack ? partition.replicas() : complete, remaining);
+    if (!dropped.isEmpty() && complete.size() - dropped.size() - slack < partition.floor()) {
       throw new Refusal(
           Errors.INVALID_REPLICA_ASSIGNMENT,
           "Removing the replicas %s would leave %s with fewer complete copies than its min ISR of %d: wait until more of %s are in sync."

@@ -2,7 +2,9 @@ package dev.tidemark.controller;
 
 import dev.tidemark.metadata.ReplicaReport;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
@@ -38,5 +40,18 @@ final class ReplicaReports {
     }
     // It may have been repaired since, so it does not count as lost; but it is a poor choice.
     return report.isOnline() ? null : report.asUnavailable();
+  }
+
+  /** The topics of which the broker has reported a drained partition, in a stable order. */
+  List<Uuid> drainedTopics(int brokerId) {
+    Reported reported = byBroker.get(brokerId);
+    return reported == null
+        ? List.of()
+        : reported.replicas.values().stream()
+            .filter(report -> report.status() == ReplicaReport.Status.DRAINED)
+            .map(ReplicaReport::topicId)
+            .distinct()
+            .sorted()
+            .toList();
   }
 }

@@ -144,6 +144,8 @@ final class TopicCreation {
     Map<String, String> own = ownConfigs(image, topic);
     List<List<Integer>> replicas =
         topic.assignments().isEmpty() ? automatic(image, topic) : manual(image, topic);
+    new CommitConfigRules(image, new PartitionPolicy(configs))
+        .onCreate(topic.name(), replicas.get(0).size(), own);
     Uuid topicId = freeId(image);
     List<ApiMessageAndVersion> records = new ArrayList<>();
     records.add(

@@ -4,6 +4,7 @@ import dev.tidemark.env.Directory;
 import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.protocol.EpochMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -157,7 +158,7 @@ final class Segment {
       bytesSinceIndexEntry = 0;
     }
     if (size == 0) {
-      firstTimestampMs = batch.maxTimestampMs();
+      firstTimestampMs = EpochMarker.is(batch) ? UNKNOWN : batch.maxTimestampMs();
     }
     indexesDirty = true;
     int bytes = (int) batch.sizeInBytes();
@@ -205,7 +206,12 @@ final class Segment {
   private long firstTimestampMs() throws IOException {
     if (firstTimestampMs == UNKNOWN) {
       BatchScanner scanner = new BatchScanner(file(), 0, size, BatchHeader.SIZE);
-      firstTimestampMs = scanner.next() ? scanner.header().maxTimestampMs() : -1;
+      do {
+        if (!scanner.next()) {
+          return -1;
+        }
+      } while (EpochMarker.is(scanner.header()));
+      firstTimestampMs = scanner.header().maxTimestampMs();
     }
     return firstTimestampMs;
   }

@@ -5,6 +5,7 @@ import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.FileSlice;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.protocol.EpochMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,7 @@ public final class TailCopy {
   private long bytes;
   private long keptBytes;
   private boolean full;
+  private boolean hasData;
 
   /**
    * A copy that has not begun, of what {@link PartitionLog#truncateTo} would remove.
@@ -123,34 +125,32 @@ public final class TailCopy {
     }
     lastOffset = header.lastOffset();
     lastEpoch = header.leaderEpoch();
-    records += header.recordCount();
-    recordsBelow +=
-        Math.min(header.recordCount(), Math.max(0, highWatermark - header.baseOffset()));
     bytes += size;
+    if (!EpochMarker.is(header)) {
+      hasData = true;
+      records += header.recordCount();
+      recordsBelow +=
+          Math.min(header.recordCount(), Math.max(0, highWatermark - header.baseOffset()));
+    }
   }
 
   /**
    * Makes what was taken in durable. Blocks.
    *
-   * @return null when there is no batch to remove; there is no file then
+   * @return null when there is nothing to remove but epoch markers; there is no file then
    */
   public @Nullable RemovedTail finish() throws IOException {
+    if (!hasData) {
+      abandon();
+      return null;
+    }
     if (keptBytes > 0) {
       folder.syncFile(unfinishedName());
       folder.rename(unfinishedName(), name);
       folder.sync();
     }
-    return firstOffset < 0
-        ? null
-        : new RemovedTail(
-            firstOffset,
-            lastOffset,
-            firstEpoch,
-            lastEpoch,
-            records,
-            recordsBelow,
-            bytes,
-            keptBytes);
+    return new RemovedTail(
+        firstOffset, lastOffset, firstEpoch, lastEpoch, records, recordsBelow, bytes, keptBytes);
   }
 
   /** Whether an earlier copy has kept all records that were taken in here. */

@@ -1,6 +1,7 @@
 package dev.tidemark.membership;
 
 import dev.tidemark.env.Timers;
+import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.replica.HostedReplica;
@@ -39,6 +40,7 @@ public final class PlannedHandovers implements MetadataListener {
   private final Timers timers;
   private final long timeoutMs;
   private final Runnable sendHeartbeat;
+  private final HandoverFollowers quorumFollowers;
 
   /** Oldest first. */
   private final Map<PartitionLeader, Handover> draining = new LinkedHashMap<>();
@@ -55,6 +57,8 @@ public final class PlannedHandovers implements MetadataListener {
     this.timers = timers;
     this.timeoutMs = sessionTimeoutMs / TIMEOUTS_PER_SESSION;
     this.sendHeartbeat = sendHeartbeat;
+    this.quorumFollowers =
+        new HandoverFollowers(timers, timeoutMs, this::isUnfenced, sendHeartbeat);
   }
 
   @Override
@@ -83,7 +87,12 @@ public final class PlannedHandovers implements MetadataListener {
       return false;
     }
     if (role instanceof PartitionFollower follower) {
-      return Replicas.contains(state.isr, nodeId) && isUnfenced(follower.leaderId());
+      boolean keepsFetching =
+          Replicas.contains(state.isr, nodeId) && isUnfenced(follower.leaderId());
+      if (keepsFetching && CommitConfig.of(view.image(), replica.log().id().topic()).isQuorum()) {
+        quorumFollowers.add(follower, applyRole);
+      }
+      return keepsFetching;
     }
     List<Integer> successors = Arrays.stream(state.isr).filter(id -> id != nodeId).boxed().toList();
     if (successors.isEmpty() || !isUnfenced(nodeId)) {

@@ -30,7 +30,12 @@ public record ReplicaReport(
     /** The log is damaged or gone. */
     LOST,
     /** The log cannot be read now, but may be intact. */
-    UNAVAILABLE
+    UNAVAILABLE,
+    /**
+     * The replica leads a topic that is leaving quorum commit, and its whole ISR has all committed
+     * records. The offsets are not final.
+     */
+    DRAINED
   }
 
   public ReplicaReport {
@@ -43,7 +48,7 @@ public record ReplicaReport(
   }
 
   public boolean isOnline() {
-    return status == Status.ONLINE;
+    return status == Status.ONLINE || status == Status.DRAINED;
   }
 
   /** The leader epoch of the last batch; -1 without one. */

@@ -26,7 +26,16 @@ public final class TidemarkTopicKeys {
               "lease",
               ConfigDef.ValidString.in("lease", "round"),
               ConfigDef.Importance.LOW,
-              "How a leader knows that it still leads when it serves a fresh read: by its lease, or by a round trip to the controller.");
+              "How a leader knows that it still leads when it serves a fresh read: by its lease, or by a round trip to the controller.")
+          .define(
+              CommitConfig.SLACK,
+              ConfigDef.Type.INT,
+              0,
+              ConfigDef.Range.between(0, Short.MAX_VALUE),
+              ConfigDef.Importance.MEDIUM,
+              "How many followers a commit does not wait for. 0 waits for all in-sync replicas. Above 0, min.insync.replicas must be at least 2 and at most the replication factor minus this value.")
+          .defineInternal(
+              CommitConfig.DRAINING, ConfigDef.Type.BOOLEAN, false, ConfigDef.Importance.LOW);
 
   private TidemarkTopicKeys() {}
 

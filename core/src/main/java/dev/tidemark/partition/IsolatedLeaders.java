@@ -3,6 +3,7 @@ package dev.tidemark.partition;
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.LogId;
 import dev.tidemark.membership.LedPartitionCalls;
+import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.TopicConfigs;
 import dev.tidemark.replica.PartitionLeader;
@@ -97,7 +98,8 @@ public final class IsolatedLeaders {
             .boxed()
             .toList();
     if (cutOff.size() >= configs.of(view.image(), id.topic()).minInsyncReplicas()
-        && Arrays.stream(state.elr).anyMatch(cutOff::contains)) {
+        && Arrays.stream(state.elr).filter(cutOff::contains).count()
+            > CommitConfig.of(view.image(), id.topic()).slack()) {
       long sinceMs = isolatedSinceMs.getOrDefault(id, nowMs);
       isolated.put(id, sinceMs);
       // The second half of the timeout gives a follower that has just started time to connect.

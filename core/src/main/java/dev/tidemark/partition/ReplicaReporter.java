@@ -3,8 +3,10 @@ package dev.tidemark.partition;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.log.LogId;
+import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.ReplicaReport;
+import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import java.util.Comparator;
 import java.util.List;
@@ -22,15 +24,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gathers the {@link ReplicaReport}s for this broker's heartbeats, by which the controller elects
- * when no replica is in sync or eligible. Owned by the data shard.
+ * when no replica is in sync or eligible, or under quorum commit. Owned by the data shard.
  */
 public final class ReplicaReporter implements MetadataListener {
   private final HostedLogs logs;
   private final Partitions partitions;
   private final Runnable heartbeat;
 
-  /** Replicas of partitions that had an empty ISR when they were last looked at. */
-  private final Set<LogId> leaderless =
+  /** Replicas whose report the controller needed when they were last looked at. */
+  private final Set<LogId> awaited =
       new TreeSet<>(Comparator.comparing(LogId::topicId).thenComparingInt(LogId::partition));
 
   /** To be created once the logs are open. {@code heartbeat} sends one in a later event. */
@@ -61,24 +63,28 @@ public final class ReplicaReporter implements MetadataListener {
   private boolean track(String topic, Uuid topicId, Map<Integer, PartitionRegistration> states) {
     boolean any = false;
     for (Map.Entry<Integer, PartitionRegistration> entry : states.entrySet()) {
-      if (needsReport(entry.getValue())) {
-        leaderless.add(new LogId(topic, entry.getKey(), topicId));
+      LogId id = new LogId(topic, entry.getKey(), topicId);
+      if (needsReport(id, entry.getValue())) {
+        awaited.add(id);
         any = true;
       }
     }
     return any;
   }
 
-  private boolean needsReport(@Nullable PartitionRegistration state) {
-    return state != null
-        && state.isr.length == 0
-        && state.replicas.length > 1
-        && logs.roles().isAssigned(state);
+  private boolean needsReport(LogId id, @Nullable PartitionRegistration state) {
+    if (state == null || state.replicas.length == 1 || !logs.roles().isAssigned(state)) {
+      return false;
+    }
+    CommitConfig commit = logs.roles().commitConfig(id);
+    return state.hasLeader()
+        ? commit.draining() && logs.roles().isLed(id)
+        : commit.isQuorum() || state.isr.length == 0;
   }
 
   public List<ReplicaReport> reports() {
-    leaderless.removeIf(id -> !needsReport(logs.roles().state(id)));
-    return Stream.concat(leaderless.stream(), partitions.offline().stream())
+    awaited.removeIf(id -> !needsReport(id, logs.roles().state(id)));
+    return Stream.concat(awaited.stream(), partitions.offline().stream())
         .distinct()
         .filter(logs.roles()::isReplicated)
         .map(this::report)
@@ -99,12 +105,15 @@ public final class ReplicaReporter implements MetadataListener {
       return new ReplicaReport(
           id.topicId(), id.partition(), leaderEpoch, status, 0, 0, highWatermark, List.of());
     }
+    boolean isDrained = replica instanceof PartitionLeader leader && leader.isReadyForIsrRule();
     long endOffset = replica.log().logEndOffset();
     return new ReplicaReport(
         id.topicId(),
         id.partition(),
-        leaderEpoch,
-        ReplicaReport.Status.ONLINE,
+        // During a planned handover the role is an epoch behind the metadata, and its log still
+        // grows.
+        replica.leaderEpoch(),
+        isDrained ? ReplicaReport.Status.DRAINED : ReplicaReport.Status.ONLINE,
         replica.log().logStartOffset(),
         endOffset,
         replica.highWatermark(),

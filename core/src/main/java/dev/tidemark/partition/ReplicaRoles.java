@@ -3,6 +3,7 @@ package dev.tidemark.partition;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.membership.PlannedHandovers;
+import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.TopicConfigs;
 import dev.tidemark.replica.CommittedPartition;
@@ -98,10 +99,15 @@ public final class ReplicaRoles {
     LogId id = replica.log().id();
     PartitionRegistration state = state(id);
     int floor = topicConfigs.of(view.image(), id.topic()).minInsyncReplicas();
-    PartitionReplica unused = replica.apply(state == null ? GONE : committed(state), floor);
+    PartitionReplica unused =
+        replica.apply(state == null ? GONE : committed(state, commitConfig(id)), floor);
   }
 
-  private CommittedPartition committed(PartitionRegistration state) {
+  CommitConfig commitConfig(LogId id) {
+    return CommitConfig.of(view.image(), id.topic());
+  }
+
+  private CommittedPartition committed(PartitionRegistration state, CommitConfig commit) {
     List<Integer> replicas = list(state.replicas);
     List<Integer> isr =
         Arrays.equals(state.isr, state.replicas) ? replicas : list(state.isr); // as nearly always
@@ -111,7 +117,15 @@ public final class ReplicaRoles {
             replicas.size() - state.addingReplicas.length,
             state.elr.length > 0 ? isr.size() + 1 : 1);
     return new CommittedPartition(
-        state.leader, state.leaderEpoch, state.partitionEpoch, replicas, isr, minIsrCap);
+        state.leader,
+        state.leaderEpoch,
+        state.partitionEpoch,
+        replicas,
+        isr,
+        minIsrCap,
+        commit.isQuorum()
+            ? new CommittedPartition.Quorum(commit.slack(), commit.draining(), list(state.elr))
+            : null);
   }
 
   /** One list for the many partitions that have no other replica. */

@@ -36,10 +36,13 @@ public final class StoredRecords {
   /** A header of a record. */
   public record StoredHeader(String key, @Nullable ByteBuffer value) {}
 
-  /** All records of whole batches; a part of one at the end is left out. */
+  /** All records of whole batches, except epoch markers; a part of one at the end is left out. */
   public static List<Stored> of(ByteBuffer batches) {
     List<Stored> all = new ArrayList<>();
     for (MutableRecordBatch batch : MemoryRecords.readableRecords(batches).batches()) {
+      if (batch.isControlBatch() && !batch.hasProducerId()) {
+        continue;
+      }
       try (CloseableIterator<Record> records = batch.streamingIterator(Codecs.buffers())) {
         while (records.hasNext()) {
           all.add(stored(batch, records.next()));

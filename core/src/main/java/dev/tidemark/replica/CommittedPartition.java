@@ -1,6 +1,7 @@
 package dev.tidemark.replica;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the committed metadata says of a partition.
@@ -12,6 +13,7 @@ import java.util.List;
  * @param replicas the assigned brokers
  * @param isr the in-sync ones of them, the leader included
  * @param minIsrCap the upper bound of the effective min ISR
+ * @param quorum null under the ISR rule
  */
 public record CommittedPartition(
     int leaderId,
@@ -19,7 +21,27 @@ public record CommittedPartition(
     int partitionEpoch,
     List<Integer> replicas,
     List<Integer> isr,
-    int minIsrCap) {
+    int minIsrCap,
+    @Nullable Quorum quorum) {
+
+  /**
+   * The state of quorum commit. Only the ELR changes within a leader epoch.
+   *
+   * @param slack how many members of ISR and ELR may lack a committed record
+   * @param draining whether the ISR rule must hold as well
+   */
+  public record Quorum(int slack, boolean draining, List<Integer> elr) {}
+
+  /** A partition under the ISR rule. */
+  public CommittedPartition(
+      int leaderId,
+      int leaderEpoch,
+      int partitionEpoch,
+      List<Integer> replicas,
+      List<Integer> isr,
+      int minIsrCap) {
+    this(leaderId, leaderEpoch, partitionEpoch, replicas, isr, minIsrCap, null);
+  }
 
   /** A partition to which no replica is being added. */
   public CommittedPartition(

@@ -60,6 +60,9 @@ final class InSyncSet {
   private ReplicaProgress[] followers = NO_FOLLOWERS;
   private @Nullable List<Integer> proposed;
 
+  /** Null under the ISR rule. */
+  private @Nullable CommitQuorum quorum;
+
   /** Which proposal an answer or a timer is about: each new one and each end counts. */
   private long proposalNumber;
 
@@ -74,7 +77,9 @@ final class InSyncSet {
 
   /** A new leader epoch begins: of the followers nothing is known. */
   void transitionToEpoch(CommittedPartition state, long nowMs) {
+    stop();
     leaderEpoch = state.leaderEpoch();
+    quorum = state.quorum() == null ? null : new CommitQuorum(state.quorum(), context, owner);
     followers = NO_FOLLOWERS;
     refusedUntilMs = Long.MIN_VALUE;
     transitionToCommitted(state, nowMs);
@@ -84,6 +89,10 @@ final class InSyncSet {
   boolean onMetadata(CommittedPartition state, long nowMs) {
     if (state.partitionEpoch() > metadataPartitionEpoch) {
       takeMinIsrCap(state);
+      if (quorum != null && state.partitionEpoch() == partitionEpoch) {
+        takeElr(state);
+        return true;
+      }
     }
     if (state.partitionEpoch() <= partitionEpoch) {
       return false;
@@ -102,8 +111,11 @@ final class InSyncSet {
     minIsrCap = state.minIsrCap();
   }
 
-  /** The role has ended: answers that are still to come mean nothing. */
+  /** The role or its epoch has ended: answers that are still to come mean nothing. */
   void stop() {
+    if (quorum != null) {
+      quorum.stop();
+    }
     proposed = null;
     proposalNumber++;
   }
@@ -116,6 +128,13 @@ final class InSyncSet {
     proposed = null;
     proposalNumber++;
     followers = followersOf(nowMs);
+    takeElr(state);
+  }
+
+  private void takeElr(CommittedPartition state) {
+    if (quorum != null && state.quorum() != null) {
+      quorum.onElr(state.quorum().elr());
+    }
     markMaximal();
   }
 
@@ -143,6 +162,9 @@ final class InSyncSet {
       int broker = follower.brokerId();
       follower.setInMaximalIsr(
           committed.contains(broker) || (proposed != null && proposed.contains(broker)));
+    }
+    if (quorum != null) {
+      quorum.onIsr(committed, followers);
     }
   }
 
@@ -181,12 +203,36 @@ final class InSyncSet {
 
   /** True when fewer are in sync than min.insync.replicas asks for, of those there are at all. */
   boolean isBelowMinimum(int minInSyncReplicas) {
-    return committed.size() < Math.min(minInSyncReplicas, minIsrCap);
+    return committed.size() < requiredSize(minInSyncReplicas);
   }
 
   /** True when exactly as many are in sync as min.insync.replicas asks for. */
   boolean isAtMinimum(int minInSyncReplicas) {
-    return committed.size() == Math.min(minInSyncReplicas, minIsrCap);
+    return committed.size() == requiredSize(minInSyncReplicas);
+  }
+
+  int requiredSize(int minInSyncReplicas) {
+    int minIsr = Math.min(minInSyncReplicas, minIsrCap);
+    return quorum == null ? minIsr : Math.max(minIsr, quorum.minIsr());
+  }
+
+  /** How far the topic's rule lets the high watermark move; may be below it. */
+  long committableEnd(long ownEndOffset, long leaderEndOffset, long epochStartOffset, int minIsr) {
+    long end = ownEndOffset;
+    if (!isAlone() && (quorum == null || quorum.isDraining())) {
+      end = smallestEnd(end, leaderEndOffset, context.clock().monotonicMs());
+    }
+    if (quorum == null) {
+      return end;
+    }
+    end = quorum.endOffset(end, Math.min(minIsr, minIsrCap));
+    // Until the epoch marker commits, a log without the older records can still win an election.
+    return end > epochStartOffset ? end : ReplicaProgress.UNKNOWN;
+  }
+
+  /** Whether the topic is leaving quorum commit and the maximal ISR holds {@code endOffset}. */
+  boolean isDrainedTo(long endOffset) {
+    return quorum != null && quorum.isDraining() && quorum.isIsrAt(endOffset);
   }
 
   /**
@@ -217,6 +263,7 @@ final class InSyncSet {
       if (follower.logStartOffset() < smallest
           && (underMinIsr
               || follower.isInMaximalIsr()
+              || (quorum != null && quorum.isCounted(follower))
               || context.brokers().isAlive(follower.brokerId()))) {
         smallest = follower.logStartOffset();
       }
@@ -275,9 +322,11 @@ final class InSyncSet {
         && !follower.isInMaximalIsr()
         && nowMs >= refusedUntilMs
         && follower.logStartOffset() >= requiredLogStart
-        && follower.endOffset() >= Math.max(highWatermark, epochStartOffset)
+        && follower.endOffset() >= epochStartOffset
         && leaderEndOffset - follower.endOffset() <= context.lag().offsetsMax()
-        && isEligible(follower)) {
+        && isEligible(follower)
+        && (follower.endOffset() >= highWatermark
+            || (quorum != null && quorum.admitsOrAwaits(follower, highWatermark, nowMs)))) {
       List<Integer> wanted = new ArrayList<>(committed);
       wanted.add(follower.brokerId());
       Probe.ISR_GROWS.reached();
@@ -316,6 +365,9 @@ final class InSyncSet {
 
   /** Proposes to take out those that have not kept up for the lag time. */
   void maybeRemoveLaggards(long leaderEndOffset, long nowMs) {
+    if (quorum != null) {
+      quorum.onLagCheck();
+    }
     if (proposed != null) {
       return;
     }

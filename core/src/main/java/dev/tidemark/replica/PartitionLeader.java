@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * followers are, knows by that how far the log is committed, and tells those who wait for that.
  *
  * <p>The high watermark is the smallest end over the leader and those it waits for ({@link
- * InSyncSet#smallestEnd}); within a leader epoch it never goes back. It does not move while fewer
- * replicas are in the committed ISR than {@code min.insync.replicas} asks for: what is below it is
- * then on at least so many.
+ * InSyncSet#smallestEnd}), or what a {@link CommitQuorum} holds; within a leader epoch it never
+ * goes back. It does not move while fewer replicas are in the committed ISR than {@code
+ * min.insync.replicas} asks for: what is below it is then on at least so many.
  */
 public final class PartitionLeader extends PartitionReplica {
   private static final List<Integer> NO_ISR = List.of();
@@ -30,7 +30,7 @@ public final class PartitionLeader extends PartitionReplica {
   private final Acknowledgements waitingForSync = new Acknowledgements();
   private final InSyncSet inSync;
   private final FollowerReads reads;
-  private final DurableLogStart durableStart = new DurableLogStart();
+  private final LeaderLogStart logStart;
   private final LeaderObservers observers = new LeaderObservers();
 
   private @Nullable ElectionLoss loss;
@@ -60,9 +60,10 @@ public final class PartitionLeader extends PartitionReplica {
     this.minInSyncReplicas = minInSyncReplicas;
     this.inSync = new InSyncSet(log.id(), context, this::onInSyncSetChanged);
     this.reads = new FollowerReads(this, inSync);
+    this.logStart = new LeaderLogStart(log, inSync, context);
     beginEpoch(committed);
     if (before != null && before.leaderEpoch() < committed.leaderEpoch()) {
-      loss = new ElectionLoss(before, committed.leaderEpoch(), log.logEndOffset(), context.clock());
+      loss = new ElectionLoss(before, committed.leaderEpoch(), epochStartOffset, context.clock());
     }
     if (syncsBeforeAcknowledging() && log.syncedEndOffset() < log.logEndOffset()) {
       startFlush();
@@ -77,16 +78,9 @@ public final class PartitionLeader extends PartitionReplica {
     epochStartMs = context().clock().monotonicMs();
     meters = new LeaderMeters(this, epochStartMs);
     inSync.transitionToEpoch(committed, epochStartMs);
-    requireLogStartOfFollowers();
-  }
-
-  /** Followers must report the current log start offset, and should do so soon. */
-  private void requireLogStartOfFollowers() {
-    inSync.requireLogStart(log().logStartOffset());
-    for (int replica : inSync.committed()) {
-      if (replica != context().brokerId()) {
-        context().contacts().expectUpdate(replica, log().id(), context().clock().monotonicMs());
-      }
+    logStart.requireOfFollowers();
+    if (committed.quorum() != null) {
+      LeaderAppends.appendEpochMarker(this);
     }
   }
 
@@ -216,27 +210,9 @@ public final class PartitionLeader extends PartitionReplica {
     return inSync.committed().size() < inSync.replicas().size();
   }
 
-  private void requireNotDraining() throws RefusedAppend {
-    if (drain != null) {
-      throw new RefusedAppend(
-          Errors.NOT_LEADER_OR_FOLLOWER,
-          "The leadership of " + log().id() + " is moving to another broker.");
-    }
-  }
-
-  private void requireMinimum() throws RefusedAppend {
-    if (isBelowMinimum()) {
-      Probe.TOO_FEW_IN_SYNC.reached();
-      throw new RefusedAppend(
-          Errors.NOT_ENOUGH_REPLICAS,
-          "The in-sync replicas of "
-              + log().id()
-              + " are "
-              + inSync.committed()
-              + ", fewer than min.insync.replicas = "
-              + minInSyncReplicas
-              + ".");
-    }
+  /** Whether the topic is leaving quorum commit, and the whole ISR has all committed records. */
+  public boolean isReadyForIsrRule() {
+    return inSync.isDrainedTo(Math.max(highWatermark(), epochStartOffset));
   }
 
   /**
@@ -249,9 +225,9 @@ public final class PartitionLeader extends PartitionReplica {
   public AppendResult append(ByteBuffer records, AppendOrigin origin)
       throws RefusedAppend, IOException {
     if (origin == AppendOrigin.COORDINATOR) {
-      requireMinimum();
+      LeaderAppends.requireMinIsr(log().id(), inSync, minInSyncReplicas);
     }
-    requireNotDraining();
+    LeaderAppends.requireNotDraining(this);
     long endBefore = log().logEndOffset();
     return appended(endBefore, log().append(records, leaderEpoch(), origin), records.remaining());
   }
@@ -260,7 +236,7 @@ public final class PartitionLeader extends PartitionReplica {
    * Appends a client's batch that was checked, as {@link #append(ByteBuffer, AppendOrigin)} does.
    */
   public AppendResult append(ClientBatch checked) throws RefusedAppend, IOException {
-    requireNotDraining();
+    LeaderAppends.requireNotDraining(this);
     long endBefore = log().logEndOffset();
     return appended(endBefore, log().append(checked, leaderEpoch()), checked.sizeInBytes());
   }
@@ -271,7 +247,7 @@ public final class PartitionLeader extends PartitionReplica {
    * @throws RefusedAppend also with {@link Errors#NOT_ENOUGH_REPLICAS}; nothing was written
    */
   public AppendResult appendForAll(ClientBatch checked) throws RefusedAppend, IOException {
-    requireMinimum();
+    LeaderAppends.requireMinIsr(log().id(), inSync, minInSyncReplicas);
     return append(checked);
   }
 
@@ -295,11 +271,7 @@ public final class PartitionLeader extends PartitionReplica {
   public void deleteRecordsBelow(long newStartOffset) throws OffsetOutOfRange, IOException {
 
     log().advanceLogStartOffset(newStartOffset, highWatermark());
-    durableStart.persist(log(), context().checkpoints(), () -> observers.onLowWatermark(this));
-    if (log().logStartOffset() > inSync.requiredLogStart()) {
-      requireLogStartOfFollowers();
-      observers.onLowWatermark(this);
-    }
+    logStart.onDeleted(() -> observers.onLowWatermark(this));
   }
 
   /**
@@ -307,7 +279,7 @@ public final class PartitionLeader extends PartitionReplica {
    * of them has not reported its log start offset.
    */
   public long lowWatermark() {
-    return inSync.smallestStart(durableStart.offset(), isBelowMinimum());
+    return logStart.lowWatermark(isBelowMinimum());
   }
 
   /** The end of what is committed and held here; exclusive. */
@@ -380,7 +352,7 @@ public final class PartitionLeader extends PartitionReplica {
   private void advanceHighWatermark() {
     long held = heldEndOffset();
     waitingForSync.reached(held);
-    long end = isBelowMinimum() ? highWatermark() : smallestEnd(held);
+    long end = isBelowMinimum() ? highWatermark() : committableEnd(held);
     boolean moves = end > highWatermark();
     if (moves) {
       setHighWatermark(end);
@@ -393,10 +365,8 @@ public final class PartitionLeader extends PartitionReplica {
     }
   }
 
-  private long smallestEnd(long held) {
-    return inSync.isAlone()
-        ? held
-        : inSync.smallestEnd(held, log().logEndOffset(), context().clock().monotonicMs());
+  private long committableEnd(long held) {
+    return inSync.committableEnd(held, log().logEndOffset(), epochStartOffset, minInSyncReplicas);
   }
 
   // --- answering ---
@@ -456,11 +426,7 @@ public final class PartitionLeader extends PartitionReplica {
     context().contacts().note(fetch.replicaId(), nowMs);
     long startBefore = follower.logStartOffset();
     follower.onFetch(fetch, end, nowMs);
-    if (fetch.logStartOffset() < inSync.requiredLogStart()) {
-      context().contacts().expectUpdate(fetch.replicaId(), log().id(), nowMs);
-    } else {
-      context().contacts().onUpdate(fetch.replicaId(), log().id());
-    }
+    logStart.onFetch(fetch, nowMs);
     inSync.maybeAdd(follower, highWatermark(), epochStartOffset, end, nowMs);
     advanceHighWatermark();
     if (follower.logStartOffset() != startBefore) {

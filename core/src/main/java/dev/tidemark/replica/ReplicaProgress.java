@@ -114,6 +114,10 @@ final class ReplicaProgress {
     return near && lastCaughtUpMs != NEVER && nowMs - lastCaughtUpMs <= lag.timeMaxMs();
   }
 
+  boolean wasCaughtUpSince(long sinceMs) {
+    return lastCaughtUpMs >= sinceMs;
+  }
+
   @Override
   public String toString() {
     return "broker " + brokerId + " (epoch " + brokerEpoch + ") at " + endOffset;

@@ -130,6 +130,16 @@ class ElectionAgainstKafkasTest {
   /** All that are alive may lead; the old leader has stopped. */
   private record Facts(Case one) implements PartitionChange.Facts {
     @Override
+    public int commitSlack() {
+      return 0;
+    }
+
+    @Override
+    public boolean awaitsLateReports() {
+      return false;
+    }
+
+    @Override
     public boolean isActive(int brokerId, Uuid directory) {
       return one.alive.contains(brokerId);
     }

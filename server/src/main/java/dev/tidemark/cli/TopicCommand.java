@@ -14,6 +14,7 @@ import picocli.CommandLine.Spec;
       TopicCreateCommand.class,
       TopicListCommand.class,
       TopicDescribeCommand.class,
+      TopicAlterCommand.class,
       TopicDeleteCommand.class,
       TopicElectCommand.class,
       TopicReassignCommand.class,
@@ -26,6 +27,6 @@ final class TopicCommand implements Runnable {
   public void run() {
     throw new CommandLine.ParameterException(
         spec.commandLine(),
-        "one of create, list, describe, delete, elect, reassign, moves is missing");
+        "one of create, list, describe, alter, delete, elect, reassign, moves is missing");
   }
 }

@@ -1,10 +1,12 @@
 package dev.tidemark.cli;
 
+import dev.tidemark.metadata.CommitConfig;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -35,9 +37,28 @@ final class TopicCreateCommand extends AdminCommand {
       description = "A topic setting; may be repeated.")
   Map<String, String> configs = new LinkedHashMap<>();
 
+  @Option(
+      names = "--commit",
+      paramLabel = "RULE",
+      converter = CommitRule.Converter.class,
+      description = CommitRule.HELP + " Default: isr.")
+  @Nullable CommitRule commit;
+
   @Override
   void refuseMistakes() throws CommandFailure {
     Topics.requireName(name);
+    if (commit != null) {
+      refuseConfig(CommitConfig.SLACK);
+      if (commit.isQuorum()) {
+        refuseConfig(CommitRule.MIN_ISR);
+      }
+    }
+  }
+
+  private void refuseConfig(String key) throws CommandFailure {
+    if (configs.containsKey(key)) {
+      throw CommandFailure.usage("--commit determines " + key + "; give only one of them");
+    }
   }
 
   @Override
@@ -50,6 +71,18 @@ final class TopicCreateCommand extends AdminCommand {
     NewTopic topic =
         new NewTopic(name, Optional.ofNullable(partitions), Optional.ofNullable(replicationFactor))
             .configs(configs);
+    if (commit != null && commit.isQuorum()) {
+      // Only the controller knows the default replication factor.
+      int replicas =
+          await(
+              admin
+                  .createTopics(List.of(topic), new CreateTopicsOptions().validateOnly(true))
+                  .replicationFactor(name));
+      configs.putAll(commit.configs(replicas));
+      topic =
+          new NewTopic(name, Optional.ofNullable(partitions), Optional.of((short) replicas))
+              .configs(configs);
+    }
     await(admin.createTopics(List.of(topic)).all());
     System.out.println("Created topic " + name + ".");
   }

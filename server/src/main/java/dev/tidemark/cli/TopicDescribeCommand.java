@@ -1,17 +1,14 @@
 package dev.tidemark.cli;
 
+import dev.tidemark.metadata.CommitConfig;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
-import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,9 +32,7 @@ final class TopicDescribeCommand extends AdminCommand {
   @Override
   void run(Admin admin) throws CommandFailure, InterruptedException {
     TopicDescription topic = Topics.describe(admin, name);
-    ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
-    Config config = await(admin.describeConfigs(List.of(resource)).all()).get(resource);
-    Map<String, String> settings = settings(config);
+    Map<String, String> settings = Topics.ownConfigs(admin, name);
     output.print(document(topic, settings), () -> printText(topic, settings));
   }
 
@@ -46,6 +41,7 @@ final class TopicDescribeCommand extends AdminCommand {
     document.put("name", name);
     document.put("id", topic.topicId().toString());
     document.put("configs", settings);
+    document.put("commit", commitRule(topic, settings).name());
     document.put("partitions", topic.partitions().stream().map(this::document).toList());
     return document;
   }
@@ -66,6 +62,13 @@ final class TopicDescribeCommand extends AdminCommand {
         topic.topicId(),
         topic.partitions().size(),
         settings.isEmpty() ? "" : "  " + settings);
+    CommitRule commit = commitRule(topic, settings);
+    if (commit.isQuorum()) {
+      System.out.println(
+          "  commit "
+              + commit.name()
+              + (CommitConfig.of(settings).draining() ? ", switching to isr" : ""));
+    }
     for (TopicPartitionInfo partition : topic.partitions()) {
       System.out.printf(
           "  %d  leader %s  replicas %s  in sync %s%n",
@@ -76,17 +79,8 @@ final class TopicDescribeCommand extends AdminCommand {
     }
   }
 
-  private static Map<String, String> settings(@Nullable Config config) {
-    Map<String, String> made = new TreeMap<>();
-    if (config == null) {
-      return made;
-    }
-    for (ConfigEntry entry : config.entries()) {
-      if (entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG) {
-        made.put(entry.name(), entry.value());
-      }
-    }
-    return made;
+  private static CommitRule commitRule(TopicDescription topic, Map<String, String> settings) {
+    return CommitRule.of(settings, Topics.replicationFactor(topic));
   }
 
   private static String ids(List<Node> nodes) {

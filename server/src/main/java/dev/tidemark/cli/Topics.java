@@ -2,10 +2,15 @@ package dev.tidemark.cli;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -89,5 +94,26 @@ final class Topics {
         throw e;
       }
     }
+  }
+
+  /** The configs that are set on the topic itself, by name. */
+  static Map<String, String> ownConfigs(Admin admin, String name)
+      throws CommandFailure, InterruptedException {
+    ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
+    Map<String, String> own = new TreeMap<>();
+    for (Config config :
+        AdminCommand.await(admin.describeConfigs(List.of(resource)).all()).values()) {
+      for (ConfigEntry entry : config.entries()) {
+        if (entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG) {
+          own.put(entry.name(), entry.value());
+        }
+      }
+    }
+    return own;
+  }
+
+  /** Of the partition with the fewest replicas. */
+  static int replicationFactor(TopicDescription topic) {
+    return topic.partitions().stream().mapToInt(one -> one.replicas().size()).min().orElse(0);
   }
 }

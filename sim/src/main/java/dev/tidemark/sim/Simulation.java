@@ -1,5 +1,6 @@
 package dev.tidemark.sim;
 
+import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.sim.check.Anomaly;
 import dev.tidemark.sim.check.ClusterChecks;
 import dev.tidemark.sim.check.GroupHistory;
@@ -20,6 +21,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,7 @@ public final class Simulation {
   private static final String TOPIC = "tides";
   private static final int REPLICAS = 3;
   private static final int PERCENT_LOOSE = 25;
+  private static final int PERCENT_QUORUM = 35;
   private static final long MS_PER_S = 1_000;
   private static final long NS_PER_MS = 1_000_000;
   private static final long COMPARE_MS = 200;
@@ -173,7 +176,7 @@ public final class Simulation {
     }
     compareLogsNowAndThen();
     cluster.startAll();
-    create(TOPIC, histories.size(), surroundings.topicConfigs());
+    createMainTopic();
     Workload load = new Workload(cluster, TOPIC, histories, group, plan.layout.recordsPerSecond());
     SeededRandomness loose = cluster.randomness(ClusterChecks.LOOSE_TOPIC);
     PartitionHistory looseHistory =
@@ -181,7 +184,13 @@ public final class Simulation {
     checks.reportEpochs(ClusterChecks.LOOSE_TOPIC, 0, looseHistory);
     boolean hasLoose = loose.chance(surroundings.syncs() ? 2 * PERCENT_LOOSE : PERCENT_LOOSE);
     if (hasLoose) {
-      create(ClusterChecks.LOOSE_TOPIC, 1, looseConfigs(!surroundings.syncs() || loose.chance(50)));
+      Map<String, String> configs =
+          new TreeMap<>(looseConfigs(!surroundings.syncs() || loose.chance(50)));
+      if (loose.chance(PERCENT_QUORUM)) {
+        configs.put("min.insync.replicas", "2");
+        configs.put(CommitConfig.SLACK, "1");
+      }
+      create(ClusterChecks.LOOSE_TOPIC, 1, REPLICAS, configs);
       load.writeLoosely(ClusterChecks.LOOSE_TOPIC, looseHistory);
     }
     FaultMix faults = runFaults(load);
@@ -237,8 +246,20 @@ public final class Simulation {
     return !violations.all().isEmpty();
   }
 
-  private void create(String topic, int partitions, Map<String, String> configs) {
-    Errors created = cluster.create(1, topic, partitions, REPLICAS, configs);
+  /** With quorum commit it has any replication factor and slack that the brokers allow. */
+  private void createMainTopic() {
+    SeededRandomness commit = cluster.randomness("commit");
+    Map<String, String> configs = new TreeMap<>(surroundings.topicConfigs());
+    int replicas = REPLICAS;
+    if (commit.chance(PERCENT_QUORUM)) {
+      replicas += commit.nextInt(plan.layout.nodes() - REPLICAS + 1);
+      configs.put(CommitConfig.SLACK, String.valueOf(1 + commit.nextInt(replicas - 2)));
+    }
+    create(TOPIC, histories.size(), replicas, configs);
+  }
+
+  private void create(String topic, int partitions, int replicas, Map<String, String> configs) {
+    Errors created = cluster.create(1, topic, partitions, replicas, configs);
     if (created != Errors.NONE) {
       throw new IllegalStateException(topic + " was not created: " + created);
     }

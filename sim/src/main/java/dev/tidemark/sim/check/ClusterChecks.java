@@ -1,8 +1,10 @@
 package dev.tidemark.sim.check;
 
 import dev.tidemark.env.Directory;
+import dev.tidemark.log.EpochStart;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.LostTailEntry;
@@ -12,11 +14,11 @@ import dev.tidemark.sim.fault.Committed;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -40,6 +42,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
 
   private final Violations violations;
   private final CommittedMetadata metadata;
+  private final Completeness completeness;
   private final Map<LogId, PartitionTruth> truths = new HashMap<>();
   private final Map<Integer, NodeTrack> nodes = new TreeMap<>();
   private final Map<String, PartitionHistory> histories = new HashMap<>();
@@ -53,6 +56,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
   public ClusterChecks(Violations violations) {
     this.violations = violations;
     this.metadata = new CommittedMetadata(violations, this::onPartition);
+    this.completeness = new Completeness(metadata, violations, this::replicaOn);
     this.recovered = new RecoveredLogs(violations);
     this.voters = new VoterDisks(violations);
     this.metadataLogs = new MatchingLogs(METADATA, Invariant.METADATA_MATCHING, violations);
@@ -87,6 +91,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
         if (found == null || found.replica != replica) {
           found = new ReplicaTrack(replica, truth(replica.log().id()));
           forgetLog(node.id(), found.log.id());
+          found.truth.closedEndOffsets.remove(node.id());
           recovered.onOpened(node, found.log);
         } else {
           replicas.remove(found);
@@ -116,6 +121,12 @@ public final class ClusterChecks implements NodeWatch, Committed {
   }
 
   void onEpochStart(LogId id, int nodeId, int leaderEpoch, long startOffset) {
+    NodeInsight insight = Objects.requireNonNull(nodes.get(nodeId)).node.insight();
+    if (leaderEpoch > 0
+        && insight != null
+        && CommitConfig.of(insight.applied(), id.topic()).isQuorum()) {
+      truth(id).markers.add(new EpochStart(leaderEpoch, startOffset));
+    }
     PartitionHistory history = histories.get(id.folderName());
     if (history != null) {
       history.epochStarts(nodeId, leaderEpoch, startOffset);
@@ -147,6 +158,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
     NodeTrack track = track(node);
     recovered.onEnd(node.id(), losesPower);
     for (ReplicaTrack one : track.replicas) {
+      one.truth.closedEndOffsets.put(node.id(), one.log.logEndOffset());
       PartitionRegistration state = metadata.partition(one.log.id());
       if (state != null && CommittedMetadata.contains(state.replicas, node.id())) {
         recovered.onEnd(node, one, losesPower); // of others the next run sets the log aside
@@ -364,24 +376,18 @@ public final class ClusterChecks implements NodeWatch, Committed {
   /** A leader's high watermark has moved. */
   void onHighWatermark(ReplicaTrack leader, int nodeId, long highWatermark) {
     if (leader.truth.advance(nodeId, leader.leaderEpoch(), highWatermark, leader.log)) {
-      for (NodeTrack node : nodes.values()) {
-        requireComplete(leader.truth, node, Invariant.HIGH_WATERMARK_COUNTS_ALL);
-      }
+      completeness.check(leader.truth, Invariant.HIGH_WATERMARK_COUNTS_ALL);
     }
   }
 
   /** A log was opened or truncated. */
-  void onShorter(ReplicaTrack replica, int nodeId) {
-    NodeTrack node = nodes.get(nodeId);
-    if (node != null) {
-      requireComplete(replica.truth, node, null);
-    }
+  void onShorter(ReplicaTrack replica) {
+    completeness.check(replica.truth, null);
   }
 
   private void onPartition(LogId id, PartitionRegistration now) {
-    PartitionTruth truth = truth(id);
+    completeness.check(truth(id), null);
     for (NodeTrack node : nodes.values()) {
-      requireComplete(truth, node, null);
       if (!CommittedMetadata.contains(now.replicas, node.node.id())) {
         ReplicaTrack leaving = node.find(id);
         if (leaving != null) {
@@ -394,35 +400,9 @@ public final class ClusterChecks implements NodeWatch, Committed {
     }
   }
 
-  /** Who may lead now or next has all that is committed. */
-  private void requireComplete(
-      PartitionTruth truth, NodeTrack node, @Nullable Invariant duringAdvance) {
-    PartitionRegistration state = metadata.partition(truth.id);
-    if (state == null) {
-      return;
-    }
-    int broker = node.node.id();
-    boolean inSync = CommittedMetadata.contains(state.isr, broker);
-    if (!inSync && !CommittedMetadata.contains(state.elr, broker)) {
-      return;
-    }
-    ReplicaTrack replica = node.find(truth.id);
-    String missing = replica == null ? null : truth.missingIn(replica.log);
-    if (missing != null) {
-      Invariant broken = inSync ? Invariant.LEADER_COMPLETENESS : Invariant.CANDIDATE_COMPLETENESS;
-      violations.add(
-          duringAdvance == null ? broken : duringAdvance,
-          "%s on node %d %s; leader %d, ISR %s, ELR %s, leader epoch %d, partition epoch %d"
-              .formatted(
-                  truth.id,
-                  broker,
-                  missing,
-                  state.leader,
-                  Arrays.toString(state.isr),
-                  Arrays.toString(state.elr),
-                  state.leaderEpoch,
-                  state.partitionEpoch));
-    }
+  private @Nullable ReplicaTrack replicaOn(int nodeId, LogId id) {
+    NodeTrack node = nodes.get(nodeId);
+    return node == null ? null : node.find(id);
   }
 
   /** A node may answer as leader from now on. */

@@ -1,6 +1,7 @@
 package dev.tidemark.sim.check;
 
 import dev.tidemark.log.LogId;
+import dev.tidemark.metadata.CommitConfig;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -47,6 +48,10 @@ final class CommittedMetadata {
     return states.getOrDefault(id, List.of());
   }
 
+  int slack(LogId id) {
+    return CommitConfig.of(newest, id.topic()).slack();
+  }
+
   MetadataImage newest() {
     return newest;
   }
@@ -82,7 +87,7 @@ final class CommittedMetadata {
           && now.leader >= 0
           && now.leader != before.leader
           && !topic.name().equals(ClusterChecks.LOOSE_TOPIC)
-          && !mayLead(before, now)) {
+          && !mayLead(before, now, slack(id))) {
         violations.add(Invariant.CLEAN_ELECTION, id + " was " + before + " and is " + now);
       }
     }
@@ -113,13 +118,15 @@ final class CommittedMetadata {
   }
 
   /**
-   * A replica from outside may lead only once ISR and ELR are empty; the same change may remove
-   * their last member. That its log has all committed records is {@code leader-completeness}.
+   * A replica from outside may lead only once ISR and ELR are down to the slack; the same change
+   * may remove their last member. That its log has all committed records is {@code
+   * leader-completeness}.
    */
-  private static boolean mayLead(PartitionRegistration before, PartitionRegistration now) {
+  private static boolean mayLead(
+      PartitionRegistration before, PartitionRegistration now, int slack) {
     return contains(before.isr, now.leader)
         || contains(before.elr, now.leader)
-        || (before.isr.length + before.elr.length <= 1
+        || (before.isr.length + before.elr.length <= slack + 1
             && now.elr.length == 0
             && now.leaderRecoveryState == LeaderRecoveryState.RECOVERING);
   }

@@ -10,6 +10,10 @@ public enum Invariant {
   LEADER_COMPLETENESS,
   /** So does each replica that may be elected though it is not in sync (ELR). */
   CANDIDATE_COMPLETENESS,
+  /**
+   * Under quorum commit, up to the slack of ISR and ELR may lack a committed record, but no more.
+   */
+  QUORUM_COMPLETENESS,
   /** The high watermark moves when all have a record who are in the committed ISR or ELR. */
   HIGH_WATERMARK_COUNTS_ALL,
   /** Within a leader epoch the high watermark never goes back. */

@@ -1,12 +1,24 @@
 package dev.tidemark.sim.check;
 
+import dev.tidemark.log.EpochStart;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** How far a partition is committed, whichever leader did it. */
 final class PartitionTruth {
   final LogId id;
+
+  /** Where leaders under quorum commit have started their epochs. */
+  final Set<EpochStart> markers = new HashSet<>();
+
+  /** By node, the log end offset of a replica that has not been opened since its process ended. */
+  final Map<Integer, Long> closedEndOffsets = new HashMap<>();
+
   private long endOffset;
   private int lastEpoch = -1;
   private int byNode;
@@ -60,6 +72,14 @@ final class PartitionTruth {
         ? null
         : "has a record of epoch %d at %d, where %s has committed one of epoch %d"
             .formatted(epoch, endOffset - 1, by(), lastEpoch);
+  }
+
+  /** As {@link #missingIn}, for a node without an open log; null also if nothing is known. */
+  @Nullable String missingOn(int nodeId) {
+    long end = closedEndOffsets.getOrDefault(nodeId, endOffset);
+    return end < endOffset
+        ? "went down at %d, and %s has committed up to %d".formatted(end, by(), endOffset)
+        : null;
   }
 
   private String by() {

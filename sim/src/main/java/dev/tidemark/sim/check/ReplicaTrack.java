@@ -1,5 +1,6 @@
 package dev.tidemark.sim.check;
 
+import dev.tidemark.log.EpochStart;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.LostTailEntry;
@@ -25,6 +26,8 @@ final class ReplicaTrack {
   private long highWatermark = -1;
   private long endOffset = -1;
   private boolean serving;
+  private List<EpochStart> epochs = List.of();
+  private int latestEpoch = -1;
 
   ReplicaTrack(HostedReplica replica, PartitionTruth truth) {
     this.replica = replica;
@@ -56,10 +59,14 @@ final class ReplicaTrack {
               .formatted(log.id(), nodeId, end, replica.highWatermark()));
     }
     if (end < endOffset || endOffset < 0) {
-      checks.onShorter(this, nodeId);
+      checks.onShorter(this);
     }
     if (end < endOffset && (end == 0 || end > log.logStartOffset())) {
       requireListed(checks, nodeId, end);
+    }
+    if (log.latestEpoch() != latestEpoch) {
+      latestEpoch = log.latestEpoch();
+      epochs = log.epochStarts();
     }
     endOffset = end;
     boolean serves = leads != null && mayServe;
@@ -86,14 +93,20 @@ final class ReplicaTrack {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+    long markers =
+        epochs.stream()
+            .filter(truth.markers::contains)
+            .filter(one -> newEndOffset <= one.startOffset() && one.startOffset() < endOffset)
+            .count();
+    long records = endOffset - newEndOffset - markers;
     boolean isListed =
         listed.stream()
             .anyMatch(
                 one ->
                     one.startOffset() == newEndOffset
                         && one.endOffset() == endOffset
-                        && one.records() == endOffset - newEndOffset);
-    if (!isListed && log.failure() == null) {
+                        && one.records() == records);
+    if (!isListed && records > 0 && log.failure() == null) {
       checks.violation(
           Invariant.LOST_TAIL_EXACT,
           "%s on node %d was cut from %d to %d, and lists %s"

@@ -29,10 +29,15 @@ public record StoredRecord(long offset, String key, String from) {
               + ", batch from sequence "
               + batch.baseSequence();
       for (Record record : batch) {
-        String key = StandardCharsets.UTF_8.decode(record.key()).toString();
-        records.add(new StoredRecord(record.offset(), key, from));
+        records.add(new StoredRecord(record.offset(), keyOf(record), from));
       }
     }
     return records;
+  }
+
+  /** Names an epoch marker like a writer's record, so that all checks cover its offset too. */
+  public static String keyOf(Record record) {
+    String key = StandardCharsets.UTF_8.decode(record.key()).toString();
+    return key.startsWith("\0") ? "marker-" + record.offset() : key;
   }
 }

@@ -54,6 +54,14 @@ final class ScenarioGroups {
               move-single-replica cancelled-move cancel-keeps-copies
               """),
           new Group(
+              "Quorum commit",
+              """
+              quorum-election quorum-epoch-beats-length quorum-marker quorum-report-is-final
+              quorum-lost-vote quorum-last-in-sync quorum-reassignment quorum-switch-off
+              quorum-switch-on quorum-deleted-log quorum-power-outage quorum-last-resort
+              quorum-slow-follower quorum-slow-newcomer quorum-handover
+              """),
+          new Group(
               "Idempotent producers",
               """
               retry-after-shrink missing-batch old-duplicate uncommitted-duplicate

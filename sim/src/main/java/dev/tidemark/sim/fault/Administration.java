@@ -1,5 +1,6 @@
 package dev.tidemark.sim.fault;
 
+import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.sim.SimulatedCluster;
 import java.util.ArrayList;
@@ -83,12 +84,20 @@ final class Administration {
    * it loses its disk's last writes.
    */
   void alterMinIsr() {
+    alter("min.insync.replicas", stage.randomness.chance(PERCENT_ALL) ? "3" : "2");
+  }
+
+  void switchCommitRule() {
+    alter(CommitConfig.SLACK, stage.randomness.chance(50) ? "1" : "0");
+  }
+
+  private void alter(String key, String value) {
     var configs = new IncrementalAlterConfigsRequestData.AlterableConfigCollection();
     configs.add(
         new IncrementalAlterConfigsRequestData.AlterableConfig()
-            .setName("min.insync.replicas")
+            .setName(key)
             .setConfigOperation((byte) 0)
-            .setValue(stage.randomness.chance(PERCENT_ALL) ? "3" : "2"));
+            .setValue(value));
     var resources = new IncrementalAlterConfigsRequestData.AlterConfigsResourceCollection();
     resources.add(
         new IncrementalAlterConfigsRequestData.AlterConfigsResource()

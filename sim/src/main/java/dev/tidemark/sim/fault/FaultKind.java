@@ -83,6 +83,8 @@ public enum FaultKind {
   REASSIGN(Lane.REQUESTS),
   /** Topics ask for another min.insync.replicas. */
   MIN_ISR(Lane.REQUESTS),
+  /** The topic is switched between the ISR rule and quorum commit. */
+  COMMIT_RULE(Lane.REQUESTS),
   /** Topics are created, deleted, and given more partitions. */
   TOPICS(Lane.REQUESTS);
 

@@ -170,6 +170,7 @@ final class FaultLane {
       case ELECT -> ask(administration::elect);
       case REASSIGN -> ask(administration::reassign);
       case MIN_ISR -> ask(administration::alterMinIsr);
+      case COMMIT_RULE -> ask(administration::switchCommitRule);
       case TOPICS -> ask(administration::changeTopics);
     }
   }

@@ -2,7 +2,7 @@ package dev.tidemark.sim.load;
 
 import dev.tidemark.sim.SimulatedCluster;
 import dev.tidemark.sim.check.PartitionHistory;
-import java.nio.charset.StandardCharsets;
+import dev.tidemark.sim.check.StoredRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -136,7 +136,7 @@ public final class Reader {
             "a reader was given %d, and the high watermark is %d"
                 .formatted(record.offset(), highWatermark));
       }
-      history.seen(record.offset(), StandardCharsets.UTF_8.decode(record.key()).toString());
+      history.seen(record.offset(), StoredRecord.keyOf(record));
       position = record.offset() + 1;
       furthest = Math.max(furthest, position);
     }

@@ -1,5 +1,6 @@
 package dev.tidemark.sim.scenario;
 
+import dev.tidemark.sim.stage.BackgroundWrites;
 import dev.tidemark.sim.stage.Errand;
 import dev.tidemark.sim.stage.LostTail;
 import dev.tidemark.sim.stage.ReplicaStage;
@@ -33,6 +34,7 @@ final class Play {
   private @Nullable ReplicaStage stage;
   private final Map<Integer, Integer> sequences = new TreeMap<>();
   private @Nullable Errand errand;
+  private @Nullable BackgroundWrites backgroundWrites;
   private boolean toldErrand;
 
   // --- the stage ---
@@ -109,6 +111,18 @@ final class Play {
   void note(String record, Write write) {
     writes.put(record, write);
     toldWrites.remove(record);
+  }
+
+  void note(BackgroundWrites started) {
+    backgroundWrites = started;
+  }
+
+  BackgroundWrites backgroundWrites() {
+    if (backgroundWrites == null) {
+      throw new Mistake(
+          "there are no background writes; say 'send 100 background writes to 1' first");
+    }
+    return backgroundWrites;
   }
 
   Write write(String record) {

@@ -15,6 +15,7 @@ final class Vocabulary {
               ClientSteps.ALL,
               ReplicationSteps.ALL,
               OperatorSteps.ALL,
+              DelaySteps.ALL,
               FaultSteps.ALL,
               CONDITIONS.stream().map(Condition::expect).toList(),
               CONDITIONS.stream().map(Condition::waitUntil).toList())
@@ -32,6 +33,7 @@ final class Vocabulary {
             ClientSteps.ALL,
             ReplicationSteps.ALL,
             OperatorSteps.ALL,
+            DelaySteps.ALL,
             FaultSteps.ALL)) {
       steps.forEach(step -> patterns.add(step.phrase().toString()));
     }

@@ -10,12 +10,19 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 
 /** A record as it lies in a log: where, of which leader epoch, and its value. */
 public record StoredRecord(long offset, int epoch, String value) {
+  /** Stands for the value of an epoch marker. */
+  static final String MARKER = "(m)";
+
   /** All records in whole batches. */
   public static List<StoredRecord> of(MemoryRecords records) {
     List<StoredRecord> all = new ArrayList<>();
     for (RecordBatch batch : records.batches()) {
       for (Record one : batch) {
-        all.add(new StoredRecord(one.offset(), batch.partitionLeaderEpoch(), text(one.value())));
+        all.add(
+            new StoredRecord(
+                one.offset(),
+                batch.partitionLeaderEpoch(),
+                batch.isControlBatch() ? MARKER : text(one.value())));
       }
     }
     return all;

@@ -39,7 +39,10 @@ public final class TopicClient {
   public record Read(Errors error, long highWatermark, List<StoredRecord> records, int bytes) {
     /** The records' values. */
     public List<String> values() {
-      return records.stream().map(StoredRecord::value).toList();
+      return records.stream()
+          .map(StoredRecord::value)
+          .filter(value -> !value.equals(StoredRecord.MARKER))
+          .toList();
     }
   }
 

@@ -1,0 +1,52 @@
+package dev.tidemark.controller;
+
+import dev.tidemark.env.Timers;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Bounds how long a quorum election that could be decided waits for the reports of other active
+ * replicas. Owned by the control shard.
+ */
+final class LateReports {
+  static final long WAIT_MS = 50;
+
+  private final Timers timers;
+  private final Consumer<PartitionKey> elect;
+  private final Map<PartitionKey, Wait> waits = new HashMap<>();
+
+  private static final class Wait {
+    boolean expired;
+  }
+
+  /** {@code elect} retries the election of a partition whose wait has expired. */
+  LateReports(Timers timers, Consumer<PartitionKey> elect) {
+    this.timers = timers;
+    this.elect = elect;
+  }
+
+  /** True for {@link #WAIT_MS} from the first call in an election. */
+  boolean awaits(PartitionKey key) {
+    return !waits.computeIfAbsent(key, this::start).expired;
+  }
+
+  private Wait start(PartitionKey key) {
+    Wait wait = new Wait();
+    timers.schedule(
+        WAIT_MS,
+        () -> {
+          wait.expired = true;
+          if (waits.containsKey(key)) {
+            elect.accept(key);
+          }
+        });
+    return wait;
+  }
+
+  /** Forgets the elections that are over. */
+  void retain(Set<PartitionKey> leaderless) {
+    waits.keySet().retainAll(leaderless);
+  }
+}

@@ -1,0 +1,149 @@
+package dev.tidemark.controller;
+
+import dev.tidemark.metadata.ReplicaReport;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Chooses the leader of a partition under quorum commit, from the logs that its replicas reported
+ * after they had stopped following.
+ *
+ * <p>At most {@code slack} members of ISR and ELR lack a committed record. So a member whose log
+ * covers those of {@code slack} other members has them all. See
+ * docs/decisions/0029-quorum-commit.md.
+ */
+final class QuorumElection {
+  private static final Comparator<ReplicaReport> POSITION =
+      Comparator.comparingInt(ReplicaReport::lastEpoch)
+          .thenComparingLong(ReplicaReport::logEndOffset);
+
+  private final PartitionChange partition;
+  private final PartitionChange.Facts facts;
+
+  /** ISR and ELR, in assignment order. */
+  private final List<Integer> members;
+
+  private final Map<Integer, ReplicaReport> logs = new LinkedHashMap<>();
+
+  QuorumElection(PartitionChange partition, PartitionChange.Facts facts) {
+    this.partition = partition;
+    this.facts = facts;
+    this.members =
+        partition.replicas().stream()
+            .filter(id -> partition.isr().contains(id) || partition.elr().contains(id))
+            .toList();
+    for (int replica : partition.replicas()) {
+      ReplicaReport report = facts.report(replica);
+      if (report != null && report.isOnline()) {
+        logs.put(replica, report);
+      }
+    }
+  }
+
+  /** The leader to elect now, or nobody while more reports are needed. */
+  LeaderChoice choose() {
+    Optional<Integer> qualified = firstQualified();
+    if (qualified.isPresent()) {
+      return awaitsPreferred(qualified.get())
+          ? LeaderChoice.NOBODY
+          : new LeaderChoice(qualified.get(), false);
+    }
+    if (facts.allowsUncleanElection() && haveReported(partition.replicas())) {
+      return chooseUncleanly();
+    }
+    boolean isLastResort =
+        partition.logs().missing().isEmpty() && members.stream().noneMatch(this::qualifies);
+    return isLastResort ? highest(logs.values(), lostHighWatermark()) : LeaderChoice.NOBODY;
+  }
+
+  /** The best active replica that has reported, whether or not it has all committed records. */
+  LeaderChoice chooseUncleanly() {
+    List<ReplicaReport> present =
+        logs.keySet().stream().filter(partition::isActive).map(this::log).toList();
+    return firstQualified()
+        .map(id -> new LeaderChoice(id, false))
+        .orElseGet(() -> highest(present, 0));
+  }
+
+  private Optional<Integer> firstQualified() {
+    return members.stream().filter(partition::isActive).filter(this::qualifies).findFirst();
+  }
+
+  private boolean qualifies(int candidate) {
+    if (!logs.containsKey(candidate)) {
+      return false;
+    }
+    long covered =
+        members.stream()
+            .filter(other -> other != candidate && logs.containsKey(other))
+            .filter(other -> covers(log(candidate), log(other)))
+            .count();
+    return covered >= facts.commitSlack();
+  }
+
+  /** Whether {@code own} has every committed record that {@code other} has. */
+  private static boolean covers(ReplicaReport own, ReplicaReport other) {
+    if (own.highWatermark() >= other.logEndOffset()) {
+      return true;
+    }
+    // A log whose records were all deleted has no epoch, but may be ahead of any that has one.
+    return !other.epochs().isEmpty() && POSITION.compare(own, other) >= 0;
+  }
+
+  /** One more report may qualify a replica that comes earlier in the assignment. */
+  private boolean awaitsPreferred(int qualified) {
+    List<Integer> earlier = members.subList(0, members.indexOf(qualified));
+    if (earlier.stream().noneMatch(partition::isActive) || haveReported(members)) {
+      return false;
+    }
+    return partition.blocksReassignment(qualified) || facts.awaitsLateReports();
+  }
+
+  private boolean haveReported(List<Integer> replicas) {
+    return replicas.stream().filter(partition::isActive).allMatch(id -> facts.report(id) != null);
+  }
+
+  /** How far the checkpoints of damaged replicas show the partition to have been committed. */
+  private long lostHighWatermark() {
+    return partition.replicas().stream()
+        .map(facts::report)
+        .mapToLong(report -> report == null || report.isOnline() ? 0 : report.highWatermark())
+        .max()
+        .orElse(0);
+  }
+
+  /** An active replica whose log is as good as the highest of {@code rivals}. */
+  private LeaderChoice highest(Collection<ReplicaReport> rivals, long minEndOffset) {
+    ReplicaReport best = rivals.stream().max(POSITION).orElse(null);
+    if (best == null) {
+      return LeaderChoice.NOBODY;
+    }
+    long emptyEnd =
+        rivals.stream()
+            .filter(log -> log.epochs().isEmpty())
+            .mapToLong(ReplicaReport::logEndOffset)
+            .max()
+            .orElse(-1);
+    Predicate<ReplicaReport> isHighest =
+        emptyEnd >= best.logEndOffset()
+            ? log -> log.highWatermark() >= emptyEnd
+            : log -> POSITION.compare(log, best) == 0;
+    return logs.keySet().stream()
+        .filter(partition::isActive)
+        .filter(id -> isHighest.test(log(id)) && log(id).logEndOffset() >= minEndOffset)
+        // Of equal logs the one that has seen the last deletion, so that it is not undone.
+        .max(Comparator.comparingLong(id -> log(id).logStartOffset()))
+        .map(id -> new LeaderChoice(id, true))
+        .orElse(LeaderChoice.NOBODY);
+  }
+
+  private ReplicaReport log(int replica) {
+    return Objects.requireNonNull(logs.get(replica));
+  }
+}

@@ -1,0 +1,142 @@
+package dev.tidemark.replica;
+
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A leader's side of quorum commit, for one leader epoch. It keeps the invariant that at most
+ * {@code slack} members of the electorate (ISR and ELR) lack a committed record.
+ *
+ * <p>The leader may count more members than the controller has, but never fewer: a replica counts
+ * from its proposal on, and until the metadata drop it. See docs/decisions/0029-quorum-commit.md.
+ */
+final class CommitQuorum {
+  /** The longest that a joining replica holds the high watermark back, once per lag check. */
+  static final long JOIN_HOLD_MS = 500;
+
+  /** A replica joins from below the high watermark only if it was caught up this recently. */
+  private static final long JOIN_LAG_MS = 2_000;
+
+  private final int slack;
+  private final boolean draining;
+  private final ReplicaContext context;
+  private final InSyncSet.Owner owner;
+  private final Set<Integer> electorate = new HashSet<>();
+  private List<ReplicaProgress> counted = List.of();
+  private List<ReplicaProgress> inSync = List.of();
+  private @Nullable ReplicaProgress joining;
+  private boolean mayHold = true;
+
+  CommitQuorum(CommittedPartition.Quorum rule, ReplicaContext context, InSyncSet.Owner owner) {
+    this.slack = rule.slack();
+    this.draining = rule.draining();
+    this.context = context;
+    this.owner = owner;
+  }
+
+  boolean isDraining() {
+    return draining;
+  }
+
+  /**
+   * Replaces the electorate; {@link #onIsr} must follow. An AlterPartition response has no ELR, so
+   * only metadata can.
+   */
+  void onElr(List<Integer> elr) {
+    electorate.clear();
+    electorate.addAll(elr);
+  }
+
+  /** Applies a change of the committed or the proposed ISR. */
+  void onIsr(List<Integer> committed, ReplicaProgress[] followers) {
+    electorate.addAll(committed);
+    counted = Arrays.stream(followers).filter(this::isCounted).toList();
+    inSync = counted.stream().filter(follower -> committed.contains(follower.brokerId())).toList();
+    joining = null;
+  }
+
+  /** Whether the follower may be in the controller's electorate. */
+  boolean isCounted(ReplicaProgress follower) {
+    return follower.isInMaximalIsr() || electorate.contains(follower.brokerId());
+  }
+
+  /** The smallest ISR that can commit without help from the ELR. */
+  int minIsr() {
+    return electorate.size() - slack;
+  }
+
+  /**
+   * The highest end offset that the leader and {@code minIsr - 1} in-sync followers hold, and that
+   * few enough lack; -1 if none.
+   */
+  long endOffset(long leaderEndOffset, int minIsr) {
+    long highest = minIsr <= 1 && lacking(leaderEndOffset, joining) <= slack ? leaderEndOffset : -1;
+    for (ReplicaProgress follower : counted) {
+      long offset = Math.min(follower.endOffset(), leaderEndOffset);
+      int copies = 1 + inSync.size() - countBelow(inSync, offset);
+      if (offset > highest && copies >= minIsr && lacking(offset, joining) <= slack) {
+        highest = offset;
+      }
+    }
+    return highest;
+  }
+
+  /** Whether the whole maximal ISR holds the log up to {@code endOffset}. */
+  boolean isIsrAt(long endOffset) {
+    return counted.stream()
+        .noneMatch(follower -> follower.isInMaximalIsr() && follower.endOffset() < endOffset);
+  }
+
+  /**
+   * Whether a follower below the high watermark may join the ISR. Under load a slow follower never
+   * reaches it, so it joins as one of those that may lack records. If the slack is used up, the
+   * high watermark waits for it briefly.
+   */
+  boolean admitsOrAwaits(ReplicaProgress follower, long highWatermark, long nowMs) {
+    if (draining
+        || !follower.wasCaughtUpSince(nowMs - Math.min(JOIN_LAG_MS, context.lag().timeMaxMs()))) {
+      return false;
+    }
+    if (lacking(highWatermark, follower) <= slack) {
+      return true;
+    }
+    if (mayHold) {
+      mayHold = false;
+      joining = follower;
+      context.timers().schedule(JOIN_HOLD_MS, this::endHold);
+    }
+    return false;
+  }
+
+  private void endHold() {
+    if (joining != null) {
+      joining = null;
+      owner.onInSyncSetChanged();
+    }
+  }
+
+  /** The owner is not called any more. */
+  void stop() {
+    joining = null;
+  }
+
+  void onLagCheck() {
+    mayHold = true;
+  }
+
+  private int lacking(long offset, @Nullable ReplicaProgress candidate) {
+    boolean addsOne = candidate != null && candidate.endOffset() < offset && !isCounted(candidate);
+    return countBelow(counted, offset) + (addsOne ? 1 : 0);
+  }
+
+  private static int countBelow(List<ReplicaProgress> followers, long offset) {
+    int count = 0;
+    for (ReplicaProgress follower : followers) {
+      count += follower.endOffset() < offset ? 1 : 0;
+    }
+    return count;
+  }
+}

@@ -1,0 +1,72 @@
+package dev.tidemark.replica;
+
+import dev.tidemark.env.Probe;
+import dev.tidemark.log.AppendOrigin;
+import dev.tidemark.log.AppendResult;
+import dev.tidemark.log.LogId;
+import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.RefusedAppend;
+import dev.tidemark.protocol.EpochMarker;
+import java.io.IOException;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Decides whether a leader may append, and writes its epoch markers. */
+final class LeaderAppends {
+  private static final Logger LOG = LoggerFactory.getLogger(LeaderAppends.class);
+
+  private LeaderAppends() {}
+
+  static void requireNotDraining(PartitionLeader leader) throws RefusedAppend {
+    if (leader.isDraining()) {
+      throw new RefusedAppend(
+          Errors.NOT_LEADER_OR_FOLLOWER,
+          "The leadership of " + leader.log().id() + " is moving to another broker.");
+    }
+  }
+
+  static void requireMinIsr(LogId id, InSyncSet inSync, int minIsr) throws RefusedAppend {
+    if (inSync.isBelowMinimum(minIsr)) {
+      Probe.TOO_FEW_IN_SYNC.reached();
+      int required = inSync.requiredSize(minIsr);
+      String limit =
+          required > minIsr
+              ? "the " + required + " that quorum commit needs"
+              : "min.insync.replicas = " + minIsr;
+      throw new RefusedAppend(
+          Errors.NOT_ENOUGH_REPLICAS,
+          "The in-sync replicas of "
+              + id
+              + " are "
+              + inSync.committed()
+              + ", fewer than "
+              + limit
+              + ".");
+    }
+  }
+
+  /**
+   * Lets inherited records commit without waiting for a producer. A new partition inherits none.
+   */
+  static void appendEpochMarker(PartitionLeader leader) {
+    PartitionLog log = leader.log();
+    int epoch = leader.leaderEpoch();
+    if (epoch == 0 && log.logEndOffset() == 0) {
+      return;
+    }
+    try {
+      AppendResult unused =
+          log.append(
+              EpochMarker.of(leader.context().brokerId(), epoch), epoch, AppendOrigin.COORDINATOR);
+      leader.syncIfDue();
+    } catch (RefusedAppend | IOException e) {
+      // The log has failed, so the replica withdraws. Until then the high watermark stays.
+      LOG.warn(
+          "[Partition {}] Cannot append the marker of leader epoch {}: {}",
+          log.id(),
+          epoch,
+          e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package dev.tidemark.replica;
+
+import dev.tidemark.log.PartitionLog;
+
+/**
+ * Brings a leader's log start offset to its disk and to its followers (KIP-107). Owned by the
+ * shard.
+ */
+final class LeaderLogStart {
+  private final PartitionLog log;
+  private final InSyncSet inSync;
+  private final ReplicaContext context;
+  private final DurableLogStart durable = new DurableLogStart();
+
+  LeaderLogStart(PartitionLog log, InSyncSet inSync, ReplicaContext context) {
+    this.log = log;
+    this.inSync = inSync;
+    this.context = context;
+  }
+
+  /** Followers must report the current log start offset, and should do so soon. */
+  void requireOfFollowers() {
+    inSync.requireLogStart(log.logStartOffset());
+    for (int replica : inSync.committed()) {
+      if (replica != context.brokerId()) {
+        context.contacts().expectUpdate(replica, log.id(), context.clock().monotonicMs());
+      }
+    }
+  }
+
+  /** Records were deleted; {@code onProgress} runs whenever the low watermark may have moved. */
+  void onDeleted(Runnable onProgress) {
+    durable.persist(log, context.checkpoints(), onProgress);
+    if (log.logStartOffset() > inSync.requiredLogStart()) {
+      requireOfFollowers();
+      onProgress.run();
+    }
+  }
+
+  void onFetch(FollowerFetch fetch, long nowMs) {
+    if (fetch.logStartOffset() < inSync.requiredLogStart()) {
+      context.contacts().expectUpdate(fetch.replicaId(), log.id(), nowMs);
+    } else {
+      context.contacts().onUpdate(fetch.replicaId(), log.id());
+    }
+  }
+
+  long lowWatermark(boolean underMinIsr) {
+    return inSync.smallestStart(durable.offset(), underMinIsr);
+  }
+}

@@ -1,0 +1,72 @@
+package dev.tidemark.sim.check;
+
+import dev.tidemark.log.LogId;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.metadata.Replicas;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that the leader has all committed records, and that no more members of ISR and ELR lack
+ * one than the topic's slack allows.
+ */
+record Completeness(
+    CommittedMetadata metadata, Violations violations, Completeness.OpenReplicas replicas) {
+  /** Finds a node's replica; null unless its log is open. */
+  interface OpenReplicas {
+    @Nullable ReplicaTrack on(int nodeId, LogId id);
+  }
+
+  /** {@code duringAdvance} names the violation if a high watermark has just moved. */
+  void check(PartitionTruth truth, @Nullable Invariant duringAdvance) {
+    PartitionRegistration state = metadata.partition(truth.id);
+    if (state == null) {
+      return;
+    }
+    int slack = metadata.slack(truth.id);
+    Map<Integer, String> lacking = lacking(truth, state);
+    if (lacking.size() <= slack && !lacking.containsKey(state.leader)) {
+      return;
+    }
+    Invariant broken =
+        duringAdvance != null ? duringAdvance : broken(state, slack, lacking.keySet());
+    violations.add(
+        broken,
+        "%s %s; leader %d, ISR %s, ELR %s, slack %d, leader epoch %d, partition epoch %d"
+            .formatted(
+                truth.id,
+                String.join("; ", lacking.values()),
+                state.leader,
+                Arrays.toString(state.isr),
+                Arrays.toString(state.elr),
+                slack,
+                state.leaderEpoch,
+                state.partitionEpoch));
+  }
+
+  private Map<Integer, String> lacking(PartitionTruth truth, PartitionRegistration state) {
+    Map<Integer, String> lacking = new TreeMap<>();
+    for (int broker : state.replicas) {
+      if (Replicas.contains(state.isr, broker) || Replicas.contains(state.elr, broker)) {
+        ReplicaTrack replica = replicas.on(broker, truth.id);
+        String missing = replica == null ? truth.missingOn(broker) : truth.missingIn(replica.log);
+        if (missing != null) {
+          lacking.put(broker, "on node " + broker + " " + missing);
+        }
+      }
+    }
+    return lacking;
+  }
+
+  private static Invariant broken(PartitionRegistration state, int slack, Set<Integer> lacking) {
+    if (slack > 0 && !lacking.contains(state.leader)) {
+      return Invariant.QUORUM_COMPLETENESS;
+    }
+    return Arrays.stream(state.isr).anyMatch(lacking::contains)
+        ? Invariant.LEADER_COMPLETENESS
+        : Invariant.CANDIDATE_COMPLETENESS;
+  }
+}
