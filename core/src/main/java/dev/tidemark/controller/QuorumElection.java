@@ -62,10 +62,17 @@ final class QuorumElection {
     return isLastResort ? highest(logs.values(), lostHighWatermark()) : LeaderChoice.NOBODY;
   }
 
-  /** The best active replica that has reported, whether or not it has all committed records. */
+  /** The best active replica as far as is known, whether or not it has all committed records. */
   LeaderChoice chooseUncleanly() {
     List<ReplicaReport> present =
         logs.keySet().stream().filter(partition::isActive).map(this::log).toList();
+    if (present.isEmpty()) {
+      return partition.replicas().stream()
+          .filter(id -> partition.isActive(id) && facts.report(id) == null)
+          .findFirst()
+          .map(id -> new LeaderChoice(id, true))
+          .orElse(LeaderChoice.NOBODY);
+    }
     return firstQualified()
         .map(id -> new LeaderChoice(id, false))
         .orElseGet(() -> highest(present, 0));

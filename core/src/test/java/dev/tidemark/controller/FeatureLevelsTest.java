@@ -2,7 +2,11 @@ package dev.tidemark.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.metadata.CommitConfig;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData.FeatureUpdateKey;
@@ -42,5 +46,28 @@ class FeatureLevelsTest {
 
     cluster.controller.unregisterBroker(2, new Answer<>());
     assertThat(update("group.version", 1, UPGRADE)).isEqualTo(Errors.NONE);
+  }
+
+  @Test
+  void topic_configs_need_their_features_and_keep_them_from_being_lowered() {
+    List.of(1, 2, 3).forEach(cluster::join);
+    cluster.create("t", 1, 2, 3);
+    Map<String, Integer> needed =
+        Map.of("tidemark.version", 2, "eligible.leader.replicas.version", 1);
+    needed.forEach(
+        (feature, level) -> {
+          assertThat(update(feature, level - 1, SAFE_DOWNGRADE)).isEqualTo(Errors.NONE);
+          assertThat(setSlack()).isEqualTo(Errors.INVALID_CONFIG);
+          assertThat(update(feature, level, UPGRADE)).isEqualTo(Errors.NONE);
+        });
+    assertThat(setSlack()).isEqualTo(Errors.NONE);
+    needed.forEach(
+        (feature, level) ->
+            assertThat(update(feature, level - 1, SAFE_DOWNGRADE))
+                .isEqualTo(Errors.INVALID_UPDATE_VERSION));
+  }
+
+  private Errors setSlack() {
+    return cluster.setConfig(ConfigResource.Type.TOPIC, "t", CommitConfig.SLACK, "1");
   }
 }

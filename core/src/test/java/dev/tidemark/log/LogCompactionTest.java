@@ -3,6 +3,7 @@ package dev.tidemark.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.tidemark.protocol.EpochMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -432,5 +433,18 @@ class LogCompactionTest {
     log.close(false);
     log = fixture.openAfterKill(0);
     assertThat(records()).isEqualTo(before);
+  }
+
+  @Test
+  void epochMarkersSurviveCompactionAndTheDeleteHorizon() throws Exception {
+    for (int round = 0; round < 3; round++) {
+      log.append(EpochMarker.of(1, 1), 1, AppendOrigin.COORDINATOR);
+      append("k", "old");
+      append("k", "new".repeat(100 << round));
+      log.roll();
+      assertThat(compact()).isTrue();
+      fixture.clock.advanceMs(2 * DELETE_RETENTION_MS);
+    }
+    assertThat(LogFixture.bases(log)).containsExactly(0L, 3L, 6L, 8L);
   }
 }

@@ -2,6 +2,7 @@ package dev.tidemark.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.process.LinkedNetwork;
 import dev.tidemark.process.NodeCluster;
 import dev.tidemark.process.NodeUnderTest;
@@ -13,8 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
@@ -47,9 +50,13 @@ final class FaultRun {
 
   @Override
   public String toString() {
-    return "seed %d: %s, faults %s%s"
+    return "seed %d %s: %s, faults %s%s"
         .formatted(
-            seed, load, kinds, WITH_CUTS ? "" : "; no cuts: this system has only one loopback");
+            seed,
+            topicConfigs(),
+            load,
+            kinds,
+            WITH_CUTS ? "" : "; no cuts: this system has only one loopback");
   }
 
   /** Injects faults for so long, then checks. */
@@ -70,7 +77,8 @@ final class FaultRun {
   void run(NodeCluster cluster, Disruption disruption) throws Exception {
     cluster
         .admin()
-        .createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) NODES)))
+        .createTopics(
+            List.of(new NewTopic(TOPIC, PARTITIONS, (short) NODES).configs(topicConfigs())))
         .all()
         .get();
     cluster.awaitInSync(TOPIC);
@@ -79,6 +87,11 @@ final class FaultRun {
     } catch (Throwable e) {
       throw new AssertionError(this + "\n" + cluster.logs(), e);
     }
+  }
+
+  /** Even seeds run on a majority topic. */
+  private Map<String, String> topicConfigs() {
+    return seed % 2 == 0 ? Map.of(CommitConfig.SLACK, "1") : Map.of();
   }
 
   private void runOn(NodeCluster cluster, Disruption disruption) throws Exception {
@@ -148,14 +161,25 @@ final class FaultRun {
         history.acknowledged(one.offset(), one.key());
       }
     }
+    Set<Long> markers =
+        records.stream()
+            .filter(StoredRecord::isMarker)
+            .map(StoredRecord::offset)
+            .collect(Collectors.toSet());
     for (Polled one : load.polled()) {
       if (one.partition() == partition) {
-        history.read(one.position(), one.offset());
+        long position = one.position();
+        while (markers.contains(position)) {
+          position++;
+        }
+        history.read(position, one.offset());
         history.seen(one.offset(), one.key());
       }
     }
     history.requireSeen(
-        records.stream().filter(one -> one.offset() < history.acknowledgedEnd()).toList());
+        records.stream()
+            .filter(one -> !one.isMarker() && one.offset() < history.acknowledgedEnd())
+            .toList());
     assertThat(history.verify(records)).as("%s", this).isEmpty();
   }
 }

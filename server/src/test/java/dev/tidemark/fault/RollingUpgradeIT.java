@@ -1,5 +1,8 @@
 package dev.tidemark.fault;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.tidemark.cli.CommandUnderTest;
 import dev.tidemark.process.Await;
 import dev.tidemark.process.Installation;
 import dev.tidemark.process.NodeCluster;
@@ -30,6 +33,7 @@ class RollingUpgradeIT {
   private static void roll(NodeCluster cluster, Load load) throws Exception {
     awaitProgress(load);
     for (NodeUnderTest upgraded : cluster.nodes()) {
+      assertThat(command(cluster, "feature upgrade").err()).contains("cannot be set to level 2");
       if (upgraded.id() == 2) {
         upgraded.kill();
       } else {
@@ -43,6 +47,17 @@ class RollingUpgradeIT {
         rejoin(cluster, old, load);
       }
     }
+    String toQuorum = "topic alter " + FaultRun.TOPIC + " --commit majority";
+    assertThat(command(cluster, toQuorum).err()).contains("tidemark feature upgrade");
+    command(cluster, "feature upgrade").requireSuccess();
+    command(cluster, toQuorum).requireSuccess();
+    NodeUnderTest first = cluster.nodes().get(0);
+    first.kill();
+    rejoin(cluster, first, load);
+  }
+
+  private static CommandUnderTest command(NodeCluster cluster, String line) {
+    return CommandUnderTest.against(cluster.bootstrap(), "", line);
   }
 
   private static void rejoin(NodeCluster cluster, NodeUnderTest node, Load load) throws Exception {

@@ -15,6 +15,8 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  * @param from who wrote it, for messages
  */
 public record StoredRecord(long offset, String key, String from) {
+  private static final String MARKER = "marker-";
+
   /** All records of a log's bytes, in their order. */
   public static List<StoredRecord> of(ByteBuffer log) {
     List<StoredRecord> records = new ArrayList<>();
@@ -38,6 +40,10 @@ public record StoredRecord(long offset, String key, String from) {
   /** Names an epoch marker like a writer's record, so that all checks cover its offset too. */
   public static String keyOf(Record record) {
     String key = StandardCharsets.UTF_8.decode(record.key()).toString();
-    return key.startsWith("\0") ? "marker-" + record.offset() : key;
+    return key.startsWith("\0") ? MARKER + record.offset() : key;
+  }
+
+  public boolean isMarker() {
+    return key.startsWith(MARKER);
   }
 }
