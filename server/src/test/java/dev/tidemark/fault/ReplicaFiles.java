@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
  * The log of one replica as its files say, of a node that has stopped.
@@ -30,7 +32,16 @@ record ReplicaFiles(int nodeId, ByteBuffer bytes) {
     for (Path segment : segments) {
       all.put(Files.readAllBytes(segment));
     }
-    return new ReplicaFiles(node.id(), all.flip());
+    return new ReplicaFiles(node.id(), withoutFinalMarkers(all.flip()));
+  }
+
+  /** The nodes stop in turn, and each handover adds an epoch marker on those that still run. */
+  private static ByteBuffer withoutFinalMarkers(ByteBuffer log) {
+    int markerBytes = 0;
+    for (RecordBatch batch : MemoryRecords.readableRecords(log.duplicate()).batches()) {
+      markerBytes = batch.isControlBatch() ? markerBytes + batch.sizeInBytes() : 0;
+    }
+    return log.limit(log.limit() - markerBytes);
   }
 
   /** All records, in their order. */
