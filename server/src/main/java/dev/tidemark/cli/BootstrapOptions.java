@@ -1,5 +1,6 @@
 package dev.tidemark.cli;
 
+import dev.tidemark.cli.survey.ClusterCalls;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,19 @@ final class BootstrapOptions {
     Properties properties = properties(servers.replaceAll("\\s", ""));
     properties.putAll(given);
     return properties;
+  }
+
+  /** Direct requests, beginning with the first server that responds. */
+  ClusterCalls calls() throws CommandFailure {
+    ServerAddress address = requireBroker(false, true);
+    return new ClusterCalls(address.host(), address.port());
+  }
+
+  /** This option for a suggested command, so that it reaches the same cluster. */
+  String asOption() {
+    return servers.equals("localhost:9092")
+        ? ""
+        : " --bootstrap-server " + CommandText.quote(servers);
   }
 
   private static Properties properties(String servers) {

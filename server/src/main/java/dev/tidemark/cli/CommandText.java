@@ -8,8 +8,10 @@ final class CommandText {
 
   /** The script as it was called, quoted where a shell needs it. */
   static String self() {
-    return COMMAND.matches("[A-Za-z0-9_./-]+")
-        ? COMMAND
-        : "'" + COMMAND.replace("'", "'\\''") + "'";
+    return quote(COMMAND);
+  }
+
+  static String quote(String word) {
+    return word.matches("[A-Za-z0-9_./:,-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 }

@@ -1,5 +1,6 @@
 package dev.tidemark.cli;
 
+import dev.tidemark.cli.survey.Survey;
 import dev.tidemark.partition.LostTailAccess;
 import dev.tidemark.protocol.LostTailField.Answer;
 import dev.tidemark.protocol.LostTailField.Call;
@@ -14,6 +15,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.common.Node;
@@ -122,5 +126,30 @@ final class LostTailCalls {
         "broker %d at %s:%d cannot be asked for lost tails: %s"
             .formatted(broker.id(), broker.host(), broker.port(), why),
         cause);
+  }
+
+  /** The lost tails on all surveyed brokers, by id. What cannot be listed goes to {@code gaps}. */
+  static Map<String, LostTailEntry> listAll(Survey survey, Consumer<String> gaps) {
+    Map<String, LostTailEntry> tails = new TreeMap<>();
+    survey
+        .reports()
+        .forEach(
+            (id, report) -> {
+              try {
+                Listed listed = list(report.node(), null);
+                listed
+                    .entries()
+                    .forEach(entry -> tails.put(LostTailId.of(id, entry).toString(), entry));
+                if (!listed.unread().isEmpty() || listed.count() > listed.entries().size()) {
+                  gaps.accept(
+                      "Broker "
+                          + id
+                          + " listed only some of its lost tails; see 'tidemark lost-tail list'.");
+                }
+              } catch (CommandFailure e) {
+                gaps.accept(FailureText.of(e));
+              }
+            });
+    return tails;
   }
 }

@@ -2,11 +2,10 @@ package dev.tidemark.cli;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.tidemark.protocol.FetchedPartitionData;
+import dev.tidemark.cli.survey.BatchFetch;
 import dev.tidemark.protocol.StoredRecords;
 import dev.tidemark.protocol.StoredRecords.ProducerSequence;
 import dev.tidemark.protocol.StoredRecords.Stored;
-import dev.tidemark.server.LoneCall;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -18,18 +17,10 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.message.FetchRequestData;
-import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
-import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
-import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.FetchResponseData.PartitionData;
-import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the records of a lost tail that their idempotent producer sent again to a later leader. */
 final class ResentRecords {
-  private static final int FETCH_VERSION = 12;
-  private static final int FETCH_BYTES = 1 << 20;
 
   /** Retries arrive soon after the election, so they are near the start of the search. */
   private static final int MAX_FETCHES = 256;
@@ -88,7 +79,7 @@ final class ResentRecords {
       if (fetches == MAX_FETCHES) {
         throw new IOException("the search stopped at offset " + offset + ".");
       }
-      ByteBuffer batches = fetch(leader, partition, offset);
+      ByteBuffer batches = BatchFetch.from(leader, partition, offset);
       if (batches == null) {
         return;
       }
@@ -99,30 +90,5 @@ final class ResentRecords {
       }
       offset = StoredRecords.nextOffset(batches);
     }
-  }
-
-  private static @Nullable ByteBuffer fetch(Node leader, TopicPartition partition, long offset)
-      throws IOException {
-    FetchPartition position =
-        new FetchPartition()
-            .setPartition(partition.partition())
-            .setFetchOffset(offset)
-            .setPartitionMaxBytes(FETCH_BYTES);
-    FetchRequestData request = new FetchRequestData();
-    request
-        .topics()
-        .add(new FetchTopic().setTopic(partition.topic()).setPartitions(List.of(position)));
-    FetchResponseData response =
-        (FetchResponseData) LoneCall.call(leader.host(), leader.port(), request, FETCH_VERSION);
-    PartitionData data =
-        response.responses().isEmpty()
-            ? new PartitionData().setErrorCode(response.errorCode())
-            : response.responses().get(0).partitions().get(0);
-    if (data.errorCode() != Errors.NONE.code()) {
-      throw new IOException(
-          "reading %s at offset %d failed with %s."
-              .formatted(partition, offset, Errors.forCode(data.errorCode())));
-    }
-    return FetchedPartitionData.recordsOf(data);
   }
 }

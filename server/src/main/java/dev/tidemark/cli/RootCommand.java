@@ -31,6 +31,11 @@ import picocli.CommandLine.Spec;
       QuorumCommand.class,
       FeatureCommand.class,
       LostTailCommand.class,
+      ContractCommand.class,
+      DoctorCommand.class,
+      CatchUpCommand.class,
+      FailoverCommand.class,
+      RehearseCommand.class,
       RandomUuidCommand.class
     })
 final class RootCommand implements Runnable {

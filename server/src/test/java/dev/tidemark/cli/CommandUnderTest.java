@@ -3,8 +3,11 @@ package dev.tidemark.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.util.List;
@@ -60,5 +63,11 @@ public record CommandUnderTest(int exitCode, String out, String err, long tookMs
   public CommandUnderTest requireSuccess() {
     assertThat(exitCode).as(err).isZero();
     return this;
+  }
+
+  /** Parses the output of {@code --format json}. */
+  public JsonNode json() throws IOException {
+    assertThat(out).as(err).isNotBlank();
+    return new ObjectMapper().readTree(out);
   }
 }

@@ -2,6 +2,7 @@ package dev.tidemark.process;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.tidemark.cli.CommandUnderTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
@@ -231,5 +233,24 @@ public final class NodeCluster implements AutoCloseable {
       }
     }
     network.close();
+  }
+
+  /** Runs a command line in this process, which is quicker than {@link #run}. */
+  CommandUnderTest command(String line) {
+    return CommandUnderTest.against(bootstrap(), "", line);
+  }
+
+  /** Creates a topic of one partition, and waits until every node knows it. */
+  void createTopic(String name, List<Integer> replicas, Map<String, String> configs)
+      throws Exception {
+    admin
+        .createTopics(List.of(new NewTopic(name, Map.of(0, replicas)).configs(configs)))
+        .all()
+        .get();
+    for (NodeUnderTest node : nodes) {
+      await(
+          name,
+          () -> CommandUnderTest.against(node.bootstrap(), "", "contract " + name).exitCode() == 0);
+    }
   }
 }

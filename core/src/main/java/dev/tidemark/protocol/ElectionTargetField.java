@@ -1,0 +1,20 @@
+package dev.tidemark.protocol;
+
+import org.apache.kafka.common.message.ElectLeadersRequestData;
+
+/** Names the broker that an unclean ElectLeaders request is to elect. Kafka's request cannot. */
+public final class ElectionTargetField {
+  private static final int TAG = 10_080;
+
+  private ElectionTargetField() {}
+
+  /** Restricts the request to one candidate. */
+  public static void put(ElectLeadersRequestData request, int brokerId) {
+    TaggedLong.put(request, TAG, brokerId);
+  }
+
+  /** Returns the candidate, or a negative number if the controller is to choose. */
+  public static int get(ElectLeadersRequestData request) {
+    return (int) TaggedLong.get(request, TAG, -1);
+  }
+}

@@ -1,0 +1,61 @@
+package dev.tidemark.cli.survey;
+
+import dev.tidemark.monitor.ReplicationSnapshot;
+import dev.tidemark.monitor.SnapshotQuery;
+import dev.tidemark.server.SnapshotCall;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one broker says about itself.
+ *
+ * @param snapshot null from Apache Kafka and Tidemark 0.1.0
+ */
+public record BrokerReport(
+    Node node,
+    Map<String, String> configs,
+    List<DescribeLogDirsResult> logDirs,
+    @Nullable ReplicationSnapshot snapshot) {
+  private static final String LEASE = "tidemark.leader.lease";
+  private static final String SELECTOR = "replica.selector.class";
+  private static final List<String> KEYS =
+      List.of(
+          LEASE,
+          SELECTOR,
+          "leader.replication.throttled.rate",
+          "follower.replication.throttled.rate");
+
+  static BrokerReport fetch(ClusterCalls calls, Node node) throws IOException {
+    Map<String, String> configs =
+        calls
+            .configs(node, ConfigResource.Type.BROKER, List.of(node.idString()), KEYS)
+            .getOrDefault(node.idString(), Map.of());
+    var dirs =
+        (DescribeLogDirsResponseData)
+            calls.call(node, new DescribeLogDirsRequestData(), ClusterCalls.TIMEOUT_MS);
+    ClusterCalls.check("DescribeLogDirs", dirs.errorCode(), null);
+    return new BrokerReport(
+        node,
+        configs,
+        dirs.results(),
+        calls.isTidemark()
+            ? SnapshotCall.fetch(node, SnapshotQuery.ALL, ClusterCalls.TIMEOUT_MS).orElse(null)
+            : null);
+  }
+
+  /** Returns whether its leaders serve only under a lease. */
+  public boolean hasLease() {
+    return "on".equals(configs.get(LEASE));
+  }
+
+  boolean allowsFollowerReads() {
+    return !configs.getOrDefault(SELECTOR, "").isBlank();
+  }
+}

@@ -1,0 +1,178 @@
+package dev.tidemark.cli.survey;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.monitor.ReplicaStatus;
+import dev.tidemark.monitor.ReplicationSnapshot;
+import dev.tidemark.server.contract.BrokerFacts;
+import dev.tidemark.server.contract.Contract;
+import dev.tidemark.server.contract.PartitionFacts;
+import dev.tidemark.server.contract.TopicRules;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A cluster's metadata, with the reports of the brokers that responded.
+ *
+ * @param brokers the registered brokers, by id
+ * @param unresponsive why an unfenced broker has no report
+ * @param controller null if no active controller responded
+ */
+public record Survey(
+    boolean tidemark,
+    List<Node> brokers,
+    Map<TopicPartition, PartitionFacts> partitions,
+    Map<String, Map<String, String>> topicConfigs,
+    Map<Integer, BrokerReport> reports,
+    Map<Integer, String> unresponsive,
+    @Nullable ControllerReport controller) {
+
+  /** Asks all brokers at once, so that hung ones cost one timeout together. */
+  public static Survey take(ClusterCalls calls) throws IOException {
+    List<Node> brokers = calls.brokers();
+    Map<Integer, CompletableFuture<BrokerReport>> pending = new TreeMap<>();
+    brokers.stream()
+        .filter(node -> !node.isFenced())
+        .forEach(
+            node ->
+                pending.put(node.id(), ClusterCalls.async(() -> BrokerReport.fetch(calls, node))));
+    Map<Integer, BrokerReport> reports = new TreeMap<>();
+    Map<Integer, String> unresponsive = new TreeMap<>();
+    pending.forEach(
+        (id, report) -> {
+          try {
+            reports.put(id, report.join());
+          } catch (CompletionException e) {
+            unresponsive.put(
+                id,
+                Objects.toString(requireNonNull(e.getCause()).getMessage(), "connection closed"));
+          }
+        });
+    // A broker without a lease may be cut off, and have old metadata.
+    reports.values().stream()
+        .filter(one -> one.snapshot() != null && one.snapshot().serving())
+        .findFirst()
+        .ifPresent(one -> calls.prefer(one.node()));
+    ControllerReport controller = controller(calls);
+    Map<TopicPartition, PartitionFacts> partitions = calls.partitions(null);
+    List<String> keys = new ArrayList<>(TopicRules.KEYS);
+    keys.addAll(
+        List.of(
+            "leader.replication.throttled.replicas", "follower.replication.throttled.replicas"));
+    var configs =
+        calls.configs(
+            calls.preferred(),
+            ConfigResource.Type.TOPIC,
+            partitions.keySet().stream().map(TopicPartition::topic).distinct().toList(),
+            keys);
+    partitions.keySet().removeIf(partition -> !configs.containsKey(partition.topic()));
+    if (controller != null) {
+      controller
+          .reassignments()
+          .forEach(
+              (partition, adding) ->
+                  partitions.computeIfPresent(
+                      partition,
+                      (key, one) ->
+                          new PartitionFacts(
+                              one.partition(),
+                              one.leader(),
+                              one.leaderEpoch(),
+                              one.replicas(),
+                              one.isr(),
+                              adding)));
+    }
+    return new Survey(
+        calls.isTidemark(), brokers, partitions, configs, reports, unresponsive, controller);
+  }
+
+  private static @Nullable ControllerReport controller(ClusterCalls calls) {
+    try {
+      return ControllerReport.fetch(calls, calls.preferred());
+    } catch (IOException e) {
+      return null;
+    }
+  }
+
+  /** Returns a registered broker. */
+  public Node broker(int id) {
+    return brokers.stream()
+        .filter(node -> node.id() == id)
+        .findAny()
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "there is no broker " + id + "; see 'tidemark broker list'"));
+  }
+
+  /** Returns whether a broker is unfenced, responded and holds its lease. */
+  public boolean isServing(int id) {
+    BrokerReport report = reports.get(id);
+    return report != null && (report.snapshot() == null || report.snapshot().serving());
+  }
+
+  /** Returns the contract-related configs of a surveyed topic. */
+  public TopicRules rules(String topic) {
+    return TopicRules.of(requireNonNull(topicConfigs.get(topic)));
+  }
+
+  /** Returns the snapshots of the brokers that have one. */
+  public List<ReplicationSnapshot> snapshots() {
+    return reports.values().stream().map(BrokerReport::snapshot).filter(Objects::nonNull).toList();
+  }
+
+  /** Builds an index of all reported replicas, by partition and broker. */
+  public Map<TopicPartition, Map<Integer, ReplicaStatus>> replicas() {
+    Map<TopicPartition, Map<Integer, ReplicaStatus>> replicas = new HashMap<>();
+    for (ReplicationSnapshot snapshot : snapshots()) {
+      snapshot
+          .replicas()
+          .forEach(
+              one ->
+                  replicas
+                      .computeIfAbsent(one.topicPartition(), key -> new TreeMap<>())
+                      .put(snapshot.brokerId(), one));
+    }
+    return replicas;
+  }
+
+  /** Evaluates every topic, in name order. */
+  public List<Contract> contracts() {
+    BrokerFacts facts =
+        new BrokerFacts(
+            brokers.stream()
+                .collect(Collectors.toMap(Node::id, node -> Objects.toString(node.rack(), ""))),
+            tidemark,
+            !reports.isEmpty() && reports.values().stream().allMatch(BrokerReport::hasLease),
+            reports.values().stream().anyMatch(BrokerReport::allowsFollowerReads));
+    Map<String, List<PartitionFacts>> topics = new TreeMap<>();
+    partitions.forEach(
+        (key, one) -> topics.computeIfAbsent(key.topic(), name -> new ArrayList<>()).add(one));
+    return topics.entrySet().stream()
+        .map(topic -> Contract.of(topic.getKey(), rules(topic.getKey()), topic.getValue(), facts))
+        .toList();
+  }
+
+  /** Fails unless all brokers that responded report their replicas. */
+  public void requireSnapshots(String command) {
+    if (snapshots().isEmpty() || snapshots().size() < reports.size()) {
+      throw new IllegalStateException(
+          command
+              + (reports.isEmpty()
+                  ? " reached no broker at its advertised address; run 'tidemark doctor'"
+                  : " needs replica positions, which Apache Kafka and Tidemark 0.1.0 do not report"));
+    }
+  }
+}
