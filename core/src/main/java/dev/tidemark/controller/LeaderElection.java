@@ -1,6 +1,7 @@
 package dev.tidemark.controller;
 
 import dev.tidemark.metadata.Refusal;
+import dev.tidemark.protocol.ElectionTargetField;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,6 +27,10 @@ import org.apache.kafka.metadata.PartitionRegistration;
 final class LeaderElection {
   private final ElectionContext context;
   private final ElectionType type;
+
+  /** The only candidate of an unclean election; negative for any. */
+  private final int target;
+
   private final ArrayDeque<Asked> asked = new ArrayDeque<>();
   private final ElectLeadersResponseData response = new ElectLeadersResponseData();
 
@@ -45,14 +50,16 @@ final class LeaderElection {
   /** One partition; {@code isWanted}: named by the request, so that every outcome is told. */
   private record Asked(ReplicaElectionResult result, int partition, boolean isWanted) {}
 
-  private LeaderElection(ElectionContext context, ElectionType type) {
+  private LeaderElection(ElectionContext context, ElectionType type, int target) {
+    this.target = target;
     this.context = context;
     this.type = type;
   }
 
   static Decision<Outcome> decide(
       MetadataImage image, ElectionContext context, ElectLeadersRequestData request) {
-    LeaderElection election = new LeaderElection(context, type(request.electionType()));
+    LeaderElection election =
+        new LeaderElection(context, type(request.electionType()), ElectionTargetField.get(request));
     if (request.topicPartitions() == null) {
       election.askAll(image);
     } else {
@@ -124,6 +131,10 @@ final class LeaderElection {
     }
     PartitionKey key = new PartitionKey(topic.id(), partition);
     PartitionChange change = draft.change(key);
+    if (!preferred && target >= 0) {
+      electTarget(change);
+      return;
+    }
     if (!(preferred ? change.electPreferred() : change.electUncleanly())) {
       throw new Refusal(
           preferred ? Errors.PREFERRED_LEADER_NOT_AVAILABLE : Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE,
@@ -138,6 +149,15 @@ final class LeaderElection {
       if (!preferred) {
         context.handovers().wishUnclean(key);
       }
+    }
+  }
+
+  private void electTarget(PartitionChange change) {
+    if (!change.electUncleanly(target)) {
+      throw new Refusal(
+          Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE,
+          "Broker %d has no usable replica, or the old leader has not stopped yet. Retry, or choose another broker."
+              .formatted(target));
     }
   }
 

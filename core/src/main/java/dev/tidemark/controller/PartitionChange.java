@@ -287,6 +287,18 @@ final class PartitionChange {
     return true;
   }
 
+  /**
+   * Elects the operator's choice, whatever it lacks; false if it cannot lead or an old leader may
+   * still serve.
+   */
+  boolean electUncleanly(int replica) {
+    if (hasLeader() || !isActive(replica) || logs().isOffline(replica) || facts.isHeld()) {
+      return false;
+    }
+    take(new LeaderChoice(replica, true));
+    return true;
+  }
+
   /** The effective min ISR. Replicas that are being added do not raise it. */
   int floor() {
     return Math.min(facts.minInsyncReplicas(), Math.max(1, replicas.size() - adding.size()));

@@ -2,6 +2,7 @@ package dev.tidemark.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.protocol.ElectionTargetField;
 import dev.tidemark.protocol.SyncedTopicsField;
 import java.util.List;
 import java.util.Set;
@@ -58,8 +59,15 @@ class EligibleLeadersTest {
   }
 
   private Answer<ElectLeadersResponseData> askUncleanly() {
+    return askUncleanly(-1);
+  }
+
+  private Answer<ElectLeadersResponseData> askUncleanly(int target) {
     ElectLeadersRequestData request =
         new ElectLeadersRequestData().setElectionType((byte) 1).setTimeoutMs(60_000);
+    if (target >= 0) {
+      ElectionTargetField.put(request, target);
+    }
     request.topicPartitions().add(new TopicPartitions().setTopic("t").setPartitions(List.of(0)));
     Answer<ElectLeadersResponseData> answer = new Answer<>();
     cluster.controller.electLeaders(request, answer);
@@ -308,5 +316,21 @@ class EligibleLeadersTest {
     cluster.pass(ControlledCluster.SESSION_MS, 2);
     cluster.report(2, "t", 1);
     assertThat(leader()).isEqualTo(2);
+  }
+
+  @Test
+  void a_named_candidate_must_be_active_and_waits_for_the_old_leader() {
+    stop(3);
+    stop(2);
+    stop(1);
+    cluster.failOver();
+    cluster.beat(3);
+    assertThat(error(askUncleanly(3))).isEqualTo(Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE);
+
+    cluster.pass(2 * ControlledCluster.SESSION_MS, 3);
+    assertThat(error(askUncleanly(2))).isEqualTo(Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE);
+    assertThat(error(askUncleanly(9))).isEqualTo(Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE);
+    assertThat(error(askUncleanly(3))).isEqualTo(Errors.NONE);
+    assertThat(leader()).isEqualTo(3);
   }
 }

@@ -5,6 +5,7 @@ import static dev.tidemark.client.Consistency.eventual;
 import static dev.tidemark.client.Consistency.linearizable;
 import static dev.tidemark.client.Consistency.session;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.client.ReadResult;
 import dev.tidemark.client.TidemarkClient;
@@ -60,5 +61,20 @@ class ConsistencyLevelsTest extends ClientExample {
     assertThat(values(result)).containsExactly("old", "new");
     assertThat(result.staleness()).contains(Duration.ZERO);
     assertThat(result.highWatermark()).isEqualTo(2);
+  }
+
+  @Test
+  void aFrozenFollowerDoesNotBlockARead() {
+    cluster.freeze(orders().followers().get(0));
+    assertThat(values(reader.read(ORDERS, 0, linearizable()))).containsExactly("old", "new");
+  }
+
+  @Test
+  void withoutAReadPointAReadFailsInsteadOfWeakening() {
+    cluster.requests("LIST_OFFSETS").refuseNext(Integer.MAX_VALUE, "OFFSET_NOT_AVAILABLE");
+    TidemarkClient impatient = connect("default.api.timeout.ms", "300");
+    assertThatThrownBy(() -> impatient.read(ORDERS, 0, linearizable()))
+        .hasMessageContaining("Timed out");
+    assertThat(values(reader.read(ORDERS, 0, eventual()))).containsExactly("old");
   }
 }

@@ -119,6 +119,9 @@ final class ContractCommand implements Callable<Integer> {
     survey.brokers().stream()
         .filter(node -> !survey.reports().containsKey(node.id()))
         .forEach(node -> unknown.add("Broker " + node.id() + " did not report its configs."));
+    if (survey.tidemark() && survey.snapshots().size() < survey.reports().size()) {
+      unknown.add("Tidemark 0.1.0 does not report tidemark.leader.lease; the default is assumed.");
+    }
     return unknown;
   }
 

@@ -58,13 +58,8 @@ record FailoverReport(
     lostTails.forEach(
         (id, tail) ->
             System.out.printf(
-                "Lost tail %s (%s): %s records from offset %d.%n",
-                id,
-                tail.state(),
-                tail.records() < 0
-                    ? "at least " + (tail.endOffset() - tail.startOffset())
-                    : tail.records(),
-                tail.startOffset()));
+                "Lost tail %s (%s): from offset %d; records: %s.%n",
+                id, tail.state(), tail.startOffset(), LostTailListCommand.records(tail)));
     if (broker != null) {
       System.out.println(
           "Broker " + broker + (ok ? " may be taken down." : " may NOT be taken down:"));

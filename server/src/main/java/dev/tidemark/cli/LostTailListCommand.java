@@ -146,7 +146,7 @@ final class LostTailListCommand extends AdminCommand {
     return "from " + entry.startOffset();
   }
 
-  private static String records(LostTailEntry entry) {
+  static String records(LostTailEntry entry) {
     if (isExact(entry)) {
       return "" + entry.records();
     }

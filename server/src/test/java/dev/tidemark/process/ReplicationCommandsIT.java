@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -175,13 +176,14 @@ class ReplicationCommandsIT {
         .as("%s", preview)
         .isGreaterThan(preview.at("/candidates/0/lostOffsetsAtLeast").asInt());
 
-    CommandUnderTest elected =
-        cluster.command("failover --partition risky-0 --unclean --to " + worst.get("broker"));
+    String accept =
+        "failover --partition risky-0 --unclean --wait-for-rejoin --to " + worst.get("broker");
+    var elected = CompletableFuture.supplyAsync(() -> cluster.command(accept));
+    cluster.awaitLeader("risky", worst.get("broker").asInt());
     cluster.node(1).start();
-    assertThat(elected.requireSuccess().out()).startsWith("CANDIDATE").contains("Lost tail");
-    cluster.await(
-        "the predicted loss",
-        () -> cluster.command("doctor").out().contains("Broker 1 truncated " + loss + " records"));
+    assertThat(elected.get().requireSuccess().out())
+        .startsWith("CANDIDATE")
+        .contains("(exact)", "records: " + loss + ".");
     awaitFindings("unclean-election");
   }
 

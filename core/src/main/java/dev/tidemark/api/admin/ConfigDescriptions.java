@@ -38,10 +38,12 @@ public final class ConfigDescriptions {
   private final EffectiveConfigs effective;
   private final int nodeId;
   private final LoggerConfigs loggers;
+  private final Map<String, String> staticConfigs;
 
   public ConfigDescriptions(BrokerConfig settings, MetadataView view, LoggerConfigs loggers) {
     this.view = view;
     this.loggers = loggers;
+    this.staticConfigs = settings.texts();
     this.nodeId = settings.nodeId();
     this.effective = new EffectiveConfigs(nodeId, withBrokerId(settings));
   }
@@ -153,6 +155,7 @@ public final class ConfigDescriptions {
         all.add(new ConfigDescription(key, levels, false).describe(detail));
       }
     }
+    all.add(lease().describe(detail));
     Set<String> unknown = new TreeSet<>(dynamic(ConfigResource.Type.BROKER, "").keySet());
     unknown.addAll(dynamic(ConfigResource.Type.BROKER, Integer.toString(nodeId)).keySet());
     all.forEach(known -> unknown.remove(known.name()));
@@ -192,6 +195,34 @@ public final class ConfigDescriptions {
     return value instanceof List<?> list
         ? String.join(",", list.stream().map(String::valueOf).toList())
         : value == null ? null : ConfigDef.convertToString(value, key.type);
+  }
+
+  /**
+   * Kafka has no such key. The single-writer promise of {@code tidemark contract} depends on it.
+   */
+  private ConfigDescription lease() {
+    String name = SupportedConfigs.TIDEMARK_LEADER_LEASE.name();
+    String byDefault = String.valueOf(SupportedConfigs.TIDEMARK_LEADER_LEASE.defaultValue());
+    ConfigKey key =
+        new ConfigDef()
+            .define(
+                name,
+                ConfigDef.Type.STRING,
+                byDefault,
+                ConfigDef.Importance.MEDIUM,
+                "Whether leaders serve only under a lease from the controller.")
+            .configKeys()
+            .values()
+            .iterator()
+            .next();
+    String given = staticConfigs.get(name);
+    return new ConfigDescription(
+        key,
+        List.of(
+            given == null
+                ? new Level(name, byDefault, ConfigSource.DEFAULT_CONFIG)
+                : new Level(name, given, ConfigSource.STATIC_BROKER_CONFIG)),
+        true);
   }
 
   private List<DescribeConfigsResourceResult> group(String group, Detail detail) {

@@ -1,10 +1,10 @@
 package dev.tidemark.cli.failover;
 
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.LongStream;
 
 /** Which canary records were acknowledged, or read, and when. Thread-safe. */
 final class Arrivals {
@@ -46,9 +46,16 @@ final class Arrivals {
     return (BitSet) sequences.clone();
   }
 
+  /** Returns the running total at the end of each bucket of the period. */
   synchronized List<Integer> timeline(long fromMs, long toMs) {
-    return LongStream.range(fromMs / BUCKET_MS, toMs / BUCKET_MS)
-        .mapToObj(bucket -> buckets.getOrDefault(bucket, 0))
-        .toList();
+    List<Integer> totals = new ArrayList<>();
+    int total = 0;
+    for (long bucket = 0; bucket < toMs / BUCKET_MS; bucket++) {
+      total += buckets.getOrDefault(bucket, 0);
+      if (bucket >= fromMs / BUCKET_MS) {
+        totals.add(total);
+      }
+    }
+    return totals;
   }
 }

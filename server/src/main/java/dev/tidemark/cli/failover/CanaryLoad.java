@@ -3,7 +3,6 @@ package dev.tidemark.cli.failover;
 import dev.tidemark.cli.survey.ClusterCalls;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -92,19 +91,7 @@ final class CanaryLoad implements AutoCloseable {
   }
 
   RehearsalReport.Result result(long fromMs, long toMs) {
-    BitSet lost = acknowledged.sequences();
-    int count = lost.cardinality();
-    lost.andNot(read.sequences());
-    return new RehearsalReport.Result(
-        acks,
-        count,
-        sent.get() - count,
-        lost.cardinality(),
-        read.duplicates(),
-        acknowledged.longestGapMs(),
-        read.longestGapMs(),
-        acknowledged.timeline(fromMs, toMs),
-        read.timeline(fromMs, toMs));
+    return RehearsalReport.Result.of(acks, sent.get(), acknowledged, read, fromMs, toMs);
   }
 
   private boolean write(Properties configs, int rate) throws InterruptedException {

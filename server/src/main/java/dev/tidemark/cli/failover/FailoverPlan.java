@@ -18,10 +18,16 @@ public final class FailoverPlan {
   /**
    * One change of leader.
    *
+   * @param onlyTo whether another successor is an error; under quorum commit, the controller may
+   *     find a better one
    * @param lagOffsets how far the target is behind; null if the leader did not report
    */
   public record Move(
-      TopicPartition partition, PartitionFacts before, int to, @Nullable Long lagOffsets) {
+      TopicPartition partition,
+      PartitionFacts before,
+      int to,
+      boolean onlyTo,
+      @Nullable Long lagOffsets) {
     boolean isUnclean() {
       return before.leader() < 0;
     }
@@ -137,6 +143,7 @@ public final class FailoverPlan {
             partition,
             facts,
             target,
+            to != null,
             leader == null
                 ? null
                 : Math.max(0, leader.logEndOffset() - ends.getOrDefault(target, 0L))));
@@ -150,7 +157,7 @@ public final class FailoverPlan {
         .filter(one -> to == null || one.broker() == to)
         .findFirst()
         .ifPresentOrElse(
-            one -> moves.add(new Move(partition, facts, one.broker(), null)),
+            one -> moves.add(new Move(partition, facts, one.broker(), true, null)),
             () ->
                 blockers.add(
                     "%s has no running replica%s; its replicas are on brokers %s."

@@ -84,7 +84,9 @@ public final class MoveProgress {
     if (promotedMs == null) {
       promotedMs = elapsedMs;
     }
-    if (status.leaderId() != move.to()) {
+    if (move.onlyTo()
+        ? status.leaderId() != move.to()
+        : status.leaderId() == move.before().leader()) {
       fail("broker %d was elected instead of broker %d".formatted(status.leaderId(), move.to()));
     }
     if (leader.followers().stream()

@@ -113,10 +113,9 @@ public final class RehearsalPage {
   }
 
   private static String points(List<Integer> timeline, long top) {
-    StringBuilder points = new StringBuilder("0," + HEIGHT);
-    double sum = 0;
+    StringBuilder points = new StringBuilder();
     for (int i = 0; i < timeline.size(); i++) {
-      sum += timeline.get(i);
+      double sum = timeline.get(i);
       points.append(
           String.format(
               Locale.ROOT,
@@ -128,6 +127,6 @@ public final class RehearsalPage {
   }
 
   private static long total(List<Integer> timeline) {
-    return timeline.stream().mapToLong(count -> count).sum();
+    return timeline.stream().mapToLong(count -> count).max().orElse(0);
   }
 }

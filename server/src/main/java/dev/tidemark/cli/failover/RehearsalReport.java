@@ -1,5 +1,6 @@
 package dev.tidemark.cli.failover;
 
+import java.util.BitSet;
 import java.util.List;
 
 /**
@@ -7,7 +8,7 @@ import java.util.List;
  *
  * @param kind {@code planned-move} if the leader handed over its whole log, else {@code crash}
  * @param electedAtMs when the new leader was observed, counted from the start of the timelines
- * @param bucketMs the period of one timeline entry
+ * @param bucketMs the time between the entries of a timeline, which are running totals
  */
 public record RehearsalReport(
     String kind,
@@ -46,6 +47,23 @@ public record RehearsalReport(
             "LOST",
             "DUPLICATES",
             "FAILED");
+
+    static Result of(
+        String acks, int sent, Arrivals acknowledged, Arrivals read, long fromMs, long toMs) {
+      BitSet lost = acknowledged.sequences();
+      int count = lost.cardinality();
+      lost.andNot(read.sequences());
+      return new Result(
+          acks,
+          count,
+          sent - count,
+          lost.cardinality(),
+          read.duplicates(),
+          acknowledged.longestGapMs(),
+          read.longestGapMs(),
+          acknowledged.timeline(fromMs, toMs),
+          read.timeline(fromMs, toMs));
+    }
 
     /** Returns a table row. */
     public List<Object> cells() {

@@ -51,8 +51,8 @@ final class NodeChecks {
                 "broker-fenced",
                 subject,
                 "It is down, or cut off from the controllers.",
-                "Start it. Only if it is gone for good, move its replicas:",
-                "tidemark broker drain " + node.id()));
+                "Start it. If it is gone for good, use 'broker drain'.",
+                "tidemark broker list"));
       } else if (report == null) {
         found.add(
             new Finding(
@@ -85,7 +85,7 @@ final class NodeChecks {
               "Restore its connection to the controllers.",
               "tidemark quorum"));
     }
-    if (survey.tidemark() && !report.hasLease()) {
+    if (report.isLeaseOff()) {
       found.add(
           new Finding(
               Severity.WARNING,

@@ -50,9 +50,12 @@ public record BrokerReport(
             : null);
   }
 
-  /** Returns whether its leaders serve only under a lease. */
-  public boolean hasLease() {
-    return "on".equals(configs.get(LEASE));
+  /**
+   * Returns whether it reports that its leaders serve without a lease. Tidemark 0.1.0 does not
+   * report that.
+   */
+  public boolean isLeaseOff() {
+    return "off".equalsIgnoreCase(configs.get(LEASE));
   }
 
   boolean allowsFollowerReads() {

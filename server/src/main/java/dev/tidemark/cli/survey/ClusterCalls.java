@@ -219,9 +219,15 @@ public final class ClusterCalls {
           new ApiVersionsRequestData()
               .setClientSoftwareName("tidemark-cli")
               .setClientSoftwareVersion("1");
+      // Only version 4 lists features with a minimum level of 0, such as tidemark.version.
       var response =
           (ApiVersionsResponseData)
-              LoneCall.call(broker.host(), broker.port(), request, 3, TIMEOUT_MS);
+              LoneCall.call(broker.host(), broker.port(), request, 4, TIMEOUT_MS);
+      if (response.errorCode() == Errors.UNSUPPORTED_VERSION.code()) {
+        response =
+            (ApiVersionsResponseData)
+                LoneCall.call(broker.host(), broker.port(), request, 0, TIMEOUT_MS);
+      }
       check("ApiVersions", response.errorCode(), null);
       known = new NodeApiVersions(response.apiKeys(), response.supportedFeatures());
       versions.put(broker, known);

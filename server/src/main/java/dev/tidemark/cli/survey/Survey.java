@@ -155,7 +155,7 @@ public record Survey(
             brokers.stream()
                 .collect(Collectors.toMap(Node::id, node -> Objects.toString(node.rack(), ""))),
             tidemark,
-            !reports.isEmpty() && reports.values().stream().allMatch(BrokerReport::hasLease),
+            tidemark && reports.values().stream().noneMatch(BrokerReport::isLeaseOff),
             reports.values().stream().anyMatch(BrokerReport::allowsFollowerReads));
     Map<String, List<PartitionFacts>> topics = new TreeMap<>();
     partitions.forEach(
