@@ -36,7 +36,7 @@ final class ReplicationChecks {
           && snapshot.timestampMs() - event.timestampMs() < RECENT_MS) {
         found.add(
             new Finding(
-                Severity.WARNING,
+                Severity.CRITICAL,
                 "unclean-election",
                 event.topic() + "-" + event.partition(),
                 "Broker %d was elected uncleanly in epoch %d."
