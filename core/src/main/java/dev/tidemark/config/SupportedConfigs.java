@@ -174,6 +174,8 @@ public final class SupportedConfigs {
       add(ConfigDefinition.ofLong("tidemark.replica.lag.max.offsets", Long.MAX_VALUE, 0));
   public static final ConfigDefinition<Long> TIDEMARK_REPLICA_HW_LINGER_MS =
       add(ConfigDefinition.ofLong("tidemark.replica.hw.linger.ms", 20L, 0));
+  public static final ConfigDefinition<Integer> TIDEMARK_READ_WAIT_MS =
+      add(ConfigDefinition.ofInt("tidemark.read.wait.ms", 50, 0));
   public static final ConfigDefinition<Long> TIDEMARK_LEADER_ISOLATION_TIMEOUT_MS =
       add(ConfigDefinition.ofLong("tidemark.leader.isolation.timeout.ms", 300_000L, 0));
   public static final ConfigDefinition<Long> TIDEMARK_LOST_TAIL_MAX_BYTES =

@@ -20,6 +20,7 @@ final class AckRecords {
   private final Timers timers;
   private Timers.@Nullable Timer timer;
   private long dueMs = Long.MAX_VALUE;
+  private long nextTickMs = Long.MIN_VALUE;
 
   AckRecords(DecisionLoop loop, HeartbeatAcks acks, Clock clock, Timers timers) {
     this.loop = loop;
@@ -41,9 +42,16 @@ final class AckRecords {
     timer = timers.schedule(delayMs, this::append);
   }
 
+  /** The shortest delay that keeps these records a tick apart. */
+  long earliestInMs() {
+    long nowMs = clock.monotonicMs();
+    return Math.max(nowMs, nextTickMs) - nowMs;
+  }
+
   private void append() {
     timer = null;
     dueMs = Long.MAX_VALUE;
+    nextTickMs = clock.monotonicMs() + ClusterControl.ACK_TICK_MS;
     Function<MetadataImage, Decision<Boolean>> noOp =
         image ->
             acks.needsRecord()

@@ -7,6 +7,7 @@ import dev.tidemark.env.Timers;
 import dev.tidemark.metadata.BrokerControlSettings;
 import dev.tidemark.metadata.Refusal;
 import dev.tidemark.metadata.Reply;
+import dev.tidemark.protocol.ConfirmationField;
 import dev.tidemark.protocol.SessionField;
 import java.util.List;
 import java.util.TreeMap;
@@ -337,6 +338,9 @@ final class ClusterControl {
 
   /** How long this heartbeat, which needs a record, waits for others to share it. */
   private long patienceMs(BrokerHeartbeatRequestData request, long nowMs) {
+    if (ConfirmationField.isRequested(request)) {
+      return ackRecords.earliestInMs();
+    }
     MetadataImage image = loop.image();
     BrokerRegistration broker = image.cluster().broker(request.brokerId());
     boolean isPatient =
@@ -417,6 +421,7 @@ final class ClusterControl {
         context.liveness().onAnswered(request.brokerId(), arrivedMs, clock.monotonicMs());
       }
       SessionField.put(answer, settings.sessionTimeoutMs());
+      ConfirmationField.respond(request, answer, loop.image().offset());
       reply.succeed(answer);
     }
 

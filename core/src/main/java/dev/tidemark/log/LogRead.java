@@ -1,6 +1,8 @@
 package dev.tidemark.log;
 
 import dev.tidemark.env.FileSlice;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,5 +25,22 @@ public record LogRead(
     long logEndOffset) {
   public boolean isEmpty() {
     return slice == null;
+  }
+
+  /** Copies the first {@code maxBytes} of the batches to the heap and releases the slice. */
+  public ByteBuffer copyAndRelease(int maxBytes) throws IOException {
+    ByteBuffer copy = ByteBuffer.allocate(Math.min(length, maxBytes));
+    if (slice != null) {
+      try {
+        while (copy.hasRemaining()) {
+          if (slice.read(copy, copy.position()) <= 0) {
+            throw new IOException("The segment ends inside the batches from offset " + startOffset);
+          }
+        }
+      } finally {
+        slice.release();
+      }
+    }
+    return copy.flip();
   }
 }

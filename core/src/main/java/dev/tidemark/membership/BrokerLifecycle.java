@@ -8,6 +8,7 @@ import dev.tidemark.controller.ReplicaReportsField;
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
+import dev.tidemark.freshness.LeadershipProof;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.ReplicaReport;
@@ -76,6 +77,7 @@ public final class BrokerLifecycle implements MetadataListener {
   private final LifecycleConfig settings;
   private final RoutedChannel channel;
   private final LeaderLease lease;
+  private final ConfirmationRounds rounds;
   private final MetadataView view;
   private final Shard data;
   private final HeartbeatSchedule rhythm;
@@ -144,6 +146,7 @@ public final class BrokerLifecycle implements MetadataListener {
     this.clock = data.clock();
     this.timers = data.timers();
     this.owner = owner;
+    this.rounds = new ConfirmationRounds(view, lease, clock, settings.standalone(), this::beatNow);
     lease.onWanted(this::beatNow);
     channel.whenLost(this::onConnectionLost);
     known.onChange(this::onControllerChange);
@@ -152,6 +155,10 @@ public final class BrokerLifecycle implements MetadataListener {
   /** The epoch of the registration; -1 before it. */
   public long brokerEpoch() {
     return brokerEpoch;
+  }
+
+  public LeadershipProof leadershipProof() {
+    return rounds;
   }
 
   /** Which data folders are told to have failed with each heartbeat. */
@@ -181,6 +188,7 @@ public final class BrokerLifecycle implements MetadataListener {
       startLimit = timers.schedule(settings.registrationTimeoutMs(), this::onStartLimit);
     }
     view.addListener(this);
+    view.addListener(rounds);
     goOn();
   }
 
@@ -377,18 +385,20 @@ public final class BrokerLifecycle implements MetadataListener {
     rhythm.onSent(sentMs);
     channel.send(
         ApiKeys.BROKER_HEARTBEAT,
-        ReplicaReportsField.put(heartbeat(), replicaReports.get()),
+        rounds.onSending(ReplicaReportsField.put(heartbeat(), replicaReports.get())),
         Math.max(1, settings.sessionTimeoutMs() / 2),
         new PeerConnection.Answer() {
           @Override
           public void onResponse(ApiMessage response) {
             inFlight = false;
+            rounds.onResponse((BrokerHeartbeatResponseData) response);
             onHeartbeat((BrokerHeartbeatResponseData) response, sentMs, sentWallMs);
           }
 
           @Override
           public void onFailed(PeerConnection.Failure failure) {
             inFlight = false;
+            rounds.onResponse(null);
             onNoAnswer();
           }
         });

@@ -50,6 +50,11 @@ public final class LeaderLease {
     return !isNeeded || (nowMs < endMs && clock.wallMs() - nowMs - wallAheadMs < marginMs);
   }
 
+  /** False if {@link #isHeld} is always true. */
+  boolean isEnabled() {
+    return isNeeded;
+  }
+
   /** How long after its end others may lead at the earliest; 0 where it is not needed. */
   public long marginMs() {
     return marginMs;

@@ -2,6 +2,7 @@ package dev.tidemark.node;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.tidemark.api.records.RecordAccess;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.controller.BrokerIncarnation;
 import dev.tidemark.env.Connection;
@@ -88,6 +89,13 @@ public final class Broker {
   /** Whom the transport asks for each new connection; to be used once the start is done. */
   public Connection.Acceptor acceptor() {
     return dataShard::accept;
+  }
+
+  /**
+   * Reads with a consistency level and writes with a position; available once a broker has started.
+   */
+  public RecordAccess records() {
+    return dataShard.records();
   }
 
   /** What this node tells of itself; to be asked on the data shard, once the start is done. */

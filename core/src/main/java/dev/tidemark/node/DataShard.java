@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.api.FreeSpaceCheck;
 import dev.tidemark.api.ServingLease;
+import dev.tidemark.api.records.RecordAccess;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.LogCleanerConfig;
 import dev.tidemark.env.Connection;
@@ -52,6 +53,7 @@ final class DataShard {
   private final Handlers handlers;
   private final DynamicBrokerConfig dynamicConfig;
   private @Nullable Storage storage;
+  private @Nullable RecordAccess records;
 
   /** What exists once the broker is registered. */
   private record Storage(
@@ -91,6 +93,10 @@ final class DataShard {
 
   Partitions partitions() {
     return partitions;
+  }
+
+  RecordAccess records() {
+    return requireNonNull(records, "the broker has not started");
   }
 
   Connection.Listener accept(Connection connection) {
@@ -143,12 +149,18 @@ final class DataShard {
     FreeSpaceCheck space = new FreeSpaceCheck(nodeId, logs::logDirs, logs::suspectFolders);
     Handlers.Self self =
         new Handlers.Self(
-            membership.clusterId(), space, logs::logDirs, logs.moves(), replication, lease);
+            membership.clusterId(),
+            space,
+            logs::logDirs,
+            logs.moves(),
+            replication,
+            lease,
+            membership.life().leadershipProof());
     logs.openAll(
         view.image(),
         () -> {
           try {
-            handlers.register(registry, controller, self);
+            records = handlers.register(registry, controller, self);
             opening.maintenance().start();
             opening.maintenance().limitProducers(config.heap());
             opening.cleaner().start();

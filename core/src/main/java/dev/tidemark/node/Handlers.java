@@ -42,9 +42,13 @@ import dev.tidemark.api.group.SyncGroupHandler;
 import dev.tidemark.api.produce.DescribeProducersHandler;
 import dev.tidemark.api.produce.InitProducerIdHandler;
 import dev.tidemark.api.produce.ProduceHandler;
+import dev.tidemark.api.records.RecordAccess;
 import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.env.LogLevels;
 import dev.tidemark.env.Shard;
+import dev.tidemark.freshness.LeadershipProof;
+import dev.tidemark.freshness.ReadGates;
 import dev.tidemark.group.GroupCoordination;
 import dev.tidemark.log.LogId;
 import dev.tidemark.logdir.LogDirStatus;
@@ -116,9 +120,11 @@ final class Handlers {
       Supplier<List<LogDirStatus>> logDirs,
       LogDirMoveAccess moves,
       Replication replication,
-      ServingLease lease) {}
+      ServingLease lease,
+      LeadershipProof leadership) {}
 
-  void register(HandlerRegistry registry, ControllerAccess controller, Self self) {
+  /** Returns the operations on records that have no Kafka API. */
+  RecordAccess register(HandlerRegistry registry, ControllerAccess controller, Self self) {
     registry.add(
         ApiKeys.API_VERSIONS,
         new ApiVersionsHandler(
@@ -126,13 +132,23 @@ final class Handlers {
             new AdvertisedFeatures(view::image)::make,
             self.clusterId(),
             settings.nodeId()));
+    ReadGates gates =
+        new ReadGates(
+            new ReadGates.Config(
+                settings.nodeId(),
+                settings.get(SupportedConfigs.TIDEMARK_READ_WAIT_MS),
+                settings.get(SupportedConfigs.REPLICA_FETCH_WAIT_MAX_MS)),
+            data,
+            view,
+            self.leadership(),
+            self.replication()::newReadPointChannel);
     ReplicaSelector selector =
         settings.readsFromNearestReplica()
-            ? new RackAwareSelector(view, settings.nodeId())
+            ? new RackAwareSelector(view, settings.nodeId(), gates)
             : ReplicaSelector.LEADER;
     PartitionRouter router =
         new PartitionRouter(
-            data, partitions, selector, () -> self.replication().newSession(partitions));
+            data, partitions, selector, gates, () -> self.replication().newSession(partitions));
     registerRecords(registry, router, self.replication(), self.lease());
     registerFolders(registry, router, self.logDirs(), self.moves(), self.replication());
     registerMetadata(registry, router, controller, self);
@@ -140,6 +156,7 @@ final class Handlers {
     registerConfigs(registry, controller);
     registerGroups(registry, self.lease());
     monitor.watch(view);
+    return new RecordAccess(settings.nodeId(), router, view, data.timers());
   }
 
   /** What is asked of data folders, and of what was lost from the logs in them. */

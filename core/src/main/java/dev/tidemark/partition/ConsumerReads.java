@@ -1,10 +1,14 @@
 package dev.tidemark.partition;
 
 import dev.tidemark.env.Shard;
+import dev.tidemark.freshness.ReadGates;
+import dev.tidemark.freshness.ReadWait;
 import dev.tidemark.replica.PartitionReplica;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /** Serves consumer fetches from one shard's replicas, at once or after a {@link DelayedFetch}. */
@@ -12,17 +16,46 @@ final class ConsumerReads {
   private final Shard shard;
   private final Partitions partitions;
   private final ReplicaSelector selector;
+  private final ReadGates gates;
 
-  ConsumerReads(Shard shard, Partitions partitions, ReplicaSelector selector) {
+  ConsumerReads(Shard shard, Partitions partitions, ReplicaSelector selector, ReadGates gates) {
+    this.gates = gates;
     this.shard = shard;
     this.partitions = partitions;
     this.selector = selector;
   }
 
-  /** Returns the wait, or null if the fetch has completed. */
-  @Nullable DelayedFetch fetch(
+  /** Returns an action that cancels the wait, or null if the fetch has completed. */
+  @Nullable Runnable fetch(
       ConsumerFetch fetch, Consumer<FetchResult> done, Consumer<RuntimeException> onFailure) {
-    FetchAttempt first = attempt(fetch);
+    if (gates.topics().areAllDefault()) {
+      return read(fetch, replica -> Errors.NONE, done, onFailure);
+    }
+    BoundedFetch bounded = new BoundedFetch(partitions, gates, fetch);
+    List<Runnable> cancellations = new ArrayList<>(2);
+    ReadWait.Attempt readWhenFresh =
+        wait -> {
+          if (!bounded.isReady(wait)) {
+            return false;
+          }
+          Runnable cancel =
+              read(fetch, replica -> bounded.check(replica, wait.arrival()), done, onFailure);
+          if (cancel != null) {
+            cancellations.add(cancel);
+          }
+          return true;
+        };
+    long timeoutMs = Math.max(ReadGates.ROUND_TIMEOUT_MS, gates.config().followerWaitMs());
+    cancellations.add(gates.await(timeoutMs, readWhenFresh, onFailure)::cancel);
+    return () -> cancellations.forEach(Runnable::run);
+  }
+
+  private @Nullable Runnable read(
+      ConsumerFetch fetch,
+      Function<PartitionReplica, Errors> staleness,
+      Consumer<FetchResult> done,
+      Consumer<RuntimeException> onFailure) {
+    FetchAttempt first = attempt(fetch, staleness);
     if (first.answerNow()
         || first.bytes() >= fetch.minBytes()
         || fetch.maxWaitMs() <= 0
@@ -45,17 +78,18 @@ final class ConsumerReads {
             missingBytes,
             () -> {
               try {
-                done.accept(attempt(fetch).complete());
+                done.accept(attempt(fetch, staleness).complete());
               } catch (RuntimeException e) {
                 onFailure.accept(e); // must not fail the append that ended the wait
               }
             });
     delayed.start(shard.timers(), fetch.maxWaitMs());
-    return delayed;
+    return delayed::cancel;
   }
 
-  private FetchAttempt attempt(ConsumerFetch fetch) {
-    FetchAttempt attempt = new FetchAttempt(partitions, fetch.maxBytes(), fetch.reader(), selector);
+  private FetchAttempt attempt(ConsumerFetch fetch, Function<PartitionReplica, Errors> staleness) {
+    FetchAttempt attempt =
+        new FetchAttempt(partitions, fetch.maxBytes(), fetch.reader(), selector, staleness);
     attempt.readAll(fetch.partitions());
     return attempt;
   }

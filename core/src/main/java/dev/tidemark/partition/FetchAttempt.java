@@ -12,6 +12,7 @@ import dev.tidemark.replica.PartitionReplica;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
@@ -29,6 +30,7 @@ final class FetchAttempt {
   private final Partitions partitions;
   private final FetchReader reader;
   private final ReplicaSelector readReplicas;
+  private final Function<PartitionReplica, Errors> staleness;
   private final boolean mayLead;
   private final List<Part> parts = new ArrayList<>();
   private int bytesLeft;
@@ -37,7 +39,12 @@ final class FetchAttempt {
   private boolean isLeaders;
 
   FetchAttempt(
-      Partitions partitions, int maxBytes, FetchReader reader, ReplicaSelector readReplicas) {
+      Partitions partitions,
+      int maxBytes,
+      FetchReader reader,
+      ReplicaSelector readReplicas,
+      Function<PartitionReplica, Errors> staleness) {
+    this.staleness = staleness;
     this.partitions = partitions;
     this.bytesLeft = maxBytes;
     this.reader = reader;
@@ -92,12 +99,7 @@ final class FetchAttempt {
   }
 
   private @Nullable PartitionReplica find(PartitionFetch wanted) {
-    PartitionFetch.Key key = wanted.key();
-    String topic = key.topic();
-    PartitionReplica role =
-        topic == null
-            ? partitions.role(key.topicId(), key.partition())
-            : partitions.role(topic, key.partition());
+    PartitionReplica role = wanted.key().roleIn(partitions);
     if (role instanceof PartitionLeader) {
       isLeaders |= mayLead;
       return mayLead ? role : null;
@@ -121,6 +123,10 @@ final class FetchAttempt {
     Errors wrongEpoch = partition.checkEpoch(wanted.leaderEpoch());
     if (wrongEpoch != Errors.NONE) {
       return refused(index, wrongEpoch);
+    }
+    Errors tooStale = staleness.apply(partition);
+    if (tooStale != Errors.NONE) {
+      return refused(index, tooStale);
     }
     try {
       return readLog(wanted, partition);

@@ -1,11 +1,15 @@
 package dev.tidemark.partition;
 
+import dev.tidemark.freshness.ReadGates;
 import dev.tidemark.log.EpochEnd;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.TimestampedOffset;
+import dev.tidemark.metadata.ReadConfig;
+import dev.tidemark.protocol.ReadPointField;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import java.io.IOException;
+import java.util.function.Consumer;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
@@ -23,8 +27,10 @@ final class OffsetLookups {
   private static final long NO_TIMESTAMP = -1;
 
   private final Partitions partitions;
+  private final ReadGates gates;
 
-  OffsetLookups(Partitions partitions) {
+  OffsetLookups(Partitions partitions, ReadGates gates) {
+    this.gates = gates;
     this.partitions = partitions;
   }
 
@@ -43,7 +49,59 @@ final class OffsetLookups {
     return answer.setLeaderEpoch(end.epoch()).setEndOffset(end.endOffsetExclusive());
   }
 
-  ListOffsetsPartitionResponse listOffset(OffsetQuery query) {
+  /** A latest offset that serves as a read point may have to wait for a confirmation round. */
+  void listOffset(OffsetQuery query, Consumer<ListOffsetsPartitionResponse> done) {
+    ListOffsetsPartition asked = query.partition();
+    PartitionLeader leader = partitions.find(query.topic(), asked.partitionIndex());
+    ReadPointField point = ReadPointField.of(asked);
+    ReadConfig topic = gates.topics().of(query.topic());
+    boolean isReadPoint =
+        asked.timestamp() == ListOffsetsRequest.LATEST_TIMESTAMP
+            && query.replicaId() == ListOffsetsRequest.CONSUMER_REPLICA_ID
+            && (point != null || topic.confirmByRound() || topic.maxStalenessMs() >= 0);
+    if (leader == null || !isReadPoint) {
+      done.accept(listOffset(query));
+    } else if (point == null) {
+      confirm(query, leader, topic.confirmByRound(), done);
+    } else if (!point.topicId().equals(leader.log().id().topicId())) {
+      done.accept(failed(asked, Errors.INCONSISTENT_TOPIC_ID));
+    } else {
+      if (!point.matchesLeader()) {
+        leader.respondTo(point.followerId());
+      }
+      if (point.missesBound()) {
+        gates.avoid(leader, point.followerId());
+      }
+      confirm(query, leader, point.round(), done);
+    }
+  }
+
+  private void confirm(
+      OffsetQuery query,
+      PartitionLeader leader,
+      boolean round,
+      Consumer<ListOffsetsPartitionResponse> done) {
+    gates.await(
+        ReadGates.ROUND_TIMEOUT_MS,
+        wait -> {
+          ListOffsetsPartitionResponse result =
+              leader.isStopped() || wait.isTimedOut()
+                  ? failed(query.partition(), Errors.NOT_LEADER_OR_FOLLOWER)
+                  : listOffset(query);
+          if (result.errorCode() == Errors.NONE.code()
+              && !gates.of(leader).admits(wait.arrival(), 0, round)) {
+            wait.watch(gates.of(leader));
+            return false;
+          }
+          done.accept(result);
+          return true;
+        },
+        failure -> {
+          throw failure;
+        });
+  }
+
+  private ListOffsetsPartitionResponse listOffset(OffsetQuery query) {
     ListOffsetsPartitionResponse result =
         lookUp(
             query.version(),

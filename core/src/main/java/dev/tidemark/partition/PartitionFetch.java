@@ -1,5 +1,6 @@
 package dev.tidemark.partition;
 
+import dev.tidemark.replica.PartitionReplica;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -12,5 +13,11 @@ import org.jspecify.annotations.Nullable;
 public record PartitionFetch(
     Key key, long fetchOffset, int leaderEpoch, int lastFetchedEpoch, int maxBytes) {
   /** A partition by topic name, or by topic id if the name is null. */
-  public record Key(@Nullable String topic, Uuid topicId, int partition) {}
+  public record Key(@Nullable String topic, Uuid topicId, int partition) {
+    @Nullable PartitionReplica roleIn(Partitions partitions) {
+      return topic == null
+          ? partitions.role(topicId, partition)
+          : partitions.role(topic, partition);
+    }
+  }
 }

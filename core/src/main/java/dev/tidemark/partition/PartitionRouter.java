@@ -1,8 +1,15 @@
 package dev.tidemark.partition;
 
 import dev.tidemark.env.Shard;
+import dev.tidemark.freshness.ContractRead;
+import dev.tidemark.freshness.Position;
+import dev.tidemark.freshness.Positions;
+import dev.tidemark.freshness.ReadGates;
+import dev.tidemark.freshness.RecordResult;
 import dev.tidemark.log.LogId;
+import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.fetch.ServedSession;
+import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -31,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class PartitionRouter implements OfflinePartitions {
   private final Shard shard;
   private final Partitions partitions;
+  private final ReadGates gates;
   private final RejectedSequences sequences = new RejectedSequences();
   private final ConsumerReads reads;
   private final FollowerSessions followers;
@@ -47,12 +55,14 @@ public final class PartitionRouter implements OfflinePartitions {
       Shard shard,
       Partitions partitions,
       ReplicaSelector selector,
+      ReadGates gates,
       Supplier<ServedSession> newFollowerSession) {
     this.shard = shard;
     this.partitions = partitions;
-    this.reads = new ConsumerReads(shard, partitions, selector);
+    this.gates = gates;
+    this.reads = new ConsumerReads(shard, partitions, selector, gates);
     this.followers = new FollowerSessions(newFollowerSession);
-    this.offsets = new OffsetLookups(partitions);
+    this.offsets = new OffsetLookups(partitions, gates);
     this.deletion = new RecordDeletion(partitions, shard.timers());
     this.descriptions = new ReplicaDescriptions(partitions);
   }
@@ -75,8 +85,28 @@ public final class PartitionRouter implements OfflinePartitions {
   public Runnable fetch(
       ConsumerFetch fetch, Consumer<FetchResult> done, Consumer<RuntimeException> onFailure) {
     shard.requireCurrent();
-    DelayedFetch delayed = reads.fetch(fetch, done, onFailure);
-    return delayed == null ? () -> {} : guarded(delayed::cancel);
+    Runnable cancel = reads.fetch(fetch, done, onFailure);
+    return cancel == null ? () -> {} : guarded(cancel);
+  }
+
+  /**
+   * Reads one partition once this replica meets the read's freshness requirements.
+   *
+   * @return an action that cancels the wait
+   */
+  public Runnable read(
+      ContractRead read, Consumer<RecordResult> done, Consumer<RuntimeException> onFailure) {
+    shard.requireCurrent();
+    return guarded(
+        gates.await(read.timeoutMs(), new PendingRead(partitions, gates, read, done), onFailure)
+            ::cancel);
+  }
+
+  /** The position of a record that was just appended; null if the log no longer has it. */
+  public @Nullable Position position(String topic, int partition, long offset) throws IOException {
+    shard.requireCurrent();
+    PartitionLeader leader = partitions.find(topic, partition);
+    return leader == null ? null : Positions.at(leader, offset);
   }
 
   /** Serves a follower in its connection's session. Its fetch offsets advance high watermarks. */
@@ -95,7 +125,7 @@ public final class PartitionRouter implements OfflinePartitions {
   /** Finds the earliest offset, the latest one, or the first at or after a timestamp. */
   public void listOffset(OffsetQuery query, Consumer<ListOffsetsPartitionResponse> done) {
     shard.requireCurrent();
-    done.accept(offsets.listOffset(query));
+    offsets.listOffset(query, done);
   }
 
   /** Finds where a leader epoch ends in the leader's log. */

@@ -1,5 +1,6 @@
 package dev.tidemark.partition;
 
+import dev.tidemark.freshness.ReadGates;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.replica.PartitionLeader;
 import java.util.Optional;
@@ -12,8 +13,10 @@ import org.apache.kafka.metadata.BrokerRegistration;
 public final class RackAwareSelector implements ReplicaSelector {
   private final MetadataView view;
   private final int nodeId;
+  private final ReadGates gates;
 
-  public RackAwareSelector(MetadataView view, int nodeId) {
+  public RackAwareSelector(MetadataView view, int nodeId, ReadGates gates) {
+    this.gates = gates;
     this.view = view;
     this.nodeId = nodeId;
   }
@@ -27,7 +30,7 @@ public final class RackAwareSelector implements ReplicaSelector {
     for (int replica : leader.readReplicas(offset)) {
       boolean better =
           best == HERE || leader.followerEndOffset(replica) > leader.followerEndOffset(best);
-      if (better && isThere(replica, rack)) {
+      if (better && isThere(replica, rack) && gates.canServeConsumers(leader, replica)) {
         best = replica;
       }
     }

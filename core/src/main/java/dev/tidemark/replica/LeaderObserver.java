@@ -19,4 +19,7 @@ public interface LeaderObserver {
 
   /** The role has ended, or goes on in a new epoch. */
   void onLeadershipChanged(PartitionLeader partition);
+
+  /** A follower needs a Fetch response for the partition, even if nothing has changed. */
+  default void onResponseRequested(int followerId) {}
 }

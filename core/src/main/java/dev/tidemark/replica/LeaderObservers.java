@@ -55,4 +55,11 @@ final class LeaderObservers implements LeaderObserver {
       observer.onLeadershipChanged(partition);
     }
   }
+
+  @Override
+  public void onResponseRequested(int followerId) {
+    for (LeaderObserver observer : all) {
+      observer.onResponseRequested(followerId);
+    }
+  }
 }

@@ -110,6 +110,19 @@ public final class PartitionFollower extends PartitionReplica {
     return leaderId;
   }
 
+  /** Whether a Fetch response in this epoch has shown that the log is a prefix of the leader's. */
+  public boolean matchesLeader() {
+    return compared;
+  }
+
+  /** Applies a high watermark of the current leader epoch that came with a read point. */
+  public void onLeaderHighWatermark(long offset) {
+    if (compared && log().failure() == null) {
+      leaderHighWatermark = Math.max(leaderHighWatermark, offset);
+      advanceHighWatermark();
+    }
+  }
+
   /** What was last heard of a leader's log end; null when nothing was. */
   public @Nullable SeenLeader seenLeader() {
     return seen;

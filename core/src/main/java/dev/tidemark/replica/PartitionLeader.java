@@ -454,6 +454,11 @@ public final class PartitionLeader extends PartitionReplica {
     return Errors.NONE;
   }
 
+  /** Responds to a follower's Fetch request even if idle, which shows it that the logs match. */
+  public void respondTo(int followerId) {
+    observers.onResponseRequested(followerId);
+  }
+
   /** In-sync followers from which a consumer could read at {@code offset} (KIP-392). */
   public List<Integer> readReplicas(long offset) {
     return inSync.holdersOf(offset);

@@ -3,11 +3,13 @@ package dev.tidemark.replication;
 import dev.tidemark.config.ReplicationConfig;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Timers;
+import dev.tidemark.freshness.LeaderChannel;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.protocol.PeerConnection;
 import dev.tidemark.replica.fetch.LeaderConnection;
 import dev.tidemark.replica.fetch.OffsetsQuestion;
 import java.util.List;
+import java.util.function.Consumer;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * The way to one leader broker over its inter-broker listener. Where that is stands in the broker's
  * registration; a new registration may tell another place. Owned by the data shard.
  */
-final class RemoteLeaderEndpoint implements LeaderConnection {
+final class RemoteLeaderEndpoint implements LeaderConnection, LeaderChannel {
   /** Each request has one version; it goes up in the release after the first that answers it. */
   static final short FETCH_VERSION = 18;
 
@@ -108,11 +110,6 @@ final class RemoteLeaderEndpoint implements LeaderConnection {
   }
 
   private void ask(OffsetsQuestion question, long timestamp, OffsetReply reply) {
-    PeerConnection to = connection();
-    if (to == null) {
-      timers.schedule(0, () -> reply.onReply(Errors.BROKER_NOT_AVAILABLE, -1));
-      return;
-    }
     ListOffsetsRequestData request =
         new ListOffsetsRequestData()
             .setReplicaId(brokerId)
@@ -126,20 +123,42 @@ final class RemoteLeaderEndpoint implements LeaderConnection {
                                     .setPartitionIndex(question.id().partition())
                                     .setCurrentLeaderEpoch(question.leaderEpoch())
                                     .setTimestamp(timestamp)))));
+    listOffsets(
+        request,
+        settings.fetching().timeoutMs(),
+        response -> {
+          if (response == null) {
+            reply.onReply(Errors.NETWORK_EXCEPTION, -1);
+          } else {
+            tell(response, reply);
+          }
+        });
+  }
+
+  @Override
+  public void listOffsets(
+      ListOffsetsRequestData request,
+      long timeoutMs,
+      Consumer<@Nullable ListOffsetsResponseData> done) {
+    PeerConnection to = connection();
+    if (to == null) {
+      timers.schedule(0, () -> done.accept(null));
+      return;
+    }
     to.send(
         ApiKeys.LIST_OFFSETS,
         LIST_OFFSETS_VERSION,
         request,
-        settings.fetching().timeoutMs(),
+        timeoutMs,
         new PeerConnection.Answer() {
           @Override
           public void onResponse(ApiMessage response) {
-            tell((ListOffsetsResponseData) response, reply);
+            done.accept((ListOffsetsResponseData) response);
           }
 
           @Override
           public void onFailed(PeerConnection.Failure failure) {
-            reply.onReply(failure.error(), -1);
+            done.accept(null);
           }
         });
   }

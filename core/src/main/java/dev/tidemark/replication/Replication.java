@@ -5,6 +5,7 @@ import dev.tidemark.env.Background;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Shard;
+import dev.tidemark.freshness.LeaderChannel;
 import dev.tidemark.log.LogId;
 import dev.tidemark.membership.ControllerChannel;
 import dev.tidemark.metadata.MetadataView;
@@ -18,6 +19,8 @@ import dev.tidemark.replica.fetch.FollowerFetcher;
 import dev.tidemark.replica.fetch.FollowerThrottle;
 import dev.tidemark.replica.fetch.LedPartitions;
 import dev.tidemark.replica.fetch.ServedSession;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.LongSupplier;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
@@ -35,6 +38,7 @@ public final class Replication {
   private final ReplicaContext shared;
   private final ReplicaFetchers fetchers;
   private final OpenLosses losses;
+  private final List<RemoteLeaderEndpoint> readPointChannels = new ArrayList<>();
   private final ReplicationThrottles throttles;
 
   /**
@@ -92,6 +96,14 @@ public final class Replication {
     return new FollowerFetcher(leaderId, settings.fetching(), leader, throttle, shared);
   }
 
+  /** A new connection for read points, which is opened with its first request. */
+  public LeaderChannel newReadPointChannel(int leaderId) {
+    RemoteLeaderEndpoint channel =
+        new RemoteLeaderEndpoint(nodeId, leaderId, view, dialer, shard.timers(), settings);
+    readPointChannels.add(channel);
+    return channel;
+  }
+
   private boolean isInSync(LogId id) {
     PartitionRegistration state = view.partition(id.topicId(), id.partition());
     return state != null && Replicas.contains(state.isr, nodeId);
@@ -135,6 +147,7 @@ public final class Replication {
   /** Nothing is fetched any more. */
   public void stop() {
     fetchers.stop();
+    readPointChannels.forEach(RemoteLeaderEndpoint::drop);
     losses.stop();
   }
 

@@ -42,14 +42,16 @@ class ModuleTableTest {
       metrics:
       network:        metrics
       logdir:         BASE
-      membership:     BASE controller config network
-      replication:    BASE config membership
-      partition:      BASE logdir membership replication
+      freshness:      log replica metadata
+      membership:     BASE controller config network freshness
+      replication:    BASE config membership freshness
+      partition:      BASE logdir membership replication freshness
       maintenance:    BASE config logdir replication partition
       monitor:        BASE controller group metrics network partition
       api:            metadata controller config network logdir membership partition
       api.produce:    metadata api network partition transaction
       api.fetch:      metadata api network partition
+      api.records:    metadata freshness partition
       api.group:      metadata api network group
       api.cluster:    quorum metadata api network controller
       api.controller: quorum metadata api network controller

@@ -66,7 +66,11 @@ class FetchAttemptReleaseTest {
             new PartitionFetch.Key(null, ID.topicId(), ID.partition()), 0, -1, -1, 5000);
     FetchAttempt attempt =
         new FetchAttempt(
-            partitions, 5000, new FetchReader(true, (short) 17, ""), ReplicaSelector.LEADER);
+            partitions,
+            5000,
+            new FetchReader(true, (short) 17, ""),
+            ReplicaSelector.LEADER,
+            replica -> Errors.NONE);
     attempt.readAll(List.of(wanted));
     return attempt;
   }

@@ -60,7 +60,8 @@ class FetchAttemptTest {
         local.partitions,
         maxBytes,
         new FetchReader(readCommitted, SESSION_VERSION, ""),
-        ReplicaSelector.LEADER);
+        ReplicaSelector.LEADER,
+        replica -> Errors.NONE);
   }
 
   private PartitionData fetch(int maxBytes, PartitionFetch wanted) {

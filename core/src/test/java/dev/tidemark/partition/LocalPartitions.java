@@ -1,5 +1,6 @@
 package dev.tidemark.partition;
 
+import dev.tidemark.freshness.ReadGates;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogOpening;
 import dev.tidemark.log.LogSettings;
@@ -53,6 +54,7 @@ public final class LocalPartitions {
         shard,
         partitions,
         selector,
+        new ReadGates(new ReadGates.Config(1, 50, 500), shard, new MetadataView(), null, null),
         () -> {
           throw new AssertionError("These partitions have no followers");
         });

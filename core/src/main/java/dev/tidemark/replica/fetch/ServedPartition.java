@@ -39,6 +39,7 @@ final class ServedPartition implements LeaderObserver {
   private long toldLogStartOffset;
   private int toldError;
   private boolean sentFinalEnd;
+  private boolean responseRequested;
 
   /** Among those that may have something to answer. */
   boolean queued;
@@ -113,6 +114,14 @@ final class ServedPartition implements LeaderObserver {
   @Override
   public void onLeadershipChanged(PartitionLeader partition) {
     owner.onNews(this);
+  }
+
+  @Override
+  public void onResponseRequested(int followerId) {
+    if (followerId == asked.replicaId()) {
+      responseRequested = true;
+      owner.onNews(this);
+    }
   }
 
   private boolean isInSync(PartitionLeader partition) {
@@ -206,6 +215,7 @@ final class ServedPartition implements LeaderObserver {
   /** True when an answer must not wait: records, an error that was not told, a divergence. */
   boolean isNews(PartitionData data) {
     return FetchResponse.recordsSize(data) > 0
+        || responseRequested
         || data.errorCode() != toldError
         || (!sentFinalEnd && FetchedPartitionData.isFinalEnd(data))
         || FetchResponse.isDivergingEpoch(data);
@@ -220,6 +230,7 @@ final class ServedPartition implements LeaderObserver {
 
   /** It is sent. */
   void noteTold(PartitionData data) {
+    responseRequested = false;
     toldError = data.errorCode();
     sentFinalEnd = FetchedPartitionData.isFinalEnd(data);
     if (data.errorCode() == Errors.NONE.code()) {

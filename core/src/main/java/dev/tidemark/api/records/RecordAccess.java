@@ -1,0 +1,87 @@
+package dev.tidemark.api.records;
+
+import dev.tidemark.env.Timers;
+import dev.tidemark.freshness.ContractRead;
+import dev.tidemark.freshness.Position;
+import dev.tidemark.freshness.RecordResult;
+import dev.tidemark.freshness.RecordResult.Rejected;
+import dev.tidemark.metadata.ClusterFeatures;
+import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.partition.PartitionRouter;
+import dev.tidemark.partition.ProduceBatch;
+import dev.tidemark.partition.ProduceOptions;
+import dev.tidemark.protocol.InflationBudget;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads and writes that the Kafka protocol has no fields for. Call it on the data shard. Each
+ * callback runs once on that shard, possibly within the call, and must not start another operation.
+ */
+public final class RecordAccess {
+  private static final Logger LOG = LoggerFactory.getLogger(RecordAccess.class);
+
+  private final int nodeId;
+  private final PartitionRouter router;
+  private final MetadataView view;
+  private final Timers timers;
+
+  public RecordAccess(int nodeId, PartitionRouter router, MetadataView view, Timers timers) {
+    this.nodeId = nodeId;
+    this.router = router;
+    this.view = view;
+    this.timers = timers;
+  }
+
+  /** Starts a read, and returns an action that cancels it. */
+  public Runnable read(ContractRead read, Consumer<RecordResult> done) {
+    Position token = read.token();
+    if (token != null && token.partition() != read.partition()) {
+      done.accept(
+          new Rejected(
+              Errors.INVALID_REQUEST,
+              "The token is for partition %d, not %d. Keep one token per partition."
+                  .formatted(token.partition(), read.partition())));
+    } else if ((token != null || read.maxStalenessMs() >= 0)
+        && !ClusterFeatures.hasReadContracts(view.image())) {
+      done.accept(
+          new Rejected(
+              Errors.UNSUPPORTED_VERSION,
+              "Consistency levels need tidemark.version 2. Upgrade all nodes, then raise the feature level."));
+    } else {
+      return router.read(read, done, failure -> done.accept(unexpected(failure)));
+    }
+    return () -> {};
+  }
+
+  /**
+   * Appends one batch, waiting for a leader if there is none.
+   *
+   * @param batch a writable buffer that belongs to this write from now on
+   * @param acks -1 (all), 0 or 1
+   */
+  public void write(
+      String topic,
+      int partition,
+      ByteBuffer batch,
+      short acks,
+      long timeoutMs,
+      Consumer<RecordResult> done) {
+    InflationBudget budget = InflationBudget.ofRequest(batch.remaining());
+    ProduceOptions options =
+        new ProduceOptions(acks, false, true, InflationBudget.of(batch.remaining()), budget);
+    ProduceBatch produce =
+        new ProduceBatch(topic, Uuid.ZERO_UUID, partition, batch, false, options);
+    new PendingWrite(nodeId, router, view, timers, produce, done).start(timeoutMs);
+  }
+
+  static Rejected unexpected(Exception failure) {
+    LOG.error("A request for records failed", failure);
+    return new Rejected(
+        Errors.UNKNOWN_SERVER_ERROR, "The request failed. The broker's log has the cause.");
+  }
+}

@@ -1,0 +1,28 @@
+package dev.tidemark.freshness;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A read of one partition with its freshness requirements. Without a bound and a token it is {@code
+ * eventual}; a token makes it {@code session}; a bound makes it {@code bounded}, or {@code
+ * linearizable} if the bound is 0. The topic's configs apply where they are stricter.
+ *
+ * @param offset where to start, or {@link #EARLIEST} or {@link #LATEST}
+ * @param maxBytes only the first batch may exceed it
+ * @param maxStalenessMs the bound, or {@link #UNBOUNDED}
+ * @param confirmByRound whether the leader must confirm its leadership instead of using its lease
+ * @param timeoutMs the longest wait on this broker
+ */
+public record ContractRead(
+    String topic,
+    int partition,
+    long offset,
+    int maxBytes,
+    long maxStalenessMs,
+    @Nullable Position token,
+    boolean confirmByRound,
+    long timeoutMs) {
+  public static final long EARLIEST = -2;
+  public static final long LATEST = -1;
+  public static final long UNBOUNDED = -1;
+}

@@ -1,0 +1,72 @@
+package dev.tidemark.freshness;
+
+import dev.tidemark.log.LogId;
+import dev.tidemark.replica.PartitionFollower;
+
+/** A follower gets read points from its leader, and reaches them by replicating. */
+final class FollowerGate extends ReadGate {
+  /** The first Fetch request may be rejected just because no point was requested before it. */
+  private static final int TOLERATED_MISSES = 1;
+
+  private final PartitionFollower follower;
+  private long missesInARow;
+
+  FollowerGate(ReadGates gates, PartitionFollower follower) {
+    super(gates, follower);
+    this.follower = follower;
+  }
+
+  LogId id() {
+    return follower.log().id();
+  }
+
+  boolean matchesLeader() {
+    return follower.matchesLeader();
+  }
+
+  @Override
+  void update() {
+    // After an unclean election, the high watermark here may cover records that the leader lacks.
+    if (follower.matchesLeader()) {
+      points(false).reach(follower.highWatermark());
+      points(true).reach(follower.highWatermark());
+    }
+  }
+
+  @Override
+  void request(boolean round) {
+    if (follower.leaderId() >= 0) {
+      gates.fetcher(follower.leaderId(), round).add(this);
+    }
+  }
+
+  void onPoint(boolean round, Moment requested, long highWatermark) {
+    if (isCurrent()) {
+      points(round).add(requested, highWatermark);
+      follower.onLeaderHighWatermark(highWatermark);
+      update();
+      if (matchesLeader()) {
+        wakeReads();
+      } else {
+        points(round).onRequestFailed(); // the next request asks for a Fetch response again
+      }
+    }
+  }
+
+  @Override
+  public void onFetch(boolean served) {
+    missesInARow = served ? 0 : missesInARow + 1;
+    if (missesInARow > TOLERATED_MISSES) {
+      request(false); // carries the report
+    }
+  }
+
+  /** Whether the leader should stop sending consumers here, where they would make no progress. */
+  boolean takeMissesBound() {
+    boolean misses = missesInARow > TOLERATED_MISSES;
+    if (misses) {
+      missesInARow = 0;
+    }
+    return misses;
+  }
+}

@@ -1,0 +1,76 @@
+package dev.tidemark.freshness;
+
+import dev.tidemark.log.LogId;
+import dev.tidemark.replica.PartitionLeader;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.metadata.PartitionRegistration;
+
+/** A leader's own high watermark is a read point while it can prove that it has no successor. */
+final class LeaderGate extends ReadGate {
+  /** How long no consumer is sent to a follower that keeps missing the topic's bound. */
+  private static final long AVOID_FOLLOWER_MS = 10_000;
+
+  private final PartitionLeader leader;
+  private final Map<Integer, Long> avoidedUntilMs = new HashMap<>();
+
+  LeaderGate(ReadGates gates, PartitionLeader leader) {
+    super(gates, leader);
+    this.leader = leader;
+  }
+
+  @Override
+  boolean needsRound(boolean round) {
+    return gates.leadership.needsRound(round);
+  }
+
+  @Override
+  void update() {
+    if (leader.checkLatestOffset() != Errors.NONE) {
+      return; // a former leader may have committed more
+    }
+    Moment beforeLeaseCheck = gates.now();
+    if (gates.leadership.holdsLease()) {
+      points(false).add(beforeLeaseCheck, leader.highWatermark());
+    }
+    points(false).reach(leader.highWatermark());
+    points(true).reach(leader.highWatermark());
+  }
+
+  @Override
+  void request(boolean round) {
+    if (!round) {
+      return; // heartbeats renew the lease
+    }
+    Moment requested = gates.now();
+    points(true).onRequested(requested);
+    gates.leadership.startRound(
+        this,
+        confirmed -> {
+          if (confirmed && leadsInMetadata()) {
+            points(true).add(requested, leader.highWatermark());
+            wakeReads();
+          } else {
+            points(true).onRequestFailed();
+          }
+        });
+  }
+
+  /** The role is no proof: it outlasts its epoch during a planned handover. */
+  private boolean leadsInMetadata() {
+    LogId id = leader.log().id();
+    PartitionRegistration state = gates.view.partition(id.topicId(), id.partition());
+    return state != null && state.leaderEpoch == leaderEpoch;
+  }
+
+  void avoid(int followerId, long nowMs) {
+    if (leader.inSyncReplicas().contains(followerId)) {
+      avoidedUntilMs.put(followerId, nowMs + AVOID_FOLLOWER_MS);
+    }
+  }
+
+  boolean avoids(int followerId, long nowMs) {
+    return nowMs < avoidedUntilMs.getOrDefault(followerId, Long.MIN_VALUE);
+  }
+}

@@ -1,0 +1,103 @@
+package dev.tidemark.freshness;
+
+import dev.tidemark.log.EpochEnd;
+import dev.tidemark.log.LogRead;
+import dev.tidemark.log.OffsetOutOfRange;
+import dev.tidemark.log.PartitionLog;
+import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.replica.PartitionReplica;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds and verifies positions in a replica's log. Only batch headers can verify one: in a log that
+ * was copied after compaction, the epoch cache has epochs start too late.
+ */
+public final class Positions {
+  private Positions() {}
+
+  /** Judges a token by the first committed batch at or after its offset. */
+  public static TokenVerdict verify(Position token, PartitionReplica replica) throws IOException {
+    PartitionLog log = replica.log();
+    if (!token.topicId().equals(log.id().topicId())) {
+      return TokenVerdict.TOPIC_REPLACED;
+    }
+    int epoch = token.leaderEpoch();
+    long highWatermark = replica.highWatermark();
+    BatchHeader batch = firstBatch(log, token.offset(), highWatermark);
+    if (batch != null && batch.leaderEpoch() == epoch) {
+      // The leader that wrote this batch had written the token's record before.
+      return TokenVerdict.VERIFIED;
+    }
+    if (epoch > replica.leaderEpoch()) {
+      return TokenVerdict.PENDING;
+    }
+    boolean overwritten = batch != null && batch.baseOffset() <= token.offset();
+    if (overwritten || log.epochForOffset(Math.min(token.offset(), highWatermark - 1)) > epoch) {
+      return TokenVerdict.LOST;
+    }
+    if (token.offset() < highWatermark) {
+      return TokenVerdict.EXPIRED;
+    }
+    EpochEnd end = log.trueEndOffsetForEpoch(epoch);
+    boolean endedBefore =
+        epoch < replica.leaderEpoch()
+            && !end.isUndefined()
+            && end.endOffsetExclusive() <= token.offset();
+    return endedBefore ? TokenVerdict.LOST_FOR_NOW : TokenVerdict.PENDING;
+  }
+
+  /** The position of the record at {@code offset}, or null if the log has no batch there. */
+  public static @Nullable Position at(PartitionReplica replica, long offset) throws IOException {
+    PartitionLog log = replica.log();
+    if (offset < log.logStartOffset()) {
+      return null;
+    }
+    if (replica instanceof PartitionLeader leader && offset >= leader.epochStartOffset()) {
+      return position(log, offset, leader.leaderEpoch());
+    }
+    BatchHeader batch = firstBatch(log, offset, log.logEndOffset());
+    return batch == null || batch.baseOffset() > offset
+        ? null
+        : position(log, offset, batch.leaderEpoch());
+  }
+
+  /** The position of the last record in whole batches of {@code log}; null if there are none. */
+  public static @Nullable Position lastOf(PartitionLog log, ByteBuffer batches) throws IOException {
+    if (!batches.hasRemaining()) {
+      return null;
+    }
+    BatchHeader batch = new BatchHeader();
+    for (int at = 0; at < batches.limit(); at += (int) batch.sizeInBytes()) {
+      int left = batches.limit() - at;
+      if (left < BatchHeader.SIZE
+          || batch.wrap(batches, at).sizeInBytes() < BatchHeader.SIZE
+          || batch.sizeInBytes() > left) {
+        throw new IOException("A batch of " + log.id() + " has an invalid length");
+      }
+    }
+    return position(log, batch.lastOffset(), batch.leaderEpoch());
+  }
+
+  private static Position position(PartitionLog log, long offset, int epoch) {
+    return new Position(log.id().topicId(), log.id().partition(), offset, epoch);
+  }
+
+  private static @Nullable BatchHeader firstBatch(
+      PartitionLog log, long offset, long endOffsetExclusive) throws IOException {
+    long start = Math.max(offset, log.logStartOffset());
+    if (start >= endOffsetExclusive) {
+      return null;
+    }
+    try {
+      LogRead read = log.read(start, 1, true, endOffsetExclusive);
+      return read.isEmpty()
+          ? null
+          : new BatchHeader().wrap(read.copyAndRelease(BatchHeader.SIZE), 0);
+    } catch (OffsetOutOfRange e) {
+      throw new IllegalStateException(start + " is within " + log.id(), e);
+    }
+  }
+}

@@ -1,0 +1,87 @@
+package dev.tidemark.freshness;
+
+import dev.tidemark.replica.HighWatermarkListener;
+import dev.tidemark.replica.PartitionReplica;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/**
+ * Decides whether a replica is fresh enough for a read, and obtains the read points for that. It
+ * lasts for one role in one leader epoch, so points of an earlier epoch never count.
+ */
+public abstract sealed class ReadGate implements HighWatermarkListener
+    permits LeaderGate, FollowerGate {
+  final ReadGates gates;
+  final int leaderEpoch;
+  private final PartitionReplica replica;
+  private final ReadPoints byLease = new ReadPoints();
+  private final ReadPoints byRound = new ReadPoints();
+  private final Set<ReadWait> waiting = new LinkedHashSet<>();
+
+  ReadGate(ReadGates gates, PartitionReplica replica) {
+    this.gates = gates;
+    this.replica = replica;
+    this.leaderEpoch = replica.leaderEpoch();
+  }
+
+  /** Brings the points up to date with the replica. */
+  abstract void update();
+
+  /** Asks for a new point. */
+  abstract void request(boolean round);
+
+  /** Whether a read that asks for a round, or does not, needs one here. */
+  boolean needsRound(boolean round) {
+    return round;
+  }
+
+  /** Counts a Fetch request for a topic with a staleness bound. */
+  public void onFetch(boolean served) {}
+
+  /** How stale the high watermark is at most for a read that arrived then; -1 if unknown. */
+  public final long stalenessMs(Moment arrival, boolean round) {
+    update();
+    return points(needsRound(round)).stalenessMs(arrival);
+  }
+
+  /**
+   * Whether the high watermark covers all that was committed {@code maxStalenessMs} before {@code
+   * arrival}. Requests a point from half of that age on, so that a steady reader never waits.
+   */
+  public final boolean admits(Moment arrival, long maxStalenessMs, boolean round) {
+    long stalenessMs = stalenessMs(arrival, round);
+    if (!points(needsRound(round)).isRequested(arrival, maxStalenessMs / 2)) {
+      request(needsRound(round));
+    }
+    return stalenessMs >= 0 && stalenessMs <= maxStalenessMs;
+  }
+
+  final ReadPoints points(boolean round) {
+    return round ? byRound : byLease;
+  }
+
+  final boolean isCurrent() {
+    return !replica.isStopped() && replica.leaderEpoch() == leaderEpoch;
+  }
+
+  final void watch(ReadWait wait) {
+    waiting.add(wait);
+  }
+
+  final void unwatch(ReadWait wait) {
+    waiting.remove(wait);
+  }
+
+  final void wakeReads() {
+    waiting.forEach(ReadWait::wake);
+  }
+
+  @Override
+  public final boolean onHighWatermark(PartitionReplica changed) {
+    wakeReads();
+    if (!isCurrent()) {
+      gates.remove(replica, this);
+    }
+    return isCurrent();
+  }
+}

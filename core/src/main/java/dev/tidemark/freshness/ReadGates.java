@@ -1,0 +1,123 @@
+package dev.tidemark.freshness;
+
+import dev.tidemark.env.Shard;
+import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.metadata.ReadConfigs;
+import dev.tidemark.replica.PartitionFollower;
+import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.replica.PartitionReplica;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import org.apache.kafka.image.MetadataImage;
+
+/** The read gates of one shard's replicas. A replica gets one with its first read that needs it. */
+public final class ReadGates {
+  /** How long a Fetch or ListOffsets request waits for a confirmation round. */
+  public static final long ROUND_TIMEOUT_MS = 1_000;
+
+  /**
+   * The broker's configs for reads.
+   *
+   * @param followerWaitMs {@code tidemark.read.wait.ms}
+   * @param replicaFetchWaitMs {@code replica.fetch.wait.max.ms}
+   */
+  public record Config(int nodeId, long followerWaitMs, long replicaFetchWaitMs) {}
+
+  /** Rounds have a connection of their own, so that they do not delay points by lease. */
+  private record Route(int leaderId, boolean round) {}
+
+  final Shard shard;
+  final MetadataView view;
+  final LeadershipProof leadership;
+  private final Config config;
+  private final ReadConfigs topics;
+  private final IntFunction<LeaderChannel> newChannel;
+  private final Map<PartitionReplica, ReadGate> gates = new HashMap<>();
+  private final Map<Route, ReadPointFetcher> fetchers = new HashMap<>();
+  private long sequence;
+
+  public ReadGates(
+      Config config,
+      Shard shard,
+      MetadataView view,
+      LeadershipProof leadership,
+      IntFunction<LeaderChannel> newChannel) {
+    this.config = config;
+    this.shard = shard;
+    this.view = view;
+    this.leadership = leadership;
+    this.newChannel = newChannel;
+    this.topics = new ReadConfigs(view);
+  }
+
+  public Config config() {
+    return config;
+  }
+
+  public ReadConfigs topics() {
+    return topics;
+  }
+
+  public MetadataImage image() {
+    return view.image();
+  }
+
+  /** The gate for the replica's current epoch. */
+  public ReadGate of(PartitionReplica replica) {
+    ReadGate gate = gates.get(replica);
+    if (gate == null || !gate.isCurrent()) {
+      if (gate != null) {
+        replica.removeListener(gate);
+      }
+      gate =
+          replica instanceof PartitionLeader leader
+              ? new LeaderGate(this, leader)
+              : new FollowerGate(this, (PartitionFollower) replica);
+      gates.put(replica, gate);
+      replica.addListener(gate);
+    }
+    return gate;
+  }
+
+  /** Runs {@code attempt} now, and again until it completes. */
+  public ReadWait await(
+      long timeoutMs, ReadWait.Attempt attempt, Consumer<RuntimeException> onFailure) {
+    ReadWait wait = new ReadWait(this, timeoutMs, attempt, onFailure);
+    wait.poll();
+    return wait;
+  }
+
+  /** A follower has reported that it keeps rejecting consumers as too stale. */
+  public void avoid(PartitionLeader leader, int followerId) {
+    ((LeaderGate) of(leader)).avoid(followerId, shard.clock().monotonicMs());
+  }
+
+  /** Whether a follower is likely to meet the topic's staleness bound, if it has one. */
+  public boolean canServeConsumers(PartitionLeader leader, int followerId) {
+    long boundMs = topics.of(leader.log().id().topic()).maxStalenessMs();
+    if (boundMs < 0) {
+      return true;
+    }
+    boolean idle = leader.followerEndOffset(followerId) == leader.log().logEndOffset();
+    long maxSilenceMs =
+        Math.max(boundMs / 2, config.followerWaitMs()) + (idle ? config.replicaFetchWaitMs() : 0);
+    return leader.lastFetchMs(followerId) >= shard.replicaClock().monotonicMs() - maxSilenceMs
+        && !((LeaderGate) of(leader)).avoids(followerId, shard.clock().monotonicMs());
+  }
+
+  Moment now() {
+    return new Moment(++sequence, shard.clock().monotonicNs(), shard.clock().wallMs());
+  }
+
+  void remove(PartitionReplica replica, ReadGate gate) {
+    gates.remove(replica, gate);
+  }
+
+  ReadPointFetcher fetcher(int leaderId, boolean round) {
+    return fetchers.computeIfAbsent(
+        new Route(leaderId, round),
+        route -> new ReadPointFetcher(this, newChannel.apply(leaderId), round));
+  }
+}

@@ -1,0 +1,53 @@
+package dev.tidemark.freshness;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The read points of one replica in one leader epoch, either all by lease or all by round. A read
+ * point is a high watermark of the leader; it covers all that was committed before it was
+ * <i>requested</i>, however late it arrives.
+ */
+final class ReadPoints {
+  private record Point(Moment requested, long highWatermark) {}
+
+  private @Nullable Moment reached;
+  // With only the newest point, a follower that is always one fetch behind would never reach any.
+  private @Nullable Point oldestAhead;
+  private @Nullable Point newestAhead;
+  private @Nullable Moment lastRequest;
+
+  void onRequested(Moment now) {
+    lastRequest = now;
+  }
+
+  void onRequestFailed() {
+    lastRequest = null;
+  }
+
+  /** Whether a point that is recent enough has arrived or is on its way. */
+  boolean isRequested(Moment arrival, long maxStalenessMs) {
+    return lastRequest != null && lastRequest.ageMsAt(arrival) <= maxStalenessMs;
+  }
+
+  /** Points must be added in the order of their requests. */
+  void add(Moment requested, long highWatermark) {
+    newestAhead = new Point(requested, highWatermark);
+    if (oldestAhead == null) {
+      oldestAhead = newestAhead;
+    }
+  }
+
+  /** The replica holds the leader's log up to {@code highWatermark}. */
+  void reach(long highWatermark) {
+    while (oldestAhead != null && oldestAhead.highWatermark() <= highWatermark) {
+      reached = oldestAhead.requested();
+      oldestAhead = newestAhead;
+      newestAhead = null;
+    }
+  }
+
+  /** The age of the newest point reached, or -1 if there is none. */
+  long stalenessMs(Moment arrival) {
+    return reached == null ? -1 : reached.ageMsAt(arrival);
+  }
+}

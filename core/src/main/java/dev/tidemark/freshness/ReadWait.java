@@ -1,0 +1,115 @@
+package dev.tidemark.freshness;
+
+import dev.tidemark.env.Timers;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Repeats a read's attempt until it completes. High watermarks and read points wake it at once. A
+ * backoff timer covers what is rare: a new role, a renewed lease, a failed request for a point.
+ */
+public final class ReadWait {
+  private static final long MIN_BACKOFF_MS = 5;
+  private static final long MAX_BACKOFF_MS = 100;
+
+  /** One try to complete a read. */
+  @FunctionalInterface
+  public interface Attempt {
+    /** Returns true if the read is complete, which it must be once the wait has timed out. */
+    boolean tryComplete(ReadWait wait);
+  }
+
+  private final ReadGates gates;
+  private final Attempt attempt;
+  private final Consumer<RuntimeException> onFailure;
+  private final Moment arrival;
+  private final Set<ReadGate> watched = new LinkedHashSet<>();
+  private final long timeoutMs;
+  private Timers.@Nullable Timer timer;
+  private long waitedMs;
+  private boolean waking;
+  private boolean done;
+
+  ReadWait(ReadGates gates, long timeoutMs, Attempt attempt, Consumer<RuntimeException> onFailure) {
+    this.gates = gates;
+    this.timeoutMs = timeoutMs;
+    this.attempt = attempt;
+    this.onFailure = onFailure;
+    this.arrival = gates.now();
+  }
+
+  public Moment arrival() {
+    return arrival;
+  }
+
+  public boolean isTimedOut() {
+    return waitedMs >= timeoutMs;
+  }
+
+  /** Whether a follower should now send the read to the leader. */
+  public boolean isRedirectDue() {
+    return isTimedOut() || waitedMs >= gates.config().followerWaitMs();
+  }
+
+  /** Tries again whenever the gate's replica advances. */
+  public void watch(ReadGate gate) {
+    if (watched.add(gate)) {
+      gate.watch(this);
+    }
+  }
+
+  /** Makes no further attempt. */
+  public void cancel() {
+    done = true;
+    watched.forEach(gate -> gate.unwatch(this));
+    if (timer != null) {
+      timer.cancel();
+    }
+  }
+
+  void poll() {
+    run();
+    if (done) {
+      return;
+    }
+    long untilMs =
+        isRedirectDue() ? timeoutMs : Math.min(timeoutMs, gates.config().followerWaitMs());
+    long delayMs =
+        Math.min(untilMs - waitedMs, Math.min(MAX_BACKOFF_MS, MIN_BACKOFF_MS + waitedMs));
+    timer =
+        gates
+            .shard
+            .timers()
+            .schedule(
+                delayMs,
+                () -> {
+                  waitedMs += delayMs;
+                  poll();
+                });
+  }
+
+  /** Runs the attempt in a later event, so that it does not re-enter the replica. */
+  void wake() {
+    if (!waking) {
+      waking = true;
+      gates.shard.execute(
+          () -> {
+            waking = false;
+            run();
+          });
+    }
+  }
+
+  private void run() {
+    try {
+      if (!done && attempt.tryComplete(this)) {
+        cancel();
+      }
+    } catch (RuntimeException e) {
+      cancel();
+      onFailure.accept(e);
+    }
+  }
+}

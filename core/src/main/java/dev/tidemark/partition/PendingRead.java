@@ -1,0 +1,180 @@
+package dev.tidemark.partition;
+
+import dev.tidemark.freshness.ContractRead;
+import dev.tidemark.freshness.Moment;
+import dev.tidemark.freshness.Position;
+import dev.tidemark.freshness.Positions;
+import dev.tidemark.freshness.ReadGate;
+import dev.tidemark.freshness.ReadGates;
+import dev.tidemark.freshness.ReadWait;
+import dev.tidemark.freshness.RecordResult;
+import dev.tidemark.freshness.RecordResult.Redirect;
+import dev.tidemark.freshness.RecordResult.Rejected;
+import dev.tidemark.freshness.RecordResult.Served;
+import dev.tidemark.freshness.RecordResult.TokenRejected;
+import dev.tidemark.freshness.TokenVerdict;
+import dev.tidemark.log.LogRead;
+import dev.tidemark.log.OffsetOutOfRange;
+import dev.tidemark.log.PartitionLog;
+import dev.tidemark.metadata.ReadConfig;
+import dev.tidemark.replica.PartitionFollower;
+import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.replica.PartitionReplica;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.metadata.PartitionRegistration;
+import org.jspecify.annotations.Nullable;
+
+/** One {@link ContractRead}: serves it, lets it wait, redirects it to the leader or rejects it. */
+final class PendingRead implements ReadWait.Attempt {
+  private final Partitions partitions;
+  private final ReadGates gates;
+  private final ContractRead read;
+  private final Consumer<RecordResult> done;
+  private final long maxStalenessMs;
+  private final boolean round;
+  private boolean tokenPending;
+
+  PendingRead(
+      Partitions partitions, ReadGates gates, ContractRead read, Consumer<RecordResult> done) {
+    this.partitions = partitions;
+    this.gates = gates;
+    this.read = read;
+    this.done = done;
+    ReadConfig topic = gates.topics().of(read.topic());
+    // Unsigned, the -1 of "no bound" is the largest value.
+    this.maxStalenessMs =
+        Long.compareUnsigned(read.maxStalenessMs(), topic.maxStalenessMs()) < 0
+            ? read.maxStalenessMs()
+            : topic.maxStalenessMs();
+    this.round = read.confirmByRound() || topic.confirmByRound();
+  }
+
+  @Override
+  public boolean tryComplete(ReadWait wait) {
+    RecordResult result = decide(wait);
+    if (result != null) {
+      done.accept(result);
+    }
+    return result != null;
+  }
+
+  private @Nullable RecordResult decide(ReadWait wait) {
+    PartitionReplica replica = partitions.role(read.topic(), read.partition());
+    if (replica == null || replica.isStopped()) {
+      return redirectOrWait(wait, true);
+    }
+    try {
+      ReadGate gate = gates.of(replica);
+      RecordResult result = tryRead(replica, gate, wait.arrival());
+      if (result != null) {
+        return result;
+      }
+      wait.watch(gate);
+      return redirectOrWait(wait, wait.isRedirectDue());
+    } catch (IOException e) {
+      replica.log().faults().tell("Read at " + read.offset(), e);
+      return new Rejected(
+          Errors.KAFKA_STORAGE_ERROR,
+          "The log of %s cannot be read here. Retry, or ask another broker.".formatted(name()));
+    }
+  }
+
+  private @Nullable RecordResult tryRead(PartitionReplica replica, ReadGate gate, Moment arrival)
+      throws IOException {
+    boolean fresh = maxStalenessMs < 0 || gate.admits(arrival, maxStalenessMs, round);
+    Position token = read.token();
+    TokenVerdict verdict = token == null ? TokenVerdict.VERIFIED : Positions.verify(token, replica);
+    tokenPending = verdict != TokenVerdict.VERIFIED;
+    if (!tokenPending) {
+      return fresh ? serve(replica, gate.stalenessMs(arrival, round)) : null;
+    }
+    if (replica instanceof PartitionFollower) {
+      // A read point brings the high watermark sooner than the next Fetch response does.
+      boolean unused = gate.admits(arrival, 0, false);
+      return null;
+    }
+    // Without a round, this could be the deleted topic and the token's the new one.
+    boolean certain =
+        verdict == TokenVerdict.TOPIC_REPLACED
+            ? gate.admits(arrival, 0, true)
+            : verdict != TokenVerdict.PENDING && partitions.mayServe();
+    return certain
+        ? new TokenRejected(verdict, Positions.at(replica, replica.highWatermark() - 1))
+        : null;
+  }
+
+  private @Nullable RecordResult serve(PartitionReplica replica, long stalenessMs)
+      throws IOException {
+    PartitionLog log = replica.log();
+    long highWatermark = replica.highWatermark();
+    long offset =
+        read.offset() == ContractRead.EARLIEST
+            ? log.logStartOffset()
+            : read.offset() == ContractRead.LATEST ? highWatermark : read.offset();
+    if (offset > log.logEndOffset()
+        && !(replica instanceof PartitionLeader && partitions.mayServe())) {
+      return null; // the leader may have it
+    }
+    LogRead found;
+    try {
+      found = log.read(offset, read.maxBytes(), true, highWatermark);
+    } catch (OffsetOutOfRange e) {
+      return new Rejected(
+          Errors.OFFSET_OUT_OF_RANGE,
+          "%s has no offset %d. Read from an offset between %d and %d."
+              .formatted(name(), offset, log.logStartOffset(), highWatermark));
+    }
+    ByteBuffer batches = found.copyAndRelease(Integer.MAX_VALUE);
+    replica.fetched(true, batches.remaining());
+    Position last =
+        found.isEmpty() ? Positions.at(replica, highWatermark - 1) : Positions.lastOf(log, batches);
+    long nextOffset = found.isEmpty() ? Math.max(offset, highWatermark) : found.nextOffset();
+    return new Served(
+        batches,
+        offset,
+        nextOffset,
+        replica.leaderEpoch(),
+        log.logStartOffset(),
+        highWatermark,
+        later(read.token(), last),
+        stalenessMs);
+  }
+
+  private static @Nullable Position later(@Nullable Position token, @Nullable Position last) {
+    return token == null || (last != null && last.offset() > token.offset()) ? last : token;
+  }
+
+  private @Nullable RecordResult redirectOrWait(ReadWait wait, boolean mayRedirect) {
+    TopicImage topic = gates.image().topics().getTopic(read.topic());
+    PartitionRegistration state = topic == null ? null : topic.partitions().get(read.partition());
+    if (state == null) { // its metadata may be on the way
+      return wait.isRedirectDue()
+          ? Rejected.unknownPartition(read.topic(), read.partition())
+          : null;
+    }
+    if (mayRedirect && state.hasLeader() && state.leader != gates.config().nodeId()) {
+      return new Redirect(state.leader);
+    }
+    if (!wait.isTimedOut()) {
+      return null;
+    }
+    if (tokenPending) {
+      return new TokenRejected(TokenVerdict.PENDING, null);
+    }
+    return state.hasLeader()
+        ? new Rejected(
+            Errors.OFFSET_NOT_AVAILABLE,
+            "This broker could not prove within %d ms that it has all committed records of %s. Retry, or ask another broker."
+                .formatted(read.timeoutMs(), name()))
+        : new Rejected(
+            Errors.LEADER_NOT_AVAILABLE, name() + " has no leader. Retry after the election.");
+  }
+
+  private String name() {
+    return read.topic() + "-" + read.partition();
+  }
+}

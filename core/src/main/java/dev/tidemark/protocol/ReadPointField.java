@@ -1,0 +1,50 @@
+package dev.tidemark.protocol;
+
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The tagged field that makes a partition of a ListOffsets request a follower's request for a read
+ * point.
+ *
+ * @param topicId ListOffsets has only the name, which a later topic may reuse
+ * @param round whether the leader must confirm its leadership by a round
+ * @param missesBound whether the follower keeps rejecting consumers as too stale
+ * @param matchesLeader false until a Fetch response in this epoch has included the partition
+ */
+public record ReadPointField(
+    Uuid topicId, int followerId, boolean round, boolean missesBound, boolean matchesLeader) {
+  private static final int TAG = 10_061;
+  private static final int BYTES = 23;
+
+  public void addTo(ListOffsetsPartition partition) {
+    ByteBuffer bytes =
+        ByteBuffer.allocate(BYTES)
+            .putLong(topicId.getMostSignificantBits())
+            .putLong(topicId.getLeastSignificantBits())
+            .putInt(followerId)
+            .put((byte) (round ? 1 : 0))
+            .put((byte) (missesBound ? 1 : 0))
+            .put((byte) (matchesLeader ? 1 : 0));
+    partition.unknownTaggedFields().add(new RawTaggedField(TAG, bytes.array()));
+  }
+
+  /** Null for the request of an ordinary client. */
+  public static @Nullable ReadPointField of(ListOffsetsPartition partition) {
+    for (RawTaggedField field : partition.unknownTaggedFields()) {
+      if (field.tag() == TAG && field.size() >= BYTES) {
+        ByteBuffer bytes = ByteBuffer.wrap(field.data());
+        return new ReadPointField(
+            new Uuid(bytes.getLong(), bytes.getLong()),
+            bytes.getInt(),
+            bytes.get() != 0,
+            bytes.get() != 0,
+            bytes.get() != 0);
+      }
+    }
+    return null;
+  }
+}
