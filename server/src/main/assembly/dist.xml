@@ -43,6 +43,10 @@
       <directory>${project.basedir}/../scenarios</directory>
       <outputDirectory>scenarios</outputDirectory>
     </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/../deploy</directory>
+      <outputDirectory>deploy</outputDirectory>
+    </fileSet>
     <!-- docs/testing.md links to these. -->
     <fileSet>
       <directory>${project.basedir}/../examples/src</directory>

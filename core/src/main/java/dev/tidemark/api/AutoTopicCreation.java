@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
@@ -55,6 +56,12 @@ public final class AutoTopicCreation {
    * done}, also when some could not be created: the metadata tells.
    */
   public void create(Collection<String> names, Runnable done) {
+    create(names, this::settings, done);
+  }
+
+  /** The same with the layout and configs that {@code settings} gives for a name. */
+  public void create(
+      Collection<String> names, Function<String, CreatableTopic> settings, Runnable done) {
     TreeSet<String> missing = new TreeSet<>();
     for (String name : names) {
       if (view.image().topics().getTopic(name) == null && missing.size() < MAX_TOPICS) {
@@ -71,7 +78,7 @@ public final class AutoTopicCreation {
       List<Runnable> others = waiting.get(name);
       if (others == null) {
         waiting.put(name, new ArrayList<>(List.of(countdown)));
-        request.topics().mustAdd(settings(name));
+        request.topics().mustAdd(settings.apply(name));
       } else {
         others.add(countdown);
       }

@@ -13,11 +13,12 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicDelta;
@@ -30,7 +31,7 @@ import org.apache.kafka.metadata.Replicas;
  * shard.
  */
 final class ReplicationHistory implements MetadataListener, ReplicaEvents {
-  /** Per kind, so that the ISR changes of a failed broker do not evict an unclean election. */
+  /** Per {@link Bucket}. */
   private static final int MAX_EVENTS = 32;
 
   private static final int MAX_COUNTED_ELECTIONS = 16;
@@ -41,7 +42,7 @@ final class ReplicationHistory implements MetadataListener, ReplicaEvents {
   private final Clock clock;
   private final Clock replicaClock;
   private final Latency commits;
-  private final Map<Kind, ArrayDeque<ReplicationEvent>> byKind = new EnumMap<>(Kind.class);
+  private final Map<Bucket, ArrayDeque<ReplicationEvent>> events = new LinkedHashMap<>();
   private final Map<LogId, long[]> electionTimesMs = new HashMap<>();
   private long elections;
   private long isrShrinks;
@@ -49,6 +50,12 @@ final class ReplicationHistory implements MetadataListener, ReplicaEvents {
   private long lostTails;
   private long lostOffsets;
   private long lastLostTailMs;
+
+  /**
+   * Keeps a flood of ISR changes from evicting an unclean election, and internal topics from
+   * evicting the others.
+   */
+  private record Bucket(Kind kind, boolean internal) {}
 
   ReplicationHistory(int brokerId, Shard shard) {
     this.brokerId = brokerId;
@@ -147,7 +154,9 @@ final class ReplicationHistory implements MetadataListener, ReplicaEvents {
             leaderEpoch,
             broker,
             "Broker " + broker + " " + action);
-    ArrayDeque<ReplicationEvent> latest = byKind.computeIfAbsent(kind, key -> new ArrayDeque<>());
+    ArrayDeque<ReplicationEvent> latest =
+        events.computeIfAbsent(
+            new Bucket(kind, Topic.isInternal(id.topic())), key -> new ArrayDeque<>());
     if (latest.size() == MAX_EVENTS) {
       latest.removeFirst();
     }
@@ -155,10 +164,13 @@ final class ReplicationHistory implements MetadataListener, ReplicaEvents {
   }
 
   List<ReplicationEvent> eventsSince(long timestampMs) {
-    return byKind.values().stream()
+    return events.values().stream()
         .flatMap(Collection::stream)
         .filter(event -> event.timestampMs() >= timestampMs)
-        .sorted(Comparator.comparingLong(ReplicationEvent::timestampMs))
+        .sorted(
+            Comparator.comparingLong(ReplicationEvent::timestampMs)
+                .thenComparingInt(ReplicationEvent::leaderEpoch)
+                .thenComparing(ReplicationEvent::kind))
         .toList();
   }
 

@@ -65,6 +65,25 @@ public final class ReplicationMonitor {
     }
   }
 
+  /** Calls back with all pages joined; other events run between the pages. */
+  public void snapshotAllPages(SnapshotQuery query, Consumer<ReplicationSnapshot> callback) {
+    List<ReplicaStatus> all = new ArrayList<>();
+    snapshot(
+        query, first -> collect(query, first, all, () -> callback.accept(first.withReplicas(all))));
+  }
+
+  private void collect(
+      SnapshotQuery query, ReplicationSnapshot page, List<ReplicaStatus> all, Runnable done) {
+    all.addAll(page.replicas());
+    if (page.hasMore()) {
+      shard
+          .timers()
+          .schedule(0, () -> collect(query, page(query.next(page), List.of()), all, done));
+    } else {
+      done.run();
+    }
+  }
+
   private ReplicationSnapshot page(SnapshotQuery query, List<GroupStatus> listed) {
     LeaderSummary.Builder summary = new LeaderSummary.Builder();
     if (query.after() == null) {

@@ -3,6 +3,7 @@ package dev.tidemark.node;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.api.records.RecordAccess;
+import dev.tidemark.api.AutoTopicCreation;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.controller.BrokerIncarnation;
 import dev.tidemark.env.Connection;
@@ -16,7 +17,9 @@ import dev.tidemark.metadata.RandomIds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
+import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,6 +77,17 @@ public final class Broker {
         new DataShard(settings, data, dialers.data(), controls, fatalErrorHandler, bootId);
     this.controlSide =
         new ControlSide(settings, dataShard.view(), data, control, dialers.control());
+  }
+
+  /** Calls back with the metadata quorum's progress if this node leads it; on the control shard. */
+  public void describeQuorum(
+      Consumer<Optional<DescribeQuorumResponseData.PartitionData>> callback) {
+    controlSide.describeQuorum(callback);
+  }
+
+  /** Creates topics on first use; on the data shard, once a broker has started. */
+  public AutoTopicCreation topicCreation() {
+    return dataShard.topicCreation();
   }
 
   /** Metrics of a node that is only a controller; to be asked on the control shard. */

@@ -31,9 +31,13 @@ import dev.tidemark.quorum.RaftMetadataLog;
 import dev.tidemark.quorum.SingleVoterLog;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.DescribeQuorumRequest;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -155,6 +159,21 @@ final class ControlSide {
   /** To be used on the control shard, once open. */
   ControllerMetrics controllerMetrics() {
     return new ControllerMetrics(this::committed, () -> active, controller()::uncleanElections);
+  }
+
+  /** Calls back with each node's progress if this one leads a raft quorum; on the control shard. */
+  void describeQuorum(Consumer<Optional<DescribeQuorumResponseData.PartitionData>> callback) {
+    if (!active.isHere() || !(log instanceof RaftMetadataLog raft)) {
+      callback.accept(Optional.empty());
+      return;
+    }
+    raft.handle(
+        ApiKeys.DESCRIBE_QUORUM.latestVersion(),
+        DescribeQuorumRequest.singletonRequest(Topic.CLUSTER_METADATA_TOPIC_PARTITION),
+        response ->
+            callback.accept(
+                ((DescribeQuorumResponseData) response)
+                    .topics().stream().flatMap(topic -> topic.partitions().stream()).findFirst()));
   }
 
   private QuorumSettings quorum(

@@ -2,6 +2,7 @@ package dev.tidemark.node;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.tidemark.api.AutoTopicCreation;
 import dev.tidemark.api.FreeSpaceCheck;
 import dev.tidemark.api.ServingLease;
 import dev.tidemark.api.records.RecordAccess;
@@ -81,6 +82,10 @@ final class DataShard {
 
   Shard shard() {
     return shard;
+  }
+
+  AutoTopicCreation topicCreation() {
+    return handlers.topicCreation();
   }
 
   Dialer dialer() {

@@ -66,8 +66,10 @@ import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.replication.Replication;
 import dev.tidemark.transaction.ProducerIds;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.jspecify.annotations.Nullable;
 
 /** Makes the handlers of a broker and registers them. */
 final class Handlers {
@@ -78,6 +80,7 @@ final class Handlers {
   private final GroupCoordination groups;
   private final ReplicationMonitor monitor;
   private final LoggerConfigs loggers;
+  private @Nullable AutoTopicCreation creation;
 
   Handlers(
       BrokerConfig settings,
@@ -100,6 +103,10 @@ final class Handlers {
             this::maxMessageBytes,
             settings.heap().groupBytes());
     this.monitor = new ReplicationMonitor(settings.nodeId(), data, partitions, groups);
+  }
+
+  AutoTopicCreation topicCreation() {
+    return Objects.requireNonNull(creation, "the broker has not started");
   }
 
   ReplicationMonitor monitor() {
@@ -211,7 +218,7 @@ final class Handlers {
     ClusterNodes nodes =
         new ClusterNodes(
             view, self.clusterId(), settings.nodeId(), router, controller::activeController);
-    AutoTopicCreation creation =
+    creation =
         new AutoTopicCreation(controller.topicCreator(), self.room(), view, settings.texts());
     ProducerIds producerIds = new ProducerIds(controller.producerIdBlocks());
     producerIds.prefetch(); // so that the first producer need not wait for a sync

@@ -8,7 +8,6 @@ import dev.tidemark.server.FormatOptions;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,11 +16,11 @@ import org.slf4j.LoggerFactory;
 final class BrokerRun {
   private static final Logger LOG = LoggerFactory.getLogger(BrokerRun.class);
 
-  private final List<BrokerProcess> brokers;
+  private final RunningNodes brokers;
   private final @Nullable EphemeralFolder deletedAtEnd;
   private volatile int exitCode = ExitCodes.OK;
 
-  private BrokerRun(List<BrokerProcess> brokers, @Nullable EphemeralFolder deletedAtEnd) {
+  private BrokerRun(RunningNodes brokers, @Nullable EphemeralFolder deletedAtEnd) {
     this.brokers = brokers;
     this.deletedAtEnd = deletedAtEnd;
   }
@@ -47,7 +46,10 @@ final class BrokerRun {
   static BrokerRun start(List<NodeStart> nodes, int voters, @Nullable EphemeralFolder deletedAtEnd)
       throws CommandFailure {
     try {
-      BrokerRun run = new BrokerRun(ClusterStart.run(nodes, voters, deletedAtEnd), deletedAtEnd);
+      BrokerRun run =
+          new BrokerRun(
+              new RunningNodes(nodes, ClusterStart.run(nodes, voters, deletedAtEnd), voters),
+              deletedAtEnd);
       run.takeOverSignals();
       return run;
     } catch (InvalidConfigException | LogDirRejectedException | IllegalArgumentException e) {
@@ -73,7 +75,7 @@ final class BrokerRun {
     try {
       Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
     } catch (IllegalStateException e) {
-      ClusterStart.stop(brokers); // the signal came first
+      brokers.stop(); // the signal came first
       throw interrupted(e);
     }
     if (deletedAtEnd != null) {
@@ -89,7 +91,11 @@ final class BrokerRun {
   /** The usual reasons that the file system gives, and what helps. */
   private static String remedy(IOException failure, boolean isDev) {
     if (failure instanceof BindFailure) {
-      return isDev ? " (--port)" : ""; // it says itself what helps
+      String option =
+          FailureText.of(failure).contains("tidemark.http.listener")
+              ? " (--http-port)"
+              : " (--port)";
+      return isDev ? option : ""; // it says itself what helps
     }
     String message = FailureText.of(failure);
     String options = isDev ? " with --data-dir, or --ephemeral for a temporary one" : "";
@@ -109,18 +115,22 @@ final class BrokerRun {
 
   /** Which node this is, where it listens and where its data are. */
   String description() {
-    return brokers.get(0).description();
+    return brokers.all().get(0).description();
   }
 
   /** The port of each broker's first listener. */
   List<Integer> ports() {
-    return brokers.stream().map(BrokerProcess::port).toList();
+    return brokers.all().stream().map(BrokerProcess::port).toList();
+  }
+
+  RunningNodes nodes() {
+    return brokers;
   }
 
   /** Waits until the process is told to stop and the brokers have stopped. */
   int awaitEnd() throws CommandFailure {
     try {
-      awaitFatalFailure();
+      brokers.awaitFatalFailure();
       exitCode = ExitCodes.FAILURE;
       return exitCode;
     } catch (InterruptedException e) {
@@ -128,31 +138,10 @@ final class BrokerRun {
     }
   }
 
-  /** Of the first that has one. */
-  private void awaitFatalFailure() throws InterruptedException {
-    CountDownLatch failed = new CountDownLatch(1);
-    for (BrokerProcess broker : brokers) {
-      Thread watch =
-          new Thread(
-              () -> {
-                try {
-                  broker.awaitFatalFailure();
-                  failed.countDown();
-                } catch (InterruptedException e) {
-                  Thread.currentThread().interrupt();
-                }
-              },
-              "watch");
-      watch.setDaemon(true);
-      watch.start();
-    }
-    failed.await();
-  }
-
   /** The end of the process: a clean stop counts as success whatever signal asked for it. */
   private void stop() {
     try {
-      ClusterStart.stop(brokers);
+      brokers.stop();
       LOG.info("Tidemark stopped.");
     } catch (IOException | InterruptedException | RuntimeException e) {
       LOG.error("The broker did not stop cleanly.", e);

@@ -48,6 +48,7 @@ final class DevCluster {
       int brokers,
       @Nullable Integer voters,
       int port,
+      int httpPort,
       Path folder,
       @Nullable EphemeralFolder deletedAtEnd)
       throws CommandFailure {
@@ -57,7 +58,7 @@ final class DevCluster {
     DevVoters voting;
     try {
       voting = DevVoters.of(folder, isNew, voters);
-      nodes = nodes(brokers, voting, port, folder);
+      nodes = nodes(brokers, voting, port, httpPort, folder);
     } catch (IOException e) {
       throw BrokerRun.failed(e, true);
     }
@@ -90,12 +91,18 @@ final class DevCluster {
   }
 
   /** Brokers 1 to {@code brokers}, of which those that vote have to start first. */
-  static List<NodeStart> nodes(int brokers, DevVoters voters, int port, Path folder)
+  static List<NodeStart> nodes(int brokers, DevVoters voters, int port, int httpPort, Path folder)
       throws IOException {
     String clusterId = clusterId(folder);
     List<NodeStart> nodes = new ArrayList<>();
     for (int id = 1; id <= brokers; id++) {
-      Map<String, String> settings = node(id, port == 0 ? 0 : port + id - 1, voters, folder);
+      Map<String, String> settings =
+          node(
+              id,
+              port == 0 ? 0 : port + id - 1,
+              httpPort == 0 ? 0 : httpPort + id - 1,
+              voters,
+              folder);
       nodes.add(new NodeStart(settings, voters.format(clusterId, id)));
     }
     return nodes;
@@ -115,8 +122,9 @@ final class DevCluster {
     }
   }
 
-  private static Map<String, String> node(int id, int port, DevVoters voters, Path folder) {
-    Map<String, String> settings = DevRun.settings(port, folder(folder, id));
+  private static Map<String, String> node(
+      int id, int port, int httpPort, DevVoters voters, Path folder) {
+    Map<String, String> settings = DevRun.settings(port, httpPort, folder(folder, id));
     settings.put("node.id", String.valueOf(id));
     settings.put("controller.listener.names", DevVoters.LISTENER);
     settings.put("controller.quorum.bootstrap.servers", voters.bootstrapServers());

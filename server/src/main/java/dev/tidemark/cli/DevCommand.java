@@ -19,6 +19,15 @@ final class DevCommand implements Callable<Integer> {
   int port;
 
   @Option(
+      names = "--http-port",
+      paramLabel = "PORT",
+      description =
+          "The first broker's port for the HTTP API and the dashboard. Default: "
+              + DevHttp.DEFAULT_PORT
+              + ", or any free port if that is taken or --port is changed.")
+  @Nullable Integer httpPort;
+
+  @Option(
       names = "--data-dir",
       paramLabel = "DIR",
       description =
@@ -48,6 +57,6 @@ final class DevCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailure {
-    return DevRun.run(new DevOptions(port, dataDir, ephemeral, brokers, voters));
+    return DevRun.run(new DevOptions(port, httpPort, dataDir, ephemeral, brokers, voters));
   }
 }

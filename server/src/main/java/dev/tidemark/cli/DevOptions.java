@@ -7,13 +7,19 @@ import org.jspecify.annotations.Nullable;
  * What {@code dev} was asked for.
  *
  * @param port where to listen; 0 takes any free port
+ * @param httpPort the same for HTTP; null for the default
  * @param dataDir the data folder; null for the usual one, or a temporary one if {@code ephemeral}
  * @param ephemeral the data are deleted at the end
  * @param brokers how many brokers, at ports from {@code port} on
  * @param voters how many of them vote as controllers; null: as many as the folder says, or one
  */
 record DevOptions(
-    int port, @Nullable String dataDir, boolean ephemeral, int brokers, @Nullable Integer voters) {
+    int port,
+    @Nullable Integer httpPort,
+    @Nullable String dataDir,
+    boolean ephemeral,
+    int brokers,
+    @Nullable Integer voters) {
   static final int DEFAULT_PORT = 9092;
 
   /** Null when there is anything but these options in their plain form. */
@@ -40,6 +46,6 @@ record DevOptions(
         return null;
       }
     }
-    return new DevOptions(port, dataDir, ephemeral, brokers, null);
+    return new DevOptions(port, null, dataDir, ephemeral, brokers, null);
   }
 }

@@ -41,11 +41,9 @@ final class DevRun {
           "--voters %d is not possible with --brokers %d; give 1, 3 or 5, and at least as many brokers"
               .formatted(voters, options.brokers()));
     }
-    int maxPort = MAX_PORT - options.brokers() + 1;
-    if (options.port() < 0 || options.port() > maxPort) {
-      throw CommandFailure.usage(
-          "--port %d is no port for the first of %d; give one from 0 to %d"
-              .formatted(options.port(), options.brokers(), maxPort));
+    requirePort("--port", options.port(), options.brokers());
+    if (options.httpPort() != null) {
+      requirePort("--http-port", options.httpPort(), options.brokers());
     }
     ServerLogging.dev();
     EphemeralFolder deletedAtEnd = options.ephemeral() ? ephemeralFolder() : null;
@@ -60,7 +58,17 @@ final class DevRun {
       }
     }
     printReady(run.ports(), folder);
+    DevHttp.announce(run.nodes());
     return run.awaitEnd();
+  }
+
+  private static void requirePort(String option, int port, int brokers) throws CommandFailure {
+    int maxPort = MAX_PORT - brokers + 1;
+    if (port < 0 || port > maxPort) {
+      throw CommandFailure.usage(
+          "%s %d is no port for the first of %d; give one from 0 to %d"
+              .formatted(option, port, brokers, maxPort));
+    }
   }
 
   /** One broker has a folder of another form than several: neither may hide the other's data. */
@@ -68,7 +76,8 @@ final class DevRun {
       DevOptions options, Path folder, @Nullable EphemeralFolder deletedAtEnd)
       throws CommandFailure {
     if (options.brokers() == 1 && !DevCluster.isIn(folder)) {
-      return BrokerRun.start(settings(options.port(), folder), true, deletedAtEnd);
+      return BrokerRun.start(
+          settings(options.port(), DevHttp.firstPort(options), folder), true, deletedAtEnd);
     }
     if (Files.exists(folder.resolve(LogDirIdentity.FILE))) {
       throw CommandFailure.failed(
@@ -76,11 +85,16 @@ final class DevRun {
               .formatted(folder));
     }
     return DevCluster.start(
-        options.brokers(), options.voters(), options.port(), folder, deletedAtEnd);
+        options.brokers(),
+        options.voters(),
+        options.port(),
+        DevHttp.firstPort(options),
+        folder,
+        deletedAtEnd);
   }
 
   /** The settings of a development broker, without those that stand at their defaults. */
-  static Map<String, String> settings(int port, Path folder) {
+  static Map<String, String> settings(int port, int httpPort, Path folder) {
     Map<String, String> settings = new LinkedHashMap<>();
     settings.put("node.id", "1");
     settings.put("process.roles", "broker,controller");
@@ -88,6 +102,9 @@ final class DevRun {
     settings.put("advertised.listeners", "PLAINTEXT://localhost:" + port);
     settings.put("log.dirs", folder.toString());
     settings.put("group.initial.rebalance.delay.ms", "0");
+    settings.put("tidemark.http.listener", HOST + ":" + httpPort);
+    // No network can isolate a leader here, and one whose followers are held should not resign.
+    settings.put("tidemark.leader.isolation.timeout.ms", "0");
     return settings;
   }
 

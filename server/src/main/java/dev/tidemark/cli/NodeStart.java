@@ -3,6 +3,7 @@ package dev.tidemark.cli;
 import dev.tidemark.server.BrokerProcess;
 import dev.tidemark.server.FormatOptions;
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -15,5 +16,16 @@ import org.jspecify.annotations.Nullable;
 record NodeStart(Map<String, String> settings, @Nullable FormatOptions format) {
   BrokerProcess start() throws IOException, InterruptedException {
     return BrokerProcess.start(settings, format);
+  }
+
+  /** Replaces port 0 in a development broker's settings by the ports that it took. */
+  NodeStart onPortsOf(BrokerProcess broker) {
+    Map<String, String> pinned = new LinkedHashMap<>(settings);
+    Map.of("listeners", broker.port(), "tidemark.http.listener", broker.httpPort())
+        .forEach(
+            (key, port) ->
+                pinned.computeIfPresent(
+                    key, (same, value) -> value.replaceFirst(":0\\b", ":" + port)));
+    return new NodeStart(pinned, format);
   }
 }

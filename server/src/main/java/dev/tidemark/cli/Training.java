@@ -1,8 +1,14 @@
 package dev.tidemark.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.tidemark.server.BrokerProcess;
 import dev.tidemark.server.FileDirectory;
 import dev.tidemark.server.ServerLogging;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,14 +69,15 @@ final class Training {
   private static void roundTrips(boolean load) throws Exception {
     ServerLogging.dev();
     Path folder = Files.createTempDirectory("tidemark-training-");
-    BrokerProcess alone = BrokerProcess.start(DevRun.settings(0, folder.resolve("alone")), true);
+    BrokerProcess alone = BrokerProcess.start(DevRun.settings(0, 0, folder.resolve("alone")), true);
     roundTrip("127.0.0.1:" + alone.port(), (short) 1, load);
     alone.stop();
     List<BrokerProcess> cluster = new ArrayList<>();
-    for (NodeStart node : DevCluster.nodes(BROKERS, DevVoters.one(), 0, folder)) {
+    for (NodeStart node : DevCluster.nodes(BROKERS, DevVoters.one(), 0, 0, folder)) {
       cluster.add(0, node.start());
     }
     roundTrip("127.0.0.1:" + cluster.get(0).port(), BROKERS, load);
+    pollDashboard(cluster.get(0).httpPort());
     for (BrokerProcess broker : cluster) {
       broker.stop();
     }
@@ -95,6 +102,16 @@ final class Training {
       if (load) {
         TrainingLoad.carry(admin, bootstrap, replicationFactor);
       }
+    }
+  }
+
+  /** Uses a plain socket, to keep the JDK's HTTP client out of the archive. */
+  private static void pollDashboard(int httpPort) throws IOException {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), httpPort)) {
+      socket
+          .getOutputStream()
+          .write("GET /dashboard/api/state HTTP/1.0\r\nHost: localhost\r\n\r\n".getBytes(UTF_8));
+      socket.getInputStream().transferTo(OutputStream.nullOutputStream());
     }
   }
 

@@ -4,8 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.HeapBudget;
-import dev.tidemark.config.HostPort;
-import dev.tidemark.config.SupportedConfigs;
+import dev.tidemark.controller.BrokerIncarnation;
 import dev.tidemark.env.Directory;
 import dev.tidemark.logdir.LogDirIdentity;
 import dev.tidemark.logdir.LogDirectories;
@@ -13,16 +12,16 @@ import dev.tidemark.metadata.MetadataNotApplied;
 import dev.tidemark.node.Broker;
 import dev.tidemark.node.NodeControls;
 import dev.tidemark.node.NodeInsight;
-import dev.tidemark.server.http.HttpEndpoint;
+import dev.tidemark.server.dashboard.DevControls;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.nio.channels.UnresolvedAddressException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -51,6 +50,7 @@ public final class BrokerProcess {
   private static final long STOP_TIMEOUT_MS = 30_000;
 
   private static final long ASK_TIMEOUT_MS = 10_000;
+  private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(5);
 
   private final List<FolderLock> locks = new ArrayList<>();
   private final Embedding embedding;
@@ -62,7 +62,7 @@ public final class BrokerProcess {
   private final NettyShard data;
   private final NettyShard control;
   private final ProcessProbe probe;
-  private @Nullable HttpEndpoint http;
+  private @Nullable NodeHttp http;
   private @Nullable Broker broker;
   private boolean hasLeft;
   private @Nullable NodeNetwork network;
@@ -78,7 +78,7 @@ public final class BrokerProcess {
     NettyIo io = NettyIo.choose();
     this.data = newShard("shard-0", io);
     this.control = newShard(CONTROL, io);
-    this.probe = new ProcessProbe(settings.cluster().isBroker() ? data : control);
+    this.probe = new ProcessProbe(settings.cluster().isBroker() ? data : control, HEALTH_TIMEOUT);
   }
 
   private NettyShard newShard(String name, NettyIo io) {
@@ -205,29 +205,30 @@ public final class BrokerProcess {
             sockets.dialers());
     sockets.bind(started);
     broker = started;
-    started.start(sockets.advertised(), sockets.advertisedControllers(), startOutcome);
+    List<BrokerIncarnation.Listener> endpoints = new ArrayList<>(sockets.advertised());
+    if (http != null) {
+      http.advertised().ifPresent(endpoints::add);
+    }
+    started.start(endpoints, sockets.advertisedControllers(), startOutcome);
     startOutcome.await("start", START_TIMEOUT_MS);
     sockets.acceptClients();
-    if (settings.cluster().isBroker()) {
-      probe.onServing(started.metrics(), sockets.listeners());
-    } else {
-      probe.onServingController(started.controllerMetrics());
+    boolean isBroker = settings.cluster().isBroker();
+    if (http != null) {
+      http.onServing(new NodeScraper(started, isBroker, data, control, sockets.listeners()));
     }
+    probe.onServing(
+        () ->
+            Optional.ofNullable(
+                isBroker
+                    ? started.metrics().whyNotServing()
+                    : started.controllerMetrics().whyNotReady()));
   }
 
   /** Before the broker starts, which may take long: it is asked how far it is. */
-  private void openHttp() throws IOException {
+  private void openHttp() throws IOException, InterruptedException {
     if (settings.httpListener().isPresent()) {
-      HostPort where = settings.httpListener().get();
-      InetSocketAddress address =
-          where.host().isEmpty()
-              ? new InetSocketAddress(where.port())
-              : new InetSocketAddress(where.host(), where.port());
-      try {
-        http = HttpEndpoint.open(address, probe);
-      } catch (IOException | UnresolvedAddressException e) {
-        throw new BindFailure(SupportedConfigs.TIDEMARK_HTTP_LISTENER.name(), address, e);
-      }
+      http = new NodeHttp(settings, newShard("http", data.io()), data, probe);
+      http.bind();
     }
   }
 
@@ -237,7 +238,7 @@ public final class BrokerProcess {
         .formatted(
             settings.nodeId(),
             clusterId,
-            network().description(),
+            network().description() + (http == null ? "" : ", HTTP port " + http.port()),
             String.join(", ", settings.logDirs()));
   }
 
@@ -252,8 +253,13 @@ public final class BrokerProcess {
 
   /** The port of the HTTP listener; 0 without one. */
   public int httpPort() {
-    HttpEndpoint open = http;
+    NodeHttp open = http;
     return open == null ? 0 : open.port();
+  }
+
+  /** Adds the buttons of a development cluster to this broker's dashboard. */
+  public void enable(DevControls controls) {
+    requireNonNull(http, "there is no HTTP listener").enable(controls);
   }
 
   /** Waits until the broker cannot go on; for ever, as a rule. */
@@ -302,6 +308,9 @@ public final class BrokerProcess {
   public void stop() throws IOException, InterruptedException {
     List<StopStep> steps = new ArrayList<>();
     steps.add(this::leave);
+    if (http != null) {
+      steps.add(http::closeClients);
+    }
     NodeNetwork sockets = network;
     if (sockets != null) {
       steps.add(sockets::closeClients);
@@ -313,7 +322,7 @@ public final class BrokerProcess {
     steps.add(pool::stop); // while the shards still run its completions
     steps.add(control::stop);
     steps.add(data::stop);
-    HttpEndpoint open = http;
+    NodeHttp open = http;
     if (open != null) {
       steps.add(open::close);
     }
@@ -368,7 +377,7 @@ public final class BrokerProcess {
     steps.add(control::stop);
     steps.add(data::stop);
     steps.add(pool::stop);
-    HttpEndpoint open = http;
+    NodeHttp open = http;
     if (open != null) {
       steps.add(open::close);
     }

@@ -27,7 +27,7 @@ class AbsentNodesTest {
 
   @BeforeEach
   void start() throws Exception {
-    for (NodeStart node : DevCluster.nodes(3, DevVoters.one(), 0, folder)) {
+    for (NodeStart node : DevCluster.nodes(3, DevVoters.one(), 0, 0, folder)) {
       running.add(node.start());
     }
   }

@@ -102,7 +102,7 @@ final class BrokerUnderTest implements AutoCloseable {
           new BufferedReader(
               new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
       List<String> lines = new ArrayList<>();
-      for (int i = 0; i < 3; i++) {
+      for (int i = 0; i < 6; i++) {
         String line = out.readLine();
         if (line == null) {
           break;

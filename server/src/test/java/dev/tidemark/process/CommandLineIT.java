@@ -31,7 +31,7 @@ class CommandLineIT {
   @Test
   void aReadyBrokerSuggestsCommandsThatWork() throws Exception {
     try (BrokerUnderTest broker = BrokerUnderTest.start(installation.newFolder("data"))) {
-      assertThat(broker.announcement()).hasSize(3);
+      assertThat(broker.announcement()).hasSize(6);
       for (String line : broker.announcement().subList(1, 3)) {
         String command = line.strip() + (line.contains("consume") ? " --max-messages 1" : "");
         ProcessBuilder shell = installation.command(Map.of());

@@ -26,4 +26,9 @@ final class Needed {
     System.err.println("Skipped a test, as this machine lacks " + what);
     Assumptions.abort("needs " + what);
   }
+
+  /** Goes on only if that program is on the PATH. */
+  static void program(String name) throws Exception {
+    of(Ran.of(new ProcessBuilder("sh", "-c", "command -v \"$0\"", name), "").exitCode() == 0, name);
+  }
 }

@@ -7,16 +7,18 @@ import dev.tidemark.process.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -24,6 +26,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -204,8 +207,8 @@ class BrokerMetricsTest {
             (name, failure) -> {});
     CountDownLatch release = new CountDownLatch(1);
     ProcessProbe probe = new ProcessProbe(shard, Duration.ofMillis(50));
-    assertThat(new ProcessProbe(shard, Duration.ofMinutes(1)).whyDead()).isEmpty();
-    assertThat(probe.whyNotReady()).contains("the broker starts");
+    assertThat(new ProcessProbe(shard, Duration.ofMinutes(1)).whyDead().get()).isEmpty();
+    assertThat(probe.whyNotReady().get()).contains("the broker starts");
     shard.execute(
         () -> {
           try {
@@ -214,10 +217,37 @@ class BrokerMetricsTest {
             Thread.currentThread().interrupt();
           }
         });
-    Optional<String> why = probe.whyDead();
+    Optional<String> why = probe.whyDead().get();
     release.countDown();
     shard.stop();
     assertThat(why.orElseThrow()).contains("shard-0 has not answered");
+  }
+
+  @Test
+  @Tag("slow")
+  void everyRouteReportsAHungDataShard() throws Exception {
+    BrokerProcess broker = start("127.0.0.1:0");
+    CompletableFuture<Boolean> hangs = new CompletableFuture<>();
+    CompletableFuture<Boolean> release = new CompletableFuture<>();
+    ExecutorService threads = Executors.newCachedThreadPool();
+    try {
+      var unused = threads.submit(() -> broker.ask(node -> hangs.complete(true) && release.join()));
+      hangs.join();
+      List<Callable<HttpResponse<String>>> requests = new ArrayList<>();
+      for (String path :
+          List.of(
+              "/livez", "/readyz", "/metrics", "/v1/topics/t/partitions/0/records?timeout-ms=1")) {
+        requests.add(() -> get(broker, path));
+      }
+      for (var response : threads.invokeAll(requests)) {
+        assertThat(response.get().statusCode()).isEqualTo(503);
+        assertThat(response.get().body()).containsAnyOf("it hangs", "see /livez");
+      }
+    } finally {
+      release.complete(true);
+      threads.shutdown();
+      broker.stop();
+    }
   }
 
   private BrokerProcess start(String httpListener) throws Exception {
@@ -233,8 +263,6 @@ class BrokerMetricsTest {
   }
 
   private static HttpResponse<String> get(BrokerProcess broker, String path) throws Exception {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://localhost:" + broker.httpPort() + path)).build();
-    return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+    return Http.get("http://localhost:" + broker.httpPort() + path);
   }
 }

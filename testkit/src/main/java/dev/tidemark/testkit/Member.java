@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A node of a cluster, whether it runs or not. It keeps the port of its first start. */
 final class Member {
+  static final String HTTP_LISTENER = "tidemark.http.listener";
+
   private static final String HOST = "127.0.0.1";
 
   private final int id;
@@ -18,6 +20,7 @@ final class Member {
   private final String voters;
   private final Map<String, Integer> furtherListeners = new LinkedHashMap<>();
   private int port;
+  private int httpPort;
   private @Nullable EngineNode node;
 
   /**
@@ -69,6 +72,14 @@ final class Member {
     return HOST + ":" + found;
   }
 
+  String httpUrl() {
+    if (httpPort == 0) {
+      throw new IllegalStateException(
+          "The HTTP listener is off. Use builder().http() or @Tidemark(http = true).");
+    }
+    return "http://" + HOST + ":" + httpPort;
+  }
+
   boolean runs() {
     return node != null;
   }
@@ -95,9 +106,14 @@ final class Member {
     }
     all.put("listeners", listeners.toString());
     all.put("listener.security.protocol.map", protocols.toString());
+    if (httpPort != 0) {
+      all.computeIfPresent(
+          HTTP_LISTENER, (key, address) -> address.replaceFirst(":0$", ":" + httpPort));
+    }
     EngineNode started = engine.start(all, clusterId, voters);
     node = started;
     port = started.port();
+    httpPort = started.httpPort();
   }
 
   void wake() {

@@ -44,6 +44,9 @@ public @interface Tidemark {
   /** Whether the data are in memory; see {@link TidemarkClusterBuilder#inMemory}. */
   boolean inMemory() default false;
 
+  /** Whether the brokers serve HTTP; see {@link TidemarkCluster#httpUrl}. */
+  boolean http() default false;
+
   /** Who has the cluster. */
   Scope scope() default Scope.CLASS;
 

@@ -50,6 +50,14 @@ public final class TidemarkCluster implements AutoCloseable {
     return nodes.brokers().stream().map(Member::address).collect(Collectors.joining(","));
   }
 
+  /**
+   * A broker's base URL, such as {@code http://127.0.0.1:40123}; it survives restarts. Needs {@link
+   * TidemarkClusterBuilder#http}.
+   */
+  public synchronized String httpUrl(int broker) {
+    return nodes.broker(broker).httpUrl();
+  }
+
   /** The same for a listener that {@link TidemarkClusterBuilder#listeners} has added. */
   public synchronized String bootstrapServers(String listener) {
     return nodes.brokers().stream()

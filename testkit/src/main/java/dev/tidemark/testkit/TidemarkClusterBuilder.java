@@ -132,6 +132,14 @@ public final class TidemarkClusterBuilder {
     return this;
   }
 
+  /**
+   * Opens the HTTP API, metrics and dashboard on a free port of each broker; see {@link
+   * TidemarkCluster#httpUrl}.
+   */
+  public TidemarkClusterBuilder http() {
+    return setting(Member.HTTP_LISTENER, "127.0.0.1:0");
+  }
+
   /** Sets a key of server.properties on every broker and controller. */
   public TidemarkClusterBuilder setting(String key, String value) {
     if (TAKEN.contains(key)) {

@@ -31,6 +31,7 @@ final class TidemarkExtension implements ParameterResolver, BeforeAllCallback, B
   private record Wanted(
       String owner,
       boolean inMemory,
+      boolean http,
       int brokers,
       int voters,
       List<String> racks,
@@ -125,6 +126,7 @@ final class TidemarkExtension implements ParameterResolver, BeforeAllCallback, B
         new Wanted(
             owner.getUniqueId(),
             asked.inMemory(),
+            asked.http(),
             asked.brokers(),
             asked.voters(),
             List.of(asked.racks()),
@@ -144,6 +146,9 @@ final class TidemarkExtension implements ParameterResolver, BeforeAllCallback, B
             .brokers(wanted.brokers)
             .voters(wanted.voters)
             .racks(wanted.racks.toArray(String[]::new));
+    if (wanted.http) {
+      builder.http();
+    }
     if (wanted.inMemory) {
       builder.inMemory();
     }

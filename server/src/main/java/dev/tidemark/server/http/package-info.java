@@ -1,4 +1,4 @@
-/** What operators and their tools ask a running broker over HTTP: metrics and health. */
+/** The HTTP listener: connections, limits, routing and JSON errors. */
 @NullMarked
 package dev.tidemark.server.http;
 

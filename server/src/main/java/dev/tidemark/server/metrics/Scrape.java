@@ -1,6 +1,7 @@
 package dev.tidemark.server.metrics;
 
 import dev.tidemark.metrics.MetricVisitor;
+import io.prometheus.metrics.config.EscapingScheme;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
@@ -39,6 +40,10 @@ public final class Scrape implements MetricVisitor {
   @Override
   public void gauge(String name, List<String> labels, long value) {
     gauge(name, labels(labels), (double) value);
+  }
+
+  void gauge(String name, Labels labels, long value) {
+    gauge(name, labels, (double) value);
   }
 
   void gauge(String name, Labels labels, double value) {
@@ -97,6 +102,7 @@ public final class Scrape implements MetricVisitor {
     gauges.values().forEach(family -> all.metricSnapshot(family.build()));
     counters.values().forEach(family -> all.metricSnapshot(family.build()));
     summaries.values().forEach(family -> all.metricSnapshot(family.build()));
-    PrometheusTextFormatWriter.create().write(out, all.build());
+    // All names are plain ASCII, so the pass that would escape them is skipped.
+    PrometheusTextFormatWriter.create().write(out, all.build(), EscapingScheme.ALLOW_UTF8);
   }
 }

@@ -1,145 +1,206 @@
 package dev.tidemark.server.http;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.tidemark.metrics.MetricVisitor;
-import java.io.IOException;
-import java.net.InetAddress;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-class HttpEndpointTest implements BrokerProbe {
-  private final HttpClient client = HttpClient.newHttpClient();
-  private final HttpEndpoint endpoint;
-  private Optional<String> dead = Optional.empty();
-  private Optional<String> notReady = Optional.empty();
-  private boolean answers = true;
-  private int more;
+/** Connections and access checks, on in-memory channels in virtual time. */
+class HttpEndpointTest {
+  private static final String POST = "POST /echo HTTP/1.1\r\nHost: localhost\r\n";
 
-  HttpEndpointTest() throws IOException {
-    InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    endpoint = HttpEndpoint.open(any, this);
+  private final CompletableFuture<HttpReply> slow = new CompletableFuture<>();
+  private String boundHost = "127.0.0.1";
+  private final List<Route> routes =
+      List.of(
+          Route.post(
+              "/echo",
+              (call, parameters) ->
+                  CompletableFuture.completedFuture(HttpReply.ok("text/plain", call.body()))),
+          Route.get("/slow", Route.Access.OPEN, (call, parameters) -> slow),
+          Route.get(
+              "/open",
+              Route.Access.OPEN,
+              (call, parameters) -> CompletableFuture.completedFuture(text("fine"))));
+  private final HttpEndpoint endpoint =
+      new HttpEndpoint(() -> new Router(routes, new InetSocketAddress(boundHost, 0)));
+
+  private static HttpReply text(String line) {
+    return HttpReply.text(HttpResponseStatus.OK, line);
   }
 
-  @AfterEach
-  void close() {
-    endpoint.close();
+  private EmbeddedChannel connect() {
+    EmbeddedChannel channel = new EmbeddedChannel();
+    channel.freezeTime();
+    endpoint.accept(channel);
+    return channel;
   }
 
-  @Override
-  public Optional<String> whyDead() {
-    return dead;
+  private static String send(EmbeddedChannel channel, String bytes) {
+    channel.writeInbound(Unpooled.copiedBuffer(bytes, UTF_8));
+    return received(channel);
   }
 
-  @Override
-  public Optional<String> whyNotReady() {
-    return notReady;
-  }
-
-  @Override
-  public boolean collect(MetricVisitor text) {
-    text.gauge("a_size", List.of(), 7);
-    text.counter("b_total", List.of("x", "1"), 1);
-    text.gauge("a_size", List.of("x", "2"), 8);
-    for (int i = 0; i < more; i++) {
-      text.gauge("d_size", List.of("x", "" + i), i);
+  private static String received(EmbeddedChannel channel) {
+    channel.runPendingTasks();
+    StringBuilder text = new StringBuilder();
+    for (ByteBuf part = channel.readOutbound(); part != null; part = channel.readOutbound()) {
+      text.append(part.toString(UTF_8));
+      part.release();
     }
-    text.summary("c", List.of(), new double[] {0.5}, new double[] {1.5}, 2, 3.5);
-    return answers;
+    return text.toString();
   }
 
-  private HttpResponse<String> ask(String method, String path) throws Exception {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://localhost:" + endpoint.port() + path))
-            .timeout(Duration.ofSeconds(20))
-            .method(method, HttpRequest.BodyPublishers.noBody())
-            .build();
-    return client.send(request, HttpResponse.BodyHandlers.ofString());
-  }
-
-  private void assertAnswer(String path, int status, String text) throws Exception {
-    HttpResponse<String> answer = ask("GET", path);
-    assertThat(answer.statusCode()).as(path).isEqualTo(status);
-    assertThat(answer.body()).as(path).contains(text);
-  }
-
-  @Test
-  void aLivingBrokerThatIsNotReadyYetSaysWhatItWaitsFor() throws Exception {
-    notReady = Optional.of("the broker starts");
-    assertAnswer("/livez", 200, "ok");
-    assertAnswer("/readyz", 503, "the broker starts");
-  }
-
-  @Test
-  void aDeadBrokerSaysWhy() throws Exception {
-    dead = Optional.of("shard-0 hangs");
-    assertAnswer("/livez", 503, "shard-0 hangs");
-    assertAnswer("/readyz", 200, "ok");
-  }
-
-  @Test
-  void samplesOfOneNameStandTogetherInPrometheusFormat() throws Exception {
-    HttpResponse<String> answer = ask("GET", "/metrics");
-    assertThat(answer.headers().firstValue("content-type"))
-        .contains("text/plain; version=0.0.4; charset=utf-8");
-    assertThat(answer.body())
-        .startsWith(
-            """
-            # TYPE a_size gauge
-            a_size 7.0
-            a_size{x="2"} 8.0
-            # TYPE b_total counter
-            b_total{x="1"} 1.0
-            # TYPE c summary
-            c{quantile="0.5"} 1.5
-            c_count 2
-            c_sum 3.5
-            """)
-        .contains("process_open_fds ", "jvm_memory_bytes_used{area=\"heap\"} ");
-  }
-
-  @Test
-  void aBrokerThatDoesNotAnswerHasNoMetrics() throws Exception {
-    answers = false;
-    assertAnswer("/metrics", 503, "see /livez");
-  }
-
-  @Test
-  void peersThatDoNotReadKeepNobodyFromAsking() throws Exception {
-    more = 500_000; // more than the kernel takes in for a peer
-    List<Socket> silent = new ArrayList<>();
-    try {
-      for (int i = 0; i < 4; i++) {
-        Socket peer = new Socket(InetAddress.getLoopbackAddress(), endpoint.port());
-        silent.add(peer);
-        peer.getOutputStream().write("GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(US_ASCII));
-        assertThat(peer.getInputStream().read()).as("the answer begins").isEqualTo('H');
-      }
-      assertAnswer("/livez", 200, "ok");
-    } finally {
-      for (Socket peer : silent) {
-        peer.close();
-      }
+  private static void pass(EmbeddedChannel channel, int seconds) {
+    for (int i = 0; i < seconds; i++) {
+      channel.advanceTimeBy(1, TimeUnit.SECONDS);
+      channel.runPendingTasks();
     }
   }
 
   @Test
-  void otherPathsAndMethodsAreRefused() throws Exception {
-    assertAnswer("/metrics/x", 404, "/readyz");
-    assertThat(ask("POST", "/metrics").statusCode()).isEqualTo(405);
-    HttpResponse<String> head = ask("HEAD", "/livez");
-    assertThat(head.statusCode()).isEqualTo(200);
-    assertThat(head.body()).isEmpty();
+  void pipelinedResponsesKeepTheirOrder() {
+    EmbeddedChannel channel = connect();
+    assertThat(send(channel, "GET /slow HTTP/1.1\r\n\r\nGET /open HTTP/1.1\r\n\r\n")).isEmpty();
+    slow.complete(text("first"));
+    assertThat(received(channel)).containsSubsequence("first", "fine");
+  }
+
+  @Test
+  void aChunkedBodyFollowsAContinue() {
+    EmbeddedChannel channel = connect();
+    assertThat(send(channel, POST + "Expect: 100-continue\r\nTransfer-Encoding: chunked\r\n\r\n"))
+        .contains("100 Continue");
+    assertThat(send(channel, "1\r\na\r\n2\r\nbc\r\n0\r\n\r\n")).endsWith("\r\n\r\nabc");
+  }
+
+  @Test
+  void oversizedCompressedAndMalformedRequestsGetJsonErrors() {
+    Map.of(
+            POST + "Content-Length: 9999999999\r\n\r\n",
+            413,
+            POST
+                + "Transfer-Encoding: chunked\r\n\r\n300000\r\n"
+                + "x".repeat(HttpCall.MAX_BODY_BYTES + 1),
+            413,
+            POST + "Content-Encoding: gzip\r\n\r\n",
+            415,
+            POST + "Content-Length: x\r\n\r\n",
+            400,
+            POST + "X: " + "x".repeat(9_000),
+            431,
+            "GET /" + "x".repeat(5_000),
+            414,
+            "GET /%zz HTTP/1.1\r\n\r\n",
+            400,
+            "GET /é HTTP/1.1\r\n\r\n",
+            400,
+            "hello\r\n",
+            400)
+        .forEach(
+            (request, status) ->
+                assertThat(send(connect(), request))
+                    .startsWith("HTTP/1.1 " + status)
+                    .contains("Connection: close", "{\"error\":"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "localhost:1,http://localhost:1,200",
+    "[::1]:1,'',200",
+    "127.0.0.1,'',200",
+    "localhost:1,http://localhost:2,403",
+    "localhost,null,403",
+    "site.example,http://site.example,403",
+    "127.0.0.1.site.example,'',403",
+    "'','',403"
+  })
+  void hostAndOriginMustBeLocal(String host, String origin, int status) {
+    String rest = " HTTP/1.1\r\nHost: " + host + "\r\nOrigin: " + origin + "\r\n\r\n";
+    assertThat(send(connect(), "POST /echo" + rest)).startsWith("HTTP/1.1 " + status);
+    assertThat(send(connect(), "GET /open?any=1" + rest)).contains("fine");
+  }
+
+  @Test
+  void aListenerOnAllAddressesServesNoRecords() {
+    boundHost = "0.0.0.0";
+    assertThat(send(connect(), POST + "\r\n")).contains("403", "only on a loopback listener");
+  }
+
+  @Test
+  void aSlowBodyTimesOutHoweverItTrickles() {
+    EmbeddedChannel channel = connect();
+    send(channel, POST + "Content-Length: 99\r\n\r\n");
+    for (int i = 0; i < 11; i++) {
+      assertThat(send(channel, "x")).isEmpty();
+      pass(channel, 1);
+    }
+    assertThat(received(channel)).startsWith("HTTP/1.1 408");
+    pass(channel, 3);
+    assertThat(channel.isOpen()).isFalse();
+  }
+
+  @Test
+  void aPeerThatDoesNotReadBlocksNobodyAndIsClosed() {
+    EmbeddedChannel channel = connect();
+    channel
+        .pipeline()
+        .addFirst(
+            new ChannelOutboundHandlerAdapter() {
+              @Override
+              public void flush(ChannelHandlerContext context) {}
+            });
+    send(channel, "GET /open HTTP/1.1\r\n\r\n");
+    pass(channel, 30);
+    assertThat(channel.isOpen()).isTrue();
+    assertThat(send(connect(), "GET /open HTTP/1.1\r\n\r\n")).contains("fine");
+    pass(channel, 1);
+    assertThat(channel.isOpen()).isFalse();
+  }
+
+  @Test
+  void atTheConnectionLimitOnlyASilentPeerMakesRoom() {
+    EmbeddedChannel silent = connect();
+    for (int i = 0; i < HttpEndpoint.MAX_CONNECTIONS; i++) {
+      send(connect(), "GET /slow HTTP/1.1\r\n\r\n");
+    }
+    assertThat(silent.isOpen()).isFalse();
+    assertThat(connect().isOpen()).isFalse();
+  }
+
+  @Test
+  void spentMemoryRejectsLargeRequestsUntilItIsReleased() {
+    MemoryBudget budget = new MemoryBudget(100_000);
+    MemoryBudget.Account first = budget.new Account();
+    MemoryBudget.Account second = budget.new Account();
+    first.reserve(200_000);
+    second.reserve(100);
+    assertThatThrownBy(() -> second.reserve(50_000)).hasMessageContaining("Retry");
+    first.close();
+    second.reserve(50_000);
+  }
+
+  @Test
+  void otherPathsAndMethodsAreRefused() {
+    EmbeddedChannel channel = connect();
+    assertThat(send(channel, "GET /open/x HTTP/1.1\r\n\r\n")).contains("404", "/readyz");
+    assertThat(send(channel, "POST /open HTTP/1.1\r\n\r\n")).contains("405", "Allow: GET, HEAD");
+    assertThat(send(channel, "HEAD /open HTTP/1.1\r\n\r\n"))
+        .contains("Content-Length: 5")
+        .endsWith("\r\n\r\n");
   }
 }

@@ -48,6 +48,11 @@ final class EmbeddedNode implements EngineNode {
   }
 
   @Override
+  public int httpPort() {
+    return process.httpPort();
+  }
+
+  @Override
   public void stop() throws IOException, InterruptedException {
     wake();
     process.stop();

@@ -15,6 +15,9 @@ public interface EngineNode {
   /** The port of its first listener. */
   int port();
 
+  /** The port of its HTTP listener; 0 without one. */
+  int httpPort();
+
   /** Stops in order and waits for it. */
   void stop() throws IOException, InterruptedException;
 

@@ -1,0 +1,169 @@
+# Run with: promtool test rules rules.test.yml
+# Each cluster is healthy or has a harmless blip for ten minutes, and then has the fault.
+rule_files: [rules.yml]
+tests:
+  - name: consumer lag across brokers
+    interval: 1m
+    input_series:
+      - { series: 'tidemark_partition_high_watermark{instance="b1", topic="t", partition="0"}', values: "100" }
+      - { series: 'tidemark_partition_high_watermark{instance="b2", topic="t", partition="0"}', values: "90" }
+      - { series: 'tidemark_group_committed_offset{instance="b3", group="g", topic="t", partition="0"}', values: "70" }
+    promql_expr_test:
+      - expr: tidemark:group_lag_offsets
+        eval_time: 1m
+        exp_samples: [{ labels: 'tidemark:group_lag_offsets{group="g", topic="t", partition="0"}', value: 30 }]
+
+  - name: UnderReplicated
+    interval: 1m
+    input_series:
+      - { series: 'kafka_cluster_partition_replicascount{instance="b1", topic="t", partition="0"}', values: 3x20 }
+      - {
+          series: 'kafka_cluster_partition_insyncreplicascount{instance="b1", topic="t", partition="0"}',
+          values: 3x6 2 2 3 2x10,
+        }
+    alert_rule_test:
+      - { alertname: TidemarkUnderReplicated, eval_time: 8m }
+      - alertname: TidemarkUnderReplicated
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: warning, topic: "t", partition: "0" }
+            exp_annotations: { summary: "The ISR of t-0 is below the replication factor. Run: tidemark catch-up" }
+
+  - name: ApplyBelowWriteRate
+    interval: 1m
+    input_series:
+      - { series: 'tidemark_partition_write_bytes_per_second{instance="b1", topic="t", partition="0"}', values: 20x20 }
+      - {
+          series: 'tidemark_follower_apply_bytes_per_second{instance="b1", topic="t", partition="0", follower="3"}',
+          values: 50x9 10x10,
+        }
+      - {
+          series: 'tidemark_follower_lag_seconds{instance="b1", topic="t", partition="0", follower="3"}',
+          values: 60x20,
+        }
+      - {
+          series: 'tidemark_follower_apply_bytes_per_second{instance="b1", topic="t", partition="0", follower="2"}',
+          values: 19x20,
+        }
+      - { series: 'tidemark_follower_lag_seconds{instance="b1", topic="t", partition="0", follower="2"}', values: 0x20 }
+    alert_rule_test:
+      - { alertname: TidemarkApplyBelowWriteRate, eval_time: 8m }
+      - alertname: TidemarkApplyBelowWriteRate
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: "b1", topic: "t", partition: "0", follower: "3" }
+            exp_annotations: { summary: "Broker 3 is not catching up on t-0. Run: tidemark catch-up" }
+
+  - name: FlappingLeaderEpoch
+    interval: 1m
+    input_series:
+      - { series: 'tidemark_partition_recent_elections{instance="b1", topic="t", partition="0"}', values: 2x9 4x10 }
+    alert_rule_test:
+      - { alertname: TidemarkFlappingLeaderEpoch, eval_time: 8m }
+      - alertname: TidemarkFlappingLeaderEpoch
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: warning, topic: "t", partition: "0" }
+            exp_annotations: { summary: "t-0 had at least four elections in ten minutes. Run: tidemark doctor" }
+
+  - name: HighWatermarkStalled
+    interval: 1m
+    input_series:
+      - {
+          series: 'tidemark_partition_stalled_seconds{instance="b1", topic="t", partition="0"}',
+          values: 0x7 8 0 10+60x10,
+        }
+    alert_rule_test:
+      - { alertname: TidemarkHighWatermarkStalled, eval_time: 8m }
+      - alertname: TidemarkHighWatermarkStalled
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: "b1", topic: "t", partition: "0" }
+            exp_annotations: { summary: "t-0 has records that do not commit. Run: tidemark doctor" }
+
+  - name: CommitLatencyHigh
+    interval: 1m
+    input_series:
+      - { series: 'tidemark_commit_latency_seconds{instance="b1", quantile="0.99"}', values: 0.01x9 0.8x10 }
+      - { series: 'tidemark_commit_latency_seconds{instance="b1", quantile="0.999"}', values: 2x20 }
+    alert_rule_test:
+      - { alertname: TidemarkCommitLatencyHigh, eval_time: 8m }
+      - alertname: TidemarkCommitLatencyHigh
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: "b1", quantile: "0.99" }
+            exp_annotations: { summary: "The commit p99 of b1 is above 500 ms. Run: tidemark catch-up" }
+
+  - name: LostTail
+    interval: 1m
+    input_series:
+      - { series: 'tidemark_lost_tail_timestamp_seconds{instance="b1"}', values: 0x7 stale _ 590x10 }
+    alert_rule_test:
+      - { alertname: TidemarkLostTail, eval_time: 8m }
+      - alertname: TidemarkLostTail
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: "b1" }
+            exp_annotations: { summary: "b1 truncated records in the last hour. Run: tidemark lost-tail list" }
+
+  - name: UncleanElection
+    interval: 1m
+    input_series:
+      - { series: 'kafka_controller_controllerstats_uncleanleaderelections_total{instance="b1"}', values: 0x9 1x10 }
+    alert_rule_test:
+      - { alertname: TidemarkUncleanElection, eval_time: 8m }
+      - alertname: TidemarkUncleanElection
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: "b1" }
+            exp_annotations:
+              { summary: "An unclean election may have lost committed records. Run: tidemark lost-tail list" }
+
+  - name: NoActiveController
+    interval: 1m
+    input_series:
+      - { series: 'kafka_controller_kafkacontroller_activecontrollercount{instance="b1"}', values: 1x9 0x10 }
+      - { series: 'kafka_controller_kafkacontroller_activecontrollercount{instance="b2"}', values: 0x20 }
+    alert_rule_test:
+      - { alertname: TidemarkNoActiveController, eval_time: 8m }
+      - alertname: TidemarkNoActiveController
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations: { summary: "No controller is active, so leaders stop serving. Run: tidemark quorum" }
+
+  - name: OfflinePartitions
+    interval: 1m
+    input_series:
+      - { series: 'kafka_controller_kafkacontroller_offlinepartitionscount{instance="b1"}', values: 0x9 1x10 }
+    alert_rule_test:
+      - { alertname: TidemarkOfflinePartitions, eval_time: 8m }
+      - alertname: TidemarkOfflinePartitions
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations: { summary: "Partitions have no leader. Run: tidemark doctor" }
+
+  - name: UnderMinIsr
+    interval: 1m
+    input_series:
+      - { series: 'kafka_server_replicamanager_underminisrpartitioncount{instance="b1"}', values: 0x9 1x10 }
+    alert_rule_test:
+      - { alertname: TidemarkUnderMinIsr, eval_time: 8m }
+      - alertname: TidemarkUnderMinIsr
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations: { summary: "Partitions reject acks=all. Run: tidemark doctor" }
+
+  - name: LogDirectoryOffline
+    interval: 1m
+    input_series:
+      - { series: 'kafka_log_logmanager_offlinelogdirectorycount{instance="b1"}', values: 0x9 1x10 }
+    alert_rule_test:
+      - { alertname: TidemarkLogDirectoryOffline, eval_time: 8m }
+      - alertname: TidemarkLogDirectoryOffline
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations: { summary: "A log directory has failed. Run: tidemark log-dirs" }

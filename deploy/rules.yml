@@ -1,0 +1,88 @@
+# Recording and alerting rules. They expect one Prometheus job per cluster.
+groups:
+  - name: tidemark
+    rules:
+      # A group's coordinator and a partition's replicas can be on different brokers.
+      - record: tidemark:group_lag_offsets
+        expr: >-
+          clamp_min(
+            max by (job, topic, partition) (tidemark_partition_high_watermark)
+            - ignoring (group) group_right ()
+            max by (job, group, topic, partition) (tidemark_group_committed_offset), 0)
+
+      - alert: TidemarkUnderReplicated
+        expr: max by (job, topic, partition) (kafka_cluster_partition_replicascount - kafka_cluster_partition_insyncreplicascount) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The ISR of {{ $labels.topic }}-{{ $labels.partition }} is below the replication factor. Run: tidemark catch-up"
+
+      - alert: TidemarkApplyBelowWriteRate
+        expr: >-
+          avg_over_time(tidemark_follower_apply_bytes_per_second[2m])
+          <= ignoring (follower) group_left () avg_over_time(tidemark_partition_write_bytes_per_second[2m])
+          and tidemark_follower_lag_seconds > 5
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "Broker {{ $labels.follower }} is not catching up on {{ $labels.topic }}-{{ $labels.partition }}. Run: tidemark catch-up"
+
+      - alert: TidemarkFlappingLeaderEpoch
+        expr: max by (job, topic, partition) (tidemark_partition_recent_elections) >= 4
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.topic }}-{{ $labels.partition }} had at least four elections in ten minutes. Run: tidemark doctor"
+
+      - alert: TidemarkHighWatermarkStalled
+        expr: tidemark_partition_stalled_seconds > 5
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.topic }}-{{ $labels.partition }} has records that do not commit. Run: tidemark doctor"
+
+      - alert: TidemarkCommitLatencyHigh
+        expr: tidemark_commit_latency_seconds{quantile="0.99"} > 0.5
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The commit p99 of {{ $labels.instance }} is above 500 ms. Run: tidemark catch-up"
+
+      - alert: TidemarkLostTail
+        expr: time() - (tidemark_lost_tail_timestamp_seconds > 0) < 3600
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} truncated records in the last hour. Run: tidemark lost-tail list"
+
+      - alert: TidemarkUncleanElection
+        expr: increase(kafka_controller_controllerstats_uncleanleaderelections_total[1h]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "An unclean election may have lost committed records. Run: tidemark lost-tail list"
+
+      - alert: TidemarkNoActiveController
+        expr: sum by (job) (kafka_controller_kafkacontroller_activecontrollercount) == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "No controller is active, so leaders stop serving. Run: tidemark quorum"
+
+      - alert: TidemarkOfflinePartitions
+        expr: max by (job) (kafka_controller_kafkacontroller_offlinepartitionscount) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Partitions have no leader. Run: tidemark doctor"
+
+      - alert: TidemarkUnderMinIsr
+        expr: max by (job) (kafka_server_replicamanager_underminisrpartitioncount) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Partitions reject acks=all. Run: tidemark doctor"
+
+      - alert: TidemarkLogDirectoryOffline
+        expr: max by (job) (kafka_log_logmanager_offlinelogdirectorycount) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "A log directory has failed. Run: tidemark log-dirs"

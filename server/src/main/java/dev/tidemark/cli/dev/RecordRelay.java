@@ -1,0 +1,63 @@
+package dev.tidemark.cli.dev;
+
+import dev.tidemark.server.BrokerProcess;
+import dev.tidemark.server.http.HttpError;
+import dev.tidemark.server.http.HttpReply;
+import dev.tidemark.server.http.Parameters;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Sends the page's request to the HTTP API of a broker in this process, which the Origin check
+ * keeps the page from doing itself.
+ */
+final class RecordRelay {
+  private static final HttpClient CLIENT = HttpClient.newHttpClient();
+
+  private RecordRelay() {}
+
+  /** Completes with {@code {"status", "body"}}, so that a tour can show a redirect or an error. */
+  static CompletableFuture<HttpReply> send(
+      String method, BrokerProcess broker, Parameters parameters, byte[] body) {
+    TopicPartition partition = parameters.partition();
+    String query = parameters.text("query", "");
+    if (!query.matches("[\\w=&-]*")) {
+      throw HttpError.invalid("The relayed query may contain only letters, digits and _ - = &.");
+    }
+    URI uri =
+        URI.create(
+            "http://127.0.0.1:"
+                + broker.httpPort()
+                + "/v1/topics/"
+                + partition.topic()
+                + "/partitions/"
+                + partition.partition()
+                + "/records?"
+                + query);
+    HttpRequest request =
+        HttpRequest.newBuilder(uri)
+            .header("Content-Type", HttpReply.JSON)
+            .method(method, HttpRequest.BodyPublishers.ofByteArray(body))
+            .build();
+    return CLIENT
+        .sendAsync(request, HttpResponse.BodyHandlers.ofString())
+        .handle(
+            (response, failure) -> {
+              if (failure != null) {
+                throw DevActions.refused("The broker went down before it responded.");
+              }
+              return HttpReply.json(
+                  HttpResponseStatus.OK,
+                  json -> {
+                    json.writeNumberField("status", response.statusCode());
+                    json.writeFieldName("body");
+                    json.writeRawValue(response.body());
+                  });
+            });
+  }
+}

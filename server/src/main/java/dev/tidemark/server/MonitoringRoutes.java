@@ -1,0 +1,74 @@
+package dev.tidemark.server;
+
+import static io.netty.handler.codec.http.HttpResponseStatus.FOUND;
+import static io.netty.handler.codec.http.HttpResponseStatus.OK;
+import static io.netty.handler.codec.http.HttpResponseStatus.SERVICE_UNAVAILABLE;
+
+import dev.tidemark.server.http.HttpCall;
+import dev.tidemark.server.http.HttpReply;
+import dev.tidemark.server.http.Route;
+import dev.tidemark.server.metrics.Scrape;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/** Health checks and metrics. They respond while the node starts, stops or hangs. */
+record MonitoringRoutes(
+    ProcessProbe probe, Supplier<Optional<NodeScraper>> scraper, Executor worker) {
+  List<Route> routes() {
+    return List.of(
+        Route.get(
+            "/livez",
+            Route.Access.OPEN,
+            (call, parameters) -> probe.whyDead().thenApply(MonitoringRoutes::health)),
+        Route.get(
+            "/readyz",
+            Route.Access.OPEN,
+            (call, parameters) -> probe.whyNotReady().thenApply(MonitoringRoutes::health)),
+        Route.get(
+            "/metrics",
+            Route.Access.OPEN,
+            (call, parameters) -> CompletableFuture.supplyAsync(this::metrics, worker)),
+        Route.get(
+            "/",
+            Route.Access.OPEN,
+            (call, parameters) -> CompletableFuture.completedFuture(index(call))));
+  }
+
+  private static HttpReply health(Optional<String> problem) {
+    return HttpReply.text(problem.isEmpty() ? OK : SERVICE_UNAVAILABLE, problem.orElse("ok"));
+  }
+
+  /** Only browsers send this header, so a monitor that checks the root still gets 200. */
+  private static HttpReply index(HttpCall call) {
+    return call.header("Sec-Fetch-Dest").equals("document")
+        ? HttpReply.text(FOUND, "/dashboard/").withHeader("Location", "dashboard/")
+        : HttpReply.text(OK, "/metrics /livez /readyz /dashboard/ /v1/openapi.json");
+  }
+
+  private HttpReply metrics() {
+    try {
+      Scrape scrape = new Scrape();
+      Optional<NodeScraper> node = scraper.get();
+      if (node.isPresent() && probe.isServing()) {
+        node.get().collect(scrape);
+      }
+      ByteArrayOutputStream text = new ByteArrayOutputStream();
+      scrape.writeTo(text);
+      return HttpReply.ok(Scrape.CONTENT_TYPE, text.toByteArray());
+    } catch (TimeoutException e) {
+      return HttpReply.text(SERVICE_UNAVAILABLE, "the broker does not answer; see /livez");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return HttpReply.text(SERVICE_UNAVAILABLE, "the broker stops");
+    } catch (IOException | ExecutionException e) {
+      throw new IllegalStateException("Cannot collect the metrics", e);
+    }
+  }
+}

@@ -1,0 +1,140 @@
+package dev.tidemark.server;
+
+import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.config.HostPort;
+import dev.tidemark.config.SupportedConfigs;
+import dev.tidemark.controller.BrokerIncarnation;
+import dev.tidemark.env.Shard;
+import dev.tidemark.server.dashboard.DashboardRoutes;
+import dev.tidemark.server.dashboard.DevControls;
+import dev.tidemark.server.http.HttpAddresses;
+import dev.tidemark.server.http.HttpEndpoint;
+import dev.tidemark.server.http.LocalBroker;
+import dev.tidemark.server.http.Route;
+import dev.tidemark.server.http.Router;
+import dev.tidemark.server.records.RecordRoutes;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelOption;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Wires a node's HTTP listener. It has its own event loop, so that it responds whatever the shards
+ * do.
+ */
+final class NodeHttp {
+  private static final int WORKER_IDLE_SECONDS = 60;
+  private static final int STOP_TIMEOUT_SECONDS = 5;
+  private static final int SNAPSHOT_THREADS = 4;
+
+  private final NettyShard loop;
+  private final ProcessProbe probe;
+  private final LocalBroker local;
+  private final InetSocketAddress address;
+  private final List<ExecutorService> workers = new CopyOnWriteArrayList<>();
+  private volatile @Nullable NodeScraper scraper;
+  private int port;
+  private volatile @Nullable DevControls controls;
+
+  NodeHttp(BrokerConfig config, NettyShard loop, Shard data, ProcessProbe probe) {
+    HostPort where = config.httpListener().orElseThrow();
+    this.address =
+        where.host().isEmpty()
+            ? new InetSocketAddress(where.port())
+            : new InetSocketAddress(where.host(), where.port());
+    this.loop = loop;
+    this.probe = probe;
+    this.local = new LocalBroker(config, data, loop.loop());
+  }
+
+  void bind() throws IOException, InterruptedException {
+    ServerBootstrap bootstrap =
+        new ServerBootstrap()
+            .group(loop.loop())
+            .channelFactory(() -> loop.io().newServerChannel())
+            .childOption(ChannelOption.ALLOCATOR, loop.frames());
+    ChannelFuture bound = new HttpEndpoint(this::router).bind(bootstrap, address).await();
+    if (!bound.isSuccess()) {
+      throw new BindFailure(SupportedConfigs.TIDEMARK_HTTP_LISTENER.name(), address, bound.cause());
+    }
+    port = ((InetSocketAddress) bound.channel().localAddress()).getPort();
+  }
+
+  private Router router() {
+    List<Route> routes =
+        new ArrayList<>(new RecordRoutes(local, workers("http-records", 1)).routes());
+    routes.addAll(
+        new MonitoringRoutes(probe, () -> Optional.ofNullable(scraper), workers("http-metrics", 1))
+            .routes());
+    routes.addAll(
+        new DashboardRoutes(
+                local,
+                workers("http-dashboard", 1),
+                workers("http-snapshots", SNAPSHOT_THREADS),
+                () -> Optional.ofNullable(controls))
+            .routes());
+    return new Router(routes, address);
+  }
+
+  /**
+   * Threads start with their first task and end when idle. The connection limit bounds the queue.
+   */
+  private Executor workers(String name, int threads) {
+    ThreadPoolExecutor pool =
+        new ThreadPoolExecutor(
+            threads,
+            threads,
+            WORKER_IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            new DefaultThreadFactory(name, true));
+    pool.allowCoreThreadTimeOut(true);
+    workers.add(pool);
+    return pool;
+  }
+
+  void enable(DevControls dev) {
+    controls = dev;
+  }
+
+  int port() {
+    return port;
+  }
+
+  /** The endpoint that other brokers redirect to; only a loopback listener serves records. */
+  Optional<BrokerIncarnation.Listener> advertised() {
+    return address.getAddress().isLoopbackAddress()
+        ? Optional.of(HttpAddresses.endpoint(new InetSocketAddress(address.getAddress(), port)))
+        : Optional.empty();
+  }
+
+  void onServing(NodeScraper node) {
+    scraper = node;
+    local.set(node.isBroker() ? node.broker() : null);
+  }
+
+  /** Rejects further requests for records; health checks go on. */
+  void closeClients() {
+    local.set(null);
+  }
+
+  void close() throws InterruptedException {
+    loop.stop();
+    workers.forEach(ExecutorService::shutdownNow);
+    for (ExecutorService pool : workers) {
+      boolean unused = pool.awaitTermination(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    }
+  }
+}

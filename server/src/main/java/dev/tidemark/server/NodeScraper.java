@@ -1,0 +1,78 @@
+package dev.tidemark.server;
+
+import dev.tidemark.env.Shard;
+import dev.tidemark.monitor.ReplicationSnapshot;
+import dev.tidemark.monitor.SnapshotQuery;
+import dev.tidemark.node.Broker;
+import dev.tidemark.node.NodeMetrics;
+import dev.tidemark.server.metrics.ReplicationMetrics;
+import dev.tidemark.server.metrics.Scrape;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.kafka.common.message.DescribeQuorumResponseData;
+
+/** Collects a running node's metrics in short events on its shards. Blocks the calling thread. */
+record NodeScraper(
+    Broker broker, boolean isBroker, Shard data, Shard control, List<NettyListener> listeners) {
+  private static final long TIMEOUT_MS = 5_000;
+
+  /** The control shard waits for syncs; a slow disk there must not cost the other metrics. */
+  private static final long QUORUM_TIMEOUT_MS = 500;
+
+  void collect(Scrape scrape) throws InterruptedException, ExecutionException, TimeoutException {
+    CompletableFuture<Optional<DescribeQuorumResponseData.PartitionData>> quorum =
+        new CompletableFuture<>();
+    control.execute(() -> broker.describeQuorum(quorum::complete));
+    if (isBroker) {
+      collectBroker(scrape, broker.metrics());
+    } else {
+      await(
+          CompletableFuture.runAsync(
+              () -> broker.controllerMetrics().visit(scrape), control::execute));
+    }
+    quorum
+        .completeOnTimeout(Optional.empty(), QUORUM_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+        .get()
+        .ifPresent(state -> ReplicationMetrics.addQuorumLag(scrape, state));
+  }
+
+  private void collectBroker(Scrape scrape, NodeMetrics metrics)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    await(
+        CompletableFuture.runAsync(
+            () -> {
+              metrics.visitNode(scrape);
+              listeners.forEach(listener -> listener.visit(scrape));
+              listeners.stream()
+                  .map(NettyListener::network)
+                  .distinct()
+                  .forEach(network -> network.visit(scrape));
+            },
+            data::execute));
+    Optional<String> last = Optional.empty();
+    do {
+      String after = last.orElse(null);
+      last =
+          await(
+              CompletableFuture.supplyAsync(
+                  () -> Optional.ofNullable(metrics.visitTopics(scrape, after)), data::execute));
+    } while (last.isPresent());
+    CompletableFuture<ReplicationSnapshot> snapshot = new CompletableFuture<>();
+    data.execute(
+        () ->
+            metrics
+                .replication()
+                .snapshotAllPages(
+                    new SnapshotQuery(null, null, Long.MAX_VALUE, true), snapshot::complete));
+    ReplicationMetrics.addTo(scrape, await(snapshot));
+  }
+
+  private static <T> T await(CompletableFuture<T> result)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    return result.get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
+  }
+}

@@ -1,0 +1,104 @@
+package dev.tidemark.server.dashboard;
+
+import dev.tidemark.monitor.ReplicationSnapshot;
+import dev.tidemark.monitor.SnapshotQuery;
+import dev.tidemark.server.SnapshotCall;
+import dev.tidemark.server.http.LocalBroker;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.metadata.BrokerRegistration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes snapshots of all brokers at once: of this one on its shard, of the others over their Kafka
+ * ports.
+ */
+final class BrokerPoller {
+  static final int TIMEOUT_MS = 2_000;
+
+  /**
+   * For a broker that missed the last poll, so that it does not slow down the picture of the
+   * others.
+   */
+  private static final int RETRY_TIMEOUT_MS = 400;
+
+  private final LocalBroker local;
+  private final Executor callers;
+  private final Set<Integer> silent = ConcurrentHashMap.newKeySet();
+
+  enum State {
+    SERVING,
+    NO_LEASE,
+    NOT_RESPONDING,
+    FENCED,
+    OLDER_RELEASE
+  }
+
+  record Polled(State state, @Nullable ReplicationSnapshot snapshot) {
+    static Polled of(ReplicationSnapshot snapshot) {
+      return new Polled(snapshot.serving() ? State.SERVING : State.NO_LEASE, snapshot);
+    }
+  }
+
+  BrokerPoller(LocalBroker local, Executor callers) {
+    this.local = local;
+    this.callers = callers;
+  }
+
+  /** Blocks until each broker has responded or timed out. */
+  Map<Integer, Polled> poll(ClusterLayout layout, IntFunction<SnapshotQuery> queries) {
+    Map<Integer, CompletableFuture<Polled>> pending = new TreeMap<>();
+    layout
+        .brokers()
+        .forEach(
+            broker ->
+                pending.put(
+                    broker.id(),
+                    start(broker, layout.address(broker), queries.apply(broker.id()))));
+    Map<Integer, Polled> all = new TreeMap<>();
+    pending.forEach((id, result) -> all.put(id, result.join()));
+    return all;
+  }
+
+  static Stream<ReplicationSnapshot> snapshots(Map<Integer, Polled> polled) {
+    return polled.values().stream().flatMap(one -> Stream.ofNullable(one.snapshot()));
+  }
+
+  private CompletableFuture<Polled> start(
+      BrokerRegistration broker, @Nullable Node address, SnapshotQuery query) {
+    if (broker.id() == local.config().nodeId()) {
+      return local.call(
+          TIMEOUT_MS,
+          (self, result) ->
+              self.metrics()
+                  .replication()
+                  .snapshotAllPages(query, snapshot -> result.complete(Polled.of(snapshot))));
+    }
+    if (broker.fenced() || address == null) {
+      silent.remove(broker.id());
+      return CompletableFuture.completedFuture(
+          new Polled(broker.fenced() ? State.FENCED : State.NOT_RESPONDING, null));
+    }
+    return CompletableFuture.supplyAsync(() -> call(address, query), callers);
+  }
+
+  private Polled call(Node broker, SnapshotQuery query) {
+    try {
+      return SnapshotCall.fetch(
+              broker, query, silent.remove(broker.id()) ? RETRY_TIMEOUT_MS : TIMEOUT_MS)
+          .map(Polled::of)
+          .orElse(new Polled(State.OLDER_RELEASE, null));
+    } catch (IOException e) {
+      silent.add(broker.id());
+      return new Polled(State.NOT_RESPONDING, null);
+    }
+  }
+}

@@ -1,0 +1,168 @@
+package dev.tidemark.server.dashboard;
+
+import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.controller.InterBrokerListener;
+import dev.tidemark.metadata.EffectiveConfigs;
+import dev.tidemark.server.contract.BrokerFacts;
+import dev.tidemark.server.contract.Contract;
+import dev.tidemark.server.contract.Finding;
+import dev.tidemark.server.contract.PartitionFacts;
+import dev.tidemark.server.contract.TopicRules;
+import dev.tidemark.server.http.HttpAddresses;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.metadata.BrokerRegistration;
+import org.apache.kafka.metadata.Replicas;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the dashboard derives from cluster metadata. It is computed once per change, not once per
+ * poll.
+ */
+final class ClusterLayout {
+  private static final int MAX_WARNINGS = 50;
+
+  private final MetadataImage image;
+  private final BrokerConfig config;
+  private final List<Partition> partitions = new ArrayList<>();
+  private final List<Finding> warnings = new ArrayList<>();
+  private final Map<Integer, Integer> leaderCounts = new HashMap<>();
+  private final Totals totals;
+
+  /** {@code name} is {@code topic-index}. */
+  record Partition(String name, String topic, PartitionFacts facts) {
+    TopicPartition id() {
+      return new TopicPartition(topic, facts.partition());
+    }
+
+    boolean offline() {
+      return facts.leader() < 0;
+    }
+
+    boolean underReplicated() {
+      return facts.isr().size() < facts.replicationFactor();
+    }
+  }
+
+  record Totals(int topics, int partitions, long offline, long underReplicated, int warnings) {}
+
+  ClusterLayout(MetadataImage image, BrokerConfig config) {
+    this.image = image;
+    this.config = config;
+    Map<Integer, String> racks = new HashMap<>();
+    brokers().forEach(broker -> racks.put(broker.id(), broker.rack().orElse("")));
+    BrokerFacts brokers =
+        new BrokerFacts(
+            racks, true, config.cluster().leaderLease(), config.readsFromNearestReplica());
+    EffectiveConfigs configs = new EffectiveConfigs(config.nodeId(), config.texts());
+    image.topics().topicsByName().values().stream()
+        .sorted(
+            Comparator.comparing((TopicImage topic) -> topic.name().startsWith("_"))
+                .thenComparing(TopicImage::name))
+        .forEach(topic -> add(topic, configs, brokers));
+    warnings.sort(Comparator.comparing(Finding::severity));
+    totals =
+        new Totals(
+            image.topics().topicsByName().size(),
+            partitions.size(),
+            partitions.stream().filter(Partition::offline).count(),
+            partitions.stream().filter(Partition::underReplicated).count(),
+            warnings.size());
+  }
+
+  private void add(TopicImage topic, EffectiveConfigs configs, BrokerFacts brokers) {
+    List<PartitionFacts> all = new ArrayList<>();
+    new TreeMap<>(topic.partitions())
+        .forEach(
+            (index, state) -> {
+              PartitionFacts facts =
+                  new PartitionFacts(
+                      index,
+                      state.leader,
+                      state.leaderEpoch,
+                      Replicas.toList(state.replicas),
+                      Replicas.toList(state.isr),
+                      Replicas.toList(state.addingReplicas));
+              all.add(facts);
+              partitions.add(new Partition(topic.name() + "-" + index, topic.name(), facts));
+              leaderCounts.merge(state.leader, 1, Integer::sum);
+            });
+    Map<String, String> values = new HashMap<>();
+    for (String key : TopicRules.KEYS) {
+      configs.ofTopic(image, topic.name(), key).stream()
+          .findFirst()
+          .ifPresent(level -> values.put(key, level.value()));
+    }
+    if (!all.isEmpty()) {
+      Contract.of(topic.name(), TopicRules.of(values), all, brokers).warnings().stream()
+          .filter(finding -> finding.severity() != Finding.Severity.INFO)
+          .forEach(warnings::add);
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // an image reuses the parts that have not changed
+  boolean isCurrent(MetadataImage now) {
+    return now.topics() == image.topics()
+        && now.configs() == image.configs()
+        && now.cluster() == image.cluster();
+  }
+
+  List<BrokerRegistration> brokers() {
+    return List.copyOf(new TreeMap<>(image.cluster().brokers()).values());
+  }
+
+  @Nullable Node address(BrokerRegistration broker) {
+    return InterBrokerListener.of(broker, config.cluster().interBrokerListener());
+  }
+
+  @Nullable String httpUrl(int brokerId) {
+    return HttpAddresses.url(image, config, brokerId);
+  }
+
+  int leaderCount(int brokerId) {
+    return leaderCounts.getOrDefault(brokerId, 0);
+  }
+
+  List<Partition> partitions() {
+    return partitions;
+  }
+
+  Totals totals() {
+    return totals;
+  }
+
+  List<Finding> warnings() {
+    return warnings.subList(0, Math.min(MAX_WARNINGS, warnings.size()));
+  }
+
+  /**
+   * Returns the partitions whose name contains {@code filter}: offline ones, then those in trouble,
+   * then the rest. Healthy internal partitions need a filter.
+   */
+  List<Partition> matching(String filter, Set<String> lagging) {
+    List<Partition> first = new ArrayList<>();
+    List<Partition> second = new ArrayList<>();
+    List<Partition> rest = new ArrayList<>();
+    for (Partition one : partitions) {
+      boolean troubled = one.offline() || one.underReplicated() || lagging.contains(one.name());
+      if (filter.isEmpty()
+          ? troubled || !Topic.isInternal(one.topic())
+          : one.name().contains(filter)) {
+        (one.offline() ? first : troubled ? second : rest).add(one);
+      }
+    }
+    first.addAll(second);
+    first.addAll(rest);
+    return first;
+  }
+}

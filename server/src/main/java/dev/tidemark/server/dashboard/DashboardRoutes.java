@@ -1,0 +1,150 @@
+package dev.tidemark.server.dashboard;
+
+import static dev.tidemark.server.http.Route.Access.SAME_ORIGIN;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.tidemark.server.http.HttpCall;
+import dev.tidemark.server.http.HttpError;
+import dev.tidemark.server.http.HttpReply;
+import dev.tidemark.server.http.LocalBroker;
+import dev.tidemark.server.http.Parameters;
+import dev.tidemark.server.http.Route;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.security.MessageDigest;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The routes under {@code /dashboard}. */
+public final class DashboardRoutes {
+  private static final String POLICY =
+      "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+  private static final Pattern FILE = Pattern.compile("[A-Za-z][A-Za-z.-]*\\.(html|css|js|svg)");
+
+  private final ClusterOverview overview;
+  private final Executor worker;
+  private final Supplier<Optional<DevControls>> controls;
+
+  /** Loaded with the first poll. */
+  private static final class Json {
+    static final ObjectMapper MAPPER = new ObjectMapper();
+  }
+
+  /** {@code worker} has one thread; {@code callers} wait for other brokers. */
+  public DashboardRoutes(
+      LocalBroker local,
+      Executor worker,
+      Executor callers,
+      Supplier<Optional<DevControls>> controls) {
+    this.overview = new ClusterOverview(local, new BrokerPoller(local, callers));
+    this.worker = worker;
+    this.controls = controls;
+  }
+
+  public List<Route> routes() {
+    return List.of(
+        Route.get(
+            "/dashboard",
+            SAME_ORIGIN,
+            (call, parameters) ->
+                CompletableFuture.completedFuture(
+                    HttpReply.text(HttpResponseStatus.FOUND, "/dashboard/")
+                        .withHeader("Location", "dashboard/"))),
+        Route.get(
+            "/dashboard/{file}",
+            SAME_ORIGIN,
+            (call, parameters) -> CompletableFuture.completedFuture(file(parameters.text("file")))),
+        Route.get("/dashboard/api/state", SAME_ORIGIN, this::state, "filter", "page"),
+        Route.get(
+            "/dashboard/api/groups", SAME_ORIGIN, (call, parameters) -> json(overview::groups)),
+        Route.post(
+            "/dashboard/api/dev/{action}",
+            this::control,
+            "broker",
+            "topic",
+            "partition",
+            "query",
+            "replicas",
+            "epoch"));
+  }
+
+  private static HttpReply file(String requested) {
+    String name = requested.isEmpty() ? "index.html" : requested;
+    Matcher file = FILE.matcher(name);
+    if (!file.matches()) {
+      throw HttpError.notFound();
+    }
+    String type =
+        switch (file.group(1)) {
+          case "js" -> "text/javascript";
+          case "svg" -> "image/svg+xml";
+          default -> "text/" + file.group(1);
+        };
+    String resource = name.startsWith("uPlot.") ? uPlotDirectory() + name : name;
+    return HttpReply.resource(type + "; charset=utf-8", DashboardRoutes.class, resource)
+        .withHeader("Content-Security-Policy", POLICY);
+  }
+
+  private static String uPlotDirectory() {
+    try (InputStream in =
+        DashboardRoutes.class.getResourceAsStream(
+            "/META-INF/maven/org.webjars.npm/uplot/pom.properties")) {
+      Properties webjar = new Properties();
+      webjar.load(in);
+      return "/META-INF/resources/webjars/uplot/" + webjar.getProperty("version") + "/dist/";
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private CompletableFuture<HttpReply> state(HttpCall call, Parameters parameters) {
+    String access =
+        controls.get().map(dev -> hasToken(call, dev) ? "enabled" : "locked").orElse("none");
+    return json(
+        () ->
+            Map.of(
+                "controls",
+                access,
+                "cluster",
+                overview.view(
+                    parameters.text("filter", ""),
+                    parameters.number("page", 0, Integer.MAX_VALUE, 0))));
+  }
+
+  private CompletableFuture<HttpReply> json(Supplier<Object> value) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            Object result = value.get();
+            return HttpReply.ok(HttpReply.JSON, Json.MAPPER.writeValueAsBytes(result));
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        },
+        worker);
+  }
+
+  private CompletableFuture<HttpReply> control(HttpCall call, Parameters parameters) {
+    DevControls dev = controls.get().orElseThrow(HttpError::notFound);
+    if (!hasToken(call, dev)) {
+      throw HttpError.forbidden(
+          "The controls need the token of this start. Open the address that 'tidemark dev' printed.");
+    }
+    return dev.run(call, parameters);
+  }
+
+  private static boolean hasToken(HttpCall call, DevControls dev) {
+    return MessageDigest.isEqual(
+        call.header("Tidemark-Dev-Token").getBytes(UTF_8), dev.token().getBytes(UTF_8));
+  }
+}

@@ -1,0 +1,49 @@
+package dev.tidemark.server.http;
+
+import java.net.InetSocketAddress;
+import java.util.regex.Pattern;
+
+/** Keeps other machines and other web sites away from routes that have no authentication. */
+final class AccessCheck {
+  private static final Pattern LOOPBACK_NAME =
+      Pattern.compile("(?i)localhost|127(\\.\\d{1,3}){3}|\\[(::1|0:0:0:0:0:0:0:1)]");
+
+  private final InetSocketAddress listener;
+
+  AccessCheck(InetSocketAddress listener) {
+    this.listener = listener;
+  }
+
+  void check(Route.Access access, HttpCall call) {
+    if (access == Route.Access.OPEN) {
+      return;
+    }
+    // The bound address decides, not the peer's: a sidecar proxy makes every peer look local.
+    boolean loopback = listener.getAddress().isLoopbackAddress();
+    if (access == Route.Access.LOOPBACK && !loopback) {
+      throw HttpError.forbidden(
+          "Records are served only on a loopback listener, because there is no authentication. Bind tidemark.http.listener to 127.0.0.1, or use a Kafka client.");
+    }
+    String host = call.header("Host");
+    if (loopback && !isLocal(host)) {
+      throw HttpError.forbidden(
+          "Host '" + host + "' is not a loopback name. Use localhost or 127.0.0.1 in the URL.");
+    }
+    String origin = call.header("Origin");
+    if (!origin.isEmpty()
+        && !origin.equalsIgnoreCase("http://" + host)
+        && !origin.equalsIgnoreCase("https://" + host)) {
+      throw HttpError.forbidden(
+          "Pages from '"
+              + origin
+              + "' may not call this broker. Call it from your server instead.");
+    }
+  }
+
+  /** A site can point its own name at 127.0.0.1 (DNS rebinding). The port may be a tunnel's. */
+  private boolean isLocal(String host) {
+    int colon = host.lastIndexOf(':');
+    String name = colon > host.lastIndexOf(']') ? host.substring(0, colon) : host;
+    return name.equalsIgnoreCase(listener.getHostString()) || LOOPBACK_NAME.matcher(name).matches();
+  }
+}

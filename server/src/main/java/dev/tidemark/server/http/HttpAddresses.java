@@ -1,0 +1,56 @@
+package dev.tidemark.server.http;
+
+import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.controller.BrokerIncarnation;
+import dev.tidemark.controller.InterBrokerListener;
+import java.net.InetSocketAddress;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.metadata.BrokerRegistration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How brokers learn each other's HTTP address: each registers its loopback listener as one more
+ * endpoint. Kafka clients see only endpoints of the listener that they use.
+ */
+public final class HttpAddresses {
+  /**
+   * In lower case, it cannot clash with a Kafka listener and sorts after them; a 0.1.0 controller
+   * may probe the first.
+   */
+  private static final String ENDPOINT = "tidemark.http";
+
+  private HttpAddresses() {}
+
+  /** Returns the endpoint to register for a bound listener. */
+  public static BrokerIncarnation.Listener endpoint(InetSocketAddress bound) {
+    return new BrokerIncarnation.Listener(
+        ENDPOINT,
+        bound.getAddress().getHostAddress(),
+        bound.getPort(),
+        SecurityProtocol.PLAINTEXT.id);
+  }
+
+  /**
+   * Returns a broker's base URL, or null if it has none that a client on this machine can reach.
+   */
+  public static @Nullable String url(MetadataImage image, BrokerConfig self, int brokerId) {
+    BrokerRegistration other = image.cluster().broker(brokerId);
+    BrokerRegistration own = image.cluster().broker(self.nodeId());
+    Node http = other == null ? null : other.node(ENDPOINT).orElse(null);
+    if (http == null || own == null || !machine(own, self).equals(machine(other, self))) {
+      return null;
+    }
+    return "http://" + Utils.formatAddress(http.host(), http.port());
+  }
+
+  private static String machine(BrokerRegistration broker, BrokerConfig self) {
+    Node node = InterBrokerListener.of(broker, self.cluster().interBrokerListener());
+    if (node == null) {
+      return "broker " + broker.id();
+    }
+    return node.host().startsWith("127.") || node.host().equals("::1") ? "localhost" : node.host();
+  }
+}

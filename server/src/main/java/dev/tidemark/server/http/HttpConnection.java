@@ -1,0 +1,228 @@
+package dev.tidemark.server.http;
+
+import static io.netty.handler.codec.http.HttpResponseStatus.CONTINUE;
+import static io.netty.handler.codec.http.HttpResponseStatus.REQUEST_TIMEOUT;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.netty.handler.codec.http.HttpResponseEncoder;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.util.ReferenceCountUtil;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Objects;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/** Serves one connection's requests in order, one at a time. Runs on the listener's event loop. */
+final class HttpConnection extends ChannelInboundHandlerAdapter {
+  private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
+  private static final int MAX_PIPELINED_PARTS = 128;
+
+  /** Each state has a time limit that the peer cannot extend by sending or reading a little. */
+  private enum State {
+    IDLE(60),
+    RECEIVING(10),
+    HANDLING(120),
+    SENDING(30),
+    /** Discards input, because closing with unread bytes could reset the response away. */
+    CLOSING(2),
+    CLOSED(0);
+    private final int limitSeconds;
+
+    State(int limitSeconds) {
+      this.limitSeconds = limitSeconds;
+    }
+  }
+
+  private final Channel channel;
+  private final Router router;
+  private final MemoryBudget memory;
+  private final Consumer<HttpConnection> onEnded;
+  private final ArrayDeque<HttpObject> received = new ArrayDeque<>();
+  private State state = State.RECEIVING;
+  private int secondsInState;
+  private boolean inputEnded;
+  private @Nullable HttpCall call;
+  private @Nullable Future<?> ticker;
+
+  HttpConnection(
+      Channel channel, Router router, MemoryBudget memory, Consumer<HttpConnection> onEnded) {
+    this.channel = channel;
+    this.router = router;
+    this.memory = memory;
+    this.onEnded = onEnded;
+  }
+
+  void start() {
+    channel.pipeline().addLast(new HttpRequestDecoder(), new HttpResponseEncoder(), this);
+    ticker = channel.eventLoop().scheduleWithFixedDelay(this::tick, 1, 1, TimeUnit.SECONDS);
+  }
+
+  boolean waitsForPeer() {
+    return state != State.HANDLING;
+  }
+
+  int secondsInState() {
+    return secondsInState;
+  }
+
+  private void transitionTo(State next) {
+    state = next;
+    secondsInState = 0;
+  }
+
+  private void tick() {
+    if (++secondsInState <= state.limitSeconds) {
+      return;
+    }
+    if (state == State.RECEIVING && call != null) {
+      send(
+          new HttpError(
+                  REQUEST_TIMEOUT,
+                  "REQUEST_TIMED_OUT",
+                  "The request body did not arrive within "
+                      + state.limitSeconds
+                      + " s. Check its Content-Length.")
+              .reply(),
+          false);
+    } else {
+      close();
+    }
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object part) {
+    if (state == State.CLOSING || !channel.isOpen()) {
+      ReferenceCountUtil.release(part);
+      return;
+    }
+    received.add((HttpObject) part);
+    if (received.size() > MAX_PIPELINED_PARTS) {
+      var unused = channel.close();
+    } else {
+      drain();
+    }
+  }
+
+  private void drain() {
+    while ((state == State.IDLE || state == State.RECEIVING) && !received.isEmpty()) {
+      HttpObject part = received.remove();
+      try {
+        accept(part);
+      } catch (HttpError e) {
+        send(e.reply(), false);
+      } finally {
+        ReferenceCountUtil.release(part);
+      }
+    }
+    if (inputEnded && state != State.HANDLING && state != State.SENDING) {
+      close();
+    } else {
+      channel.config().setAutoRead(received.isEmpty() || state == State.CLOSING);
+    }
+  }
+
+  private void accept(HttpObject part) {
+    if (part.decoderResult().isFailure()) {
+      throw HttpError.malformed(part.decoderResult().cause());
+    }
+    if (part instanceof HttpRequest head) {
+      transitionTo(State.RECEIVING);
+      call = new HttpCall(head, memory.new Account(), channel.eventLoop());
+      if (HttpUtil.is100ContinueExpected(head)) {
+        var unused =
+            channel.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, CONTINUE));
+      }
+    }
+    HttpCall current = Objects.requireNonNull(call);
+    if (part instanceof HttpContent content) {
+      current.append(content.content());
+    }
+    if (part instanceof LastHttpContent) {
+      transitionTo(State.HANDLING);
+      var unused =
+          router
+              .handle(current)
+              .thenAcceptAsync(reply -> send(reply, current.keepsAlive()), channel.eventLoop());
+    }
+  }
+
+  private void send(HttpReply reply, boolean keepAlive) {
+    if (!channel.isActive()) {
+      close();
+      return;
+    }
+    transitionTo(State.SENDING);
+    ReplyWriter.write(
+        channel, reply, call != null && call.isHead(), keepAlive, () -> onSent(keepAlive));
+  }
+
+  private void onSent(boolean keepAlive) {
+    if (state != State.SENDING) {
+      return;
+    }
+    endCall();
+    transitionTo(keepAlive ? State.IDLE : State.CLOSING);
+    if (!keepAlive && channel instanceof DuplexChannel socket) {
+      var unused = socket.shutdownOutput();
+    }
+    drain();
+  }
+
+  private void endCall() {
+    if (call != null) {
+      call.release();
+      call = null;
+    }
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    if (event instanceof ChannelInputShutdownEvent) {
+      inputEnded = true;
+      drain();
+    }
+  }
+
+  /** A request that is being handled keeps its place, so that reconnecting cannot pile up work. */
+  @Override
+  public void channelInactive(ChannelHandlerContext context) {
+    if (waitsForPeer()) {
+      close();
+    }
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    LOG.atLevel(cause instanceof IOException ? Level.DEBUG : Level.ERROR)
+        .setCause(cause)
+        .log("Closing the HTTP connection from {}", channel.remoteAddress());
+    var unused = channel.close();
+  }
+
+  void close() {
+    transitionTo(State.CLOSED);
+    Objects.requireNonNull(ticker).cancel(false);
+    endCall();
+    received.forEach(ReferenceCountUtil::release);
+    received.clear();
+    onEnded.accept(this);
+    var unused = channel.close();
+  }
+}

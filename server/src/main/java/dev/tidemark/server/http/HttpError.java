@@ -1,0 +1,85 @@
+package dev.tidemark.server.http;
+
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.handler.codec.http.TooLongHttpLineException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Ends a request with {@code {"error", "message", "retriable"}}. Exactly the 503 errors are
+ * retriable.
+ */
+public final class HttpError extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  private final int status;
+  private final String code;
+  private final transient Map<String, Object> details = new LinkedHashMap<>();
+
+  /**
+   * {@code code} is Kafka's error name where there is one; {@code message} gives cause and remedy.
+   */
+  public HttpError(HttpResponseStatus status, String code, String message) {
+    super(message, null, false, false);
+    this.status = status.code();
+    this.code = code;
+  }
+
+  public static HttpError invalid(String message) {
+    return new HttpError(HttpResponseStatus.BAD_REQUEST, "INVALID_REQUEST", message);
+  }
+
+  public static HttpError forbidden(String message) {
+    return new HttpError(HttpResponseStatus.FORBIDDEN, "FORBIDDEN", message);
+  }
+
+  public static HttpError tooLarge(String message) {
+    return new HttpError(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE, "MESSAGE_TOO_LARGE", message);
+  }
+
+  public static HttpError unavailable(Errors error, String message) {
+    return new HttpError(HttpResponseStatus.SERVICE_UNAVAILABLE, error.name(), message);
+  }
+
+  public static HttpError notFound() {
+    return new HttpError(
+        HttpResponseStatus.NOT_FOUND,
+        "NOT_FOUND",
+        "No such route. See /v1/openapi.json, /dashboard/, /metrics, /livez and /readyz.");
+  }
+
+  static HttpError malformed(Throwable cause) {
+    HttpResponseStatus status =
+        cause instanceof TooLongHttpLineException
+            ? HttpResponseStatus.REQUEST_URI_TOO_LONG
+            : cause instanceof TooLongHttpHeaderException
+                ? HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE
+                : HttpResponseStatus.BAD_REQUEST;
+    return new HttpError(
+        status, "INVALID_REQUEST", "This port expects plain HTTP/1.1: " + cause.getMessage());
+  }
+
+  /** Adds a string, number or boolean field to the body. */
+  public HttpError with(String field, Object value) {
+    details.put(field, value);
+    return this;
+  }
+
+  public HttpReply reply() {
+    boolean retriable = status == HttpResponseStatus.SERVICE_UNAVAILABLE.code();
+    HttpReply reply =
+        HttpReply.json(
+            HttpResponseStatus.valueOf(status),
+            json -> {
+              json.writeStringField("error", code);
+              json.writeStringField("message", getMessage());
+              json.writeBooleanField("retriable", retriable);
+              for (Map.Entry<String, Object> detail : details.entrySet()) {
+                json.writeObjectField(detail.getKey(), detail.getValue());
+              }
+            });
+    return retriable ? reply.withHeader("Retry-After", "1") : reply;
+  }
+}

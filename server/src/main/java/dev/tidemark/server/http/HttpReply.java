@@ -1,0 +1,73 @@
+package dev.tidemark.server.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** A complete response. */
+@SuppressWarnings("ArrayRecordComponent") // sent once and never compared
+public record HttpReply(
+    HttpResponseStatus status, String contentType, byte[] body, Map<String, String> headers) {
+  public static final String JSON = "application/json";
+
+  /** Writes the fields of a JSON object. */
+  @FunctionalInterface
+  public interface Fields {
+    void write(JsonGenerator json) throws IOException;
+  }
+
+  /** Keeps Jackson unloaded on a node that serves only health checks. */
+  private static final class Generators {
+    static final JsonFactory FACTORY = new JsonFactory();
+  }
+
+  public static HttpReply ok(String contentType, byte[] body) {
+    return new HttpReply(HttpResponseStatus.OK, contentType, body, Map.of());
+  }
+
+  /** Returns one line of plain text. */
+  public static HttpReply text(HttpResponseStatus status, String line) {
+    return new HttpReply(
+        status, "text/plain; charset=utf-8", (line + "\n").getBytes(UTF_8), Map.of());
+  }
+
+  /** Returns one JSON object on one line. */
+  public static HttpReply json(HttpResponseStatus status, Fields fields) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream(512);
+    try (JsonGenerator json = Generators.FACTORY.createGenerator(out)) {
+      json.writeStartObject();
+      fields.write(json);
+      json.writeEndObject();
+      json.writeRaw('\n');
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return new HttpReply(status, JSON, out.toByteArray(), Map.of());
+  }
+
+  /** Returns a class path resource, or throws a 404 error. */
+  public static HttpReply resource(String contentType, Class<?> base, String name) {
+    try (InputStream in = base.getResourceAsStream(name)) {
+      if (in == null) {
+        throw HttpError.notFound();
+      }
+      return ok(contentType, in.readAllBytes());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  public HttpReply withHeader(String name, String value) {
+    Map<String, String> all = new LinkedHashMap<>(headers);
+    all.put(name, value);
+    return new HttpReply(status, contentType, body, all);
+  }
+}

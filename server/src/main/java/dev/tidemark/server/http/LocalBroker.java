@@ -1,0 +1,80 @@
+package dev.tidemark.server.http;
+
+import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.env.Shard;
+import dev.tidemark.node.Broker;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hands work to the broker's data shard, with a timeout that also fires if that shard hangs.
+ * Thread-safe.
+ */
+public final class LocalBroker {
+  private final BrokerConfig config;
+  private final Shard data;
+  private final ScheduledExecutorService timers;
+  private volatile @Nullable Broker broker;
+
+  public LocalBroker(BrokerConfig config, Shard data, ScheduledExecutorService timers) {
+    this.config = config;
+    this.data = data;
+    this.timers = timers;
+  }
+
+  public BrokerConfig config() {
+    return config;
+  }
+
+  /** Sets the broker once it serves, and null before it stops. */
+  public void set(@Nullable Broker serving) {
+    broker = serving;
+  }
+
+  /**
+   * Runs {@code operation} on the data shard; it completes the future that it gets, there or later.
+   */
+  public <T> CompletableFuture<T> call(
+      long timeoutMs, BiConsumer<Broker, CompletableFuture<T>> operation) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    Future<?> timeout =
+        timers.schedule(
+            () ->
+                result.completeExceptionally(
+                    HttpError.unavailable(
+                        Errors.REQUEST_TIMED_OUT,
+                        "The broker did not respond within "
+                            + timeoutMs
+                            + " ms; see /livez. A write may still take effect.")),
+            timeoutMs,
+            TimeUnit.MILLISECONDS);
+    data.execute(
+        () -> {
+          try {
+            if (!result.isDone()) {
+              operation.accept(serving(), result);
+            }
+          } catch (RuntimeException e) {
+            result.completeExceptionally(e);
+          }
+        });
+    return result.whenComplete((value, failure) -> timeout.cancel(false));
+  }
+
+  private Broker serving() {
+    Broker serving = broker;
+    if (serving == null) {
+      throw HttpError.unavailable(
+          Errors.BROKER_NOT_AVAILABLE,
+          config.cluster().isBroker()
+              ? "The broker is starting or stopping; see /readyz. Retry, or use another broker."
+              : "This node is only a controller. Use a broker's HTTP listener.");
+    }
+    return serving;
+  }
+}

@@ -1,0 +1,42 @@
+package dev.tidemark.server.http;
+
+import static io.netty.handler.codec.http.HttpResponseStatus.SERVICE_UNAVAILABLE;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Bounds the heap that request bodies and unsent responses hold. Thread-safe. */
+final class MemoryBudget {
+  /** A request may always use this much, so that health checks pass while the budget is spent. */
+  private static final int FREE_BYTES = 16 << 10;
+
+  private final long limitBytes;
+  private final AtomicLong usedBytes = new AtomicLong();
+
+  MemoryBudget(long limitBytes) {
+    this.limitBytes = limitBytes;
+  }
+
+  /** The share of one request and its response. */
+  final class Account {
+    private long bytes;
+    private boolean closed;
+
+    /** Counts only what others hold against the limit, so that a request alone always succeeds. */
+    synchronized void reserve(int more) {
+      if (closed || (bytes + more > FREE_BYTES && usedBytes.get() - bytes > limitBytes)) {
+        throw new HttpError(
+            SERVICE_UNAVAILABLE,
+            "OVERLOADED",
+            "Other requests hold all memory of the HTTP listener. Retry shortly.");
+      }
+      bytes += more;
+      usedBytes.addAndGet(more);
+    }
+
+    synchronized void close() {
+      closed = true;
+      usedBytes.addAndGet(-bytes);
+      bytes = 0;
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package dev.tidemark.server.http;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * One operation of the listener.
+ *
+ * @param segments the path split at slashes; one in braces is a parameter
+ * @param query the names of its query parameters
+ */
+public record Route(
+    String method, List<String> segments, List<String> query, Access access, Handler handler) {
+  /** Who may call a route. */
+  public enum Access {
+    /** Anyone, with any headers and query: monitors reach a node under many names. */
+    OPEN,
+    /** Requests that pass the Host and Origin checks. */
+    SAME_ORIGIN,
+    /** The same, and only if the listener is bound to a loopback address. */
+    LOOPBACK
+  }
+
+  /**
+   * Starts on the event loop and must not block it. It may throw or complete with an {@link
+   * HttpError}.
+   */
+  @FunctionalInterface
+  public interface Handler {
+    CompletableFuture<HttpReply> handle(HttpCall call, Parameters parameters);
+  }
+
+  public static Route get(String path, Access access, Handler handler, String... query) {
+    return new Route("GET", List.of(path.split("/", -1)), List.of(query), access, handler);
+  }
+
+  /** Without authentication, everything that writes is for loopback only. */
+  public static Route post(String path, Handler handler, String... query) {
+    return new Route(
+        "POST", List.of(path.split("/", -1)), List.of(query), Access.LOOPBACK, handler);
+  }
+
+  boolean matches(String[] path) {
+    if (path.length != segments.size()) {
+      return false;
+    }
+    for (int i = 0; i < path.length; i++) {
+      if (!segments.get(i).equals(path[i]) && !segments.get(i).startsWith("{")) {
+        return false;
+      }
+    }
+    return true;
+  }
+}

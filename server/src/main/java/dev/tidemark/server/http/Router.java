@@ -1,0 +1,84 @@
+package dev.tidemark.server.http;
+
+import static io.netty.handler.codec.http.HttpResponseStatus.INTERNAL_SERVER_ERROR;
+import static io.netty.handler.codec.http.HttpResponseStatus.METHOD_NOT_ALLOWED;
+
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Passes a request to its route, and turns every failure into a JSON error. */
+public final class Router {
+  private static final Logger LOG = LoggerFactory.getLogger(Router.class);
+
+  private final List<Route> routes;
+  private final AccessCheck access;
+
+  /** The first matching route wins. */
+  public Router(List<Route> routes, InetSocketAddress listener) {
+    this.routes = List.copyOf(routes);
+    this.access = new AccessCheck(listener);
+  }
+
+  CompletableFuture<HttpReply> handle(HttpCall call) {
+    return CompletableFuture.completedFuture(call)
+        .thenCompose(this::dispatch)
+        .thenApply(
+            reply -> {
+              if (call.method()
+                  .equals("GET")) { // a write has happened, and its small response must go out
+                call.reserve(reply.body().length);
+              }
+              return reply;
+            })
+        .exceptionally(failure -> toError(call, failure).reply());
+  }
+
+  private CompletableFuture<HttpReply> dispatch(HttpCall call) {
+    String[] path = call.uri().getRawPath().split("/", -1);
+    Set<String> methods = new TreeSet<>();
+    for (Route route : routes) {
+      if (route.matches(path)) {
+        if (route.method().equals(call.method())) {
+          access.check(route.access(), call);
+          return route.handler().handle(call, new Parameters(route, path, call.uri()));
+        }
+        methods.add(route.method().equals("GET") ? "GET, HEAD" : route.method());
+      }
+    }
+    if (methods.isEmpty()) {
+      throw HttpError.notFound();
+    }
+    String allowed = String.join(", ", methods);
+    return CompletableFuture.completedFuture(
+        new HttpError(
+                METHOD_NOT_ALLOWED,
+                "METHOD_NOT_ALLOWED",
+                "This route does not take %s. Use %s.".formatted(call.method(), allowed))
+            .reply()
+            .withHeader("Allow", allowed));
+  }
+
+  private static HttpError toError(HttpCall call, Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    if (cause instanceof HttpError error) {
+      return error;
+    }
+    if (cause instanceof RejectedExecutionException) {
+      return HttpError.unavailable(
+          Errors.BROKER_NOT_AVAILABLE, "The broker is stopping. Use another broker.");
+    }
+    LOG.error("{} {} failed", call.method(), call.uri().getRawPath(), cause);
+    return new HttpError(
+        INTERNAL_SERVER_ERROR,
+        Errors.UNKNOWN_SERVER_ERROR.name(),
+        "The request failed. The broker's log has the cause.");
+  }
+}

@@ -1,0 +1,110 @@
+package dev.tidemark.server.metrics;
+
+import dev.tidemark.group.GroupStatus;
+import dev.tidemark.monitor.ReplicaStatus;
+import dev.tidemark.monitor.ReplicationSnapshot;
+import dev.tidemark.replica.FollowerStatus;
+import dev.tidemark.replica.LeaderStatus;
+import io.prometheus.metrics.model.snapshots.Labels;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.DescribeQuorumResponseData;
+
+/**
+ * Derives the per-partition, per-follower and per-group metrics from a snapshot, off the data
+ * shard.
+ */
+public final class ReplicationMetrics {
+  private static final double MS_PER_SECOND = 1000;
+
+  private ReplicationMetrics() {}
+
+  public static void addTo(Scrape scrape, ReplicationSnapshot snapshot) {
+    for (ReplicaStatus replica : snapshot.replicas()) {
+      Labels labels = labels(replica.topic(), replica.partition());
+      scrape.gauge("tidemark_partition_high_watermark", labels, replica.highWatermark());
+      scrape.gauge("tidemark_partition_leader_epoch", labels, replica.leaderEpoch());
+      if (replica.leader() != null) {
+        scrape.gauge("tidemark_partition_recent_elections", labels, replica.recentElections());
+        addLeader(scrape, labels, replica.leader());
+      }
+    }
+    if (!snapshot.groups().isEmpty()) {
+      addGroups(scrape, snapshot);
+    }
+  }
+
+  private static void addLeader(Scrape scrape, Labels labels, LeaderStatus leader) {
+    scrape.gauge("kafka_cluster_partition_insyncreplicascount", labels, leader.isr().size());
+    scrape.gauge("kafka_cluster_partition_replicascount", labels, leader.followers().size() + 1);
+    scrape.gauge(
+        "tidemark_partition_write_bytes_per_second", labels, leader.writeRate().bytesPerSecond());
+    scrape.gauge("tidemark_partition_stalled_seconds", labels, leader.stalledMs() / MS_PER_SECOND);
+    for (FollowerStatus follower : leader.followers()) {
+      Labels own = labels.add("follower", String.valueOf(follower.brokerId()));
+      scrape.gauge("tidemark_follower_lag_offsets", own, follower.lagOffsets());
+      scrape.gauge("tidemark_follower_lag_bytes", own, follower.lagBytes());
+      scrape.gauge("tidemark_follower_lag_seconds", own, follower.lagMs() / MS_PER_SECOND);
+      scrape.gauge(
+          "tidemark_follower_apply_bytes_per_second", own, follower.applyRate().bytesPerSecond());
+      scrape.gauge(
+          "tidemark_follower_last_fetch_age_seconds",
+          own,
+          follower.lastFetchAgeMs() / MS_PER_SECOND);
+    }
+  }
+
+  /**
+   * A scrape calls no other broker, so the coordinator knows the lag only where it has a replica.
+   */
+  private static void addGroups(Scrape scrape, ReplicationSnapshot snapshot) {
+    Map<TopicPartition, Long> highWatermarks = new HashMap<>();
+    snapshot
+        .replicas()
+        .forEach(one -> highWatermarks.put(one.topicPartition(), one.highWatermark()));
+    for (GroupStatus group : snapshot.groups()) {
+      for (GroupStatus.Offset committed : group.offsets()) {
+        Labels labels =
+            labels(committed.topic(), committed.partition()).add("group", group.groupId());
+        scrape.gauge("tidemark_group_committed_offset", labels, committed.offset());
+        Long end = highWatermarks.get(new TopicPartition(committed.topic(), committed.partition()));
+        if (end != null) {
+          scrape.gauge("tidemark_group_lag_offsets", labels, Math.max(0, end - committed.offset()));
+        }
+      }
+    }
+  }
+
+  /**
+   * Adds each node's distance to the end of the metadata log, which only the active controller
+   * knows.
+   */
+  public static void addQuorumLag(Scrape scrape, DescribeQuorumResponseData.PartitionData quorum) {
+    long end =
+        quorum.currentVoters().stream()
+            .mapToLong(DescribeQuorumResponseData.ReplicaState::logEndOffset)
+            .max()
+            .orElse(0);
+    Map.of("voter", quorum.currentVoters(), "observer", quorum.observers())
+        .forEach(
+            (role, nodes) -> {
+              // After a disk replacement, a node is listed once per directory id.
+              Map<Integer, Long> ends = new HashMap<>();
+              nodes.forEach(
+                  node ->
+                      ends.merge(node.replicaId(), Math.max(0, node.logEndOffset()), Math::max));
+              ends.forEach(
+                  (id, offset) ->
+                      scrape.gauge(
+                          "tidemark_quorum_lag_offsets",
+                          List.of("node", id.toString(), "role", role),
+                          Math.max(0, end - offset)));
+            });
+  }
+
+  private static Labels labels(String topic, int partition) {
+    return Labels.of("partition", String.valueOf(partition), "topic", topic);
+  }
+}

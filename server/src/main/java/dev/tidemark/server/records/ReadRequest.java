@@ -1,0 +1,77 @@
+package dev.tidemark.server.records;
+
+import dev.tidemark.freshness.ContractRead;
+import dev.tidemark.server.http.HttpError;
+import dev.tidemark.server.http.Parameters;
+import java.util.List;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The validated parameters of a read.
+ *
+ * @param base64 whether text is returned in Base64 too
+ */
+record ReadRequest(ContractRead read, String consistency, int maxRecords, boolean base64) {
+  private static final int DEFAULT_BYTES = 256 << 10;
+  private static final int MAX_BYTES = 1 << 20;
+  private static final int DEFAULT_RECORDS = 500;
+
+  static ReadRequest parse(Parameters parameters) {
+    TopicPartition partition = parameters.partition();
+    String level = level(parameters);
+    long maxStalenessMs =
+        switch (level) {
+          case "bounded" -> parameters.number("max-staleness-ms", 0, Integer.MAX_VALUE);
+          case "linearizable" -> 0;
+          default -> ContractRead.UNBOUNDED;
+        };
+    long offset =
+        switch (parameters.text("offset", "earliest")) {
+          case "earliest" -> ContractRead.EARLIEST;
+          case "latest" -> ContractRead.LATEST;
+          default -> parameters.number("offset", 0, Long.MAX_VALUE);
+        };
+    ContractRead read =
+        new ContractRead(
+            partition.topic(),
+            partition.partition(),
+            offset,
+            parameters.number("max-bytes", 1, MAX_BYTES, DEFAULT_BYTES),
+            maxStalenessMs,
+            level.equals("session") || parameters.has("token")
+                ? Tokens.parse(parameters.text("token"))
+                : null,
+            parameters.choice("confirm", "lease", "round").equals("round"),
+            RecordRoutes.timeoutMs(parameters));
+    return new ReadRequest(
+        read,
+        level,
+        parameters.number("max-records", 1, RecordRoutes.MAX_RECORDS, DEFAULT_RECORDS),
+        parameters.choice("encoding", "auto", "base64").equals("base64"));
+  }
+
+  /** A bound or a token implies its level. A parameter that the level would ignore is an error. */
+  private static String level(Parameters parameters) {
+    String implied =
+        parameters.has("max-staleness-ms")
+            ? "bounded"
+            : parameters.has("token") ? "session" : "eventual";
+    String level =
+        parameters.has("consistency")
+            ? parameters.choice("consistency", "eventual", "bounded", "session", "linearizable")
+            : implied;
+    requireLevel(parameters, "max-staleness-ms", level, List.of("bounded"));
+    requireLevel(parameters, "token", level, List.of("session", "bounded", "linearizable"));
+    requireLevel(parameters, "confirm", level, List.of("linearizable", "bounded"));
+    return level;
+  }
+
+  private static void requireLevel(
+      Parameters parameters, String name, String level, List<String> levels) {
+    if (parameters.has(name) && !levels.contains(level)) {
+      throw HttpError.invalid(
+          "Parameter '%s' does not apply to consistency=%s. Remove it, or use consistency=%s."
+              .formatted(name, level, levels.get(0)));
+    }
+  }
+}

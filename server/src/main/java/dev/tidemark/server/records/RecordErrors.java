@@ -1,0 +1,74 @@
+package dev.tidemark.server.records;
+
+import dev.tidemark.freshness.RecordResult.Rejected;
+import dev.tidemark.freshness.RecordResult.TokenRejected;
+import dev.tidemark.freshness.TokenVerdict;
+import dev.tidemark.server.http.HttpError;
+import dev.tidemark.server.http.HttpReply;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/** Maps the core's rejections to HTTP errors. */
+final class RecordErrors {
+  private RecordErrors() {}
+
+  static HttpError of(Rejected rejected) {
+    Errors error = rejected.error();
+    HttpResponseStatus status =
+        switch (error) {
+          case UNKNOWN_TOPIC_OR_PARTITION -> HttpResponseStatus.NOT_FOUND;
+          case OFFSET_OUT_OF_RANGE -> HttpResponseStatus.REQUESTED_RANGE_NOT_SATISFIABLE;
+          case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE ->
+              HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE;
+          case UNSUPPORTED_VERSION -> HttpResponseStatus.NOT_IMPLEMENTED;
+          case UNKNOWN_SERVER_ERROR -> HttpResponseStatus.INTERNAL_SERVER_ERROR;
+          default ->
+              error.exception() instanceof RetriableException
+                  ? HttpResponseStatus.SERVICE_UNAVAILABLE
+                  : HttpResponseStatus.BAD_REQUEST;
+        };
+    return new HttpError(status, error.name(), rejected.message());
+  }
+
+  static HttpError of(TokenRejected rejected) {
+    TokenVerdict verdict = rejected.verdict();
+    HttpResponseStatus status =
+        switch (verdict) {
+          case PENDING -> HttpResponseStatus.SERVICE_UNAVAILABLE;
+          case EXPIRED -> HttpResponseStatus.GONE;
+          default -> HttpResponseStatus.CONFLICT;
+        };
+    HttpError error =
+        new HttpError(status, verdict.error(), verdict.message()).with("final", verdict.isFinal());
+    String current = Tokens.text(rejected.current());
+    return current == null ? error : error.with("currentToken", current);
+  }
+
+  /** Returns 307 to the leader's {@code url}, or 421 if it has none. */
+  static HttpReply redirect(int leaderId, @Nullable String url, String target) {
+    String code = Errors.NOT_LEADER_OR_FOLLOWER.name();
+    if (url == null) {
+      return new HttpError(
+              HttpResponseStatus.MISDIRECTED_REQUEST,
+              code,
+              "Broker "
+                  + leaderId
+                  + " must serve this request, but has no loopback HTTP listener on this machine. Send the request on its machine, or use a Kafka client.")
+          .with("leader", leaderId)
+          .reply();
+    }
+    return new HttpError(
+            HttpResponseStatus.TEMPORARY_REDIRECT,
+            code,
+            "Broker "
+                + leaderId
+                + " at "
+                + url
+                + " must serve this request. Follow the redirect (curl -L).")
+        .with("leader", leaderId)
+        .reply()
+        .withHeader("Location", url + target);
+  }
+}
