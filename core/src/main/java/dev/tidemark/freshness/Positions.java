@@ -24,6 +24,9 @@ public final class Positions {
     if (!token.topicId().equals(log.id().topicId())) {
       return TokenVerdict.TOPIC_REPLACED;
     }
+    if (token.offset() < 0) {
+      return TokenVerdict.VERIFIED; // it precedes every record
+    }
     int epoch = token.leaderEpoch();
     long highWatermark = replica.highWatermark();
     BatchHeader batch = firstBatch(log, token.offset(), highWatermark);

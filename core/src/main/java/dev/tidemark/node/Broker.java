@@ -2,8 +2,8 @@ package dev.tidemark.node;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.tidemark.api.records.RecordAccess;
 import dev.tidemark.api.AutoTopicCreation;
+import dev.tidemark.api.records.RecordAccess;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.controller.BrokerIncarnation;
 import dev.tidemark.env.Connection;
