@@ -2,6 +2,7 @@ package dev.tidemark.sim;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.tidemark.api.records.RecordAccess;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.controller.BrokerIncarnation;
 import dev.tidemark.env.Directory;
@@ -252,6 +253,11 @@ public final class ClusterNode {
   /** Runs {@code event} on the shard of partitions, unless the process has ended by then. */
   public void onDataShard(Runnable event) {
     requireNonNull(shards).data.execute(event);
+  }
+
+  /** What the HTTP API calls on the data shard of a ready broker. */
+  public RecordAccess records() {
+    return requireNonNull(broker).records();
   }
 
   /** Its disk has failed: the process ends, and whoever looks after it starts it again. */

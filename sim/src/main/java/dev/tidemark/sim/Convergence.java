@@ -60,6 +60,7 @@ final class Convergence {
     load.finish();
     load.reader().readOn();
     return reached(() -> "the end of what was written", load::isWritten)
+        && reached(() -> "linearizable reads", load.sessions()::isServed)
         && reached(
             () -> "all replicas to know what is committed",
             () -> checks.isWhole() && checks.isKnownToBeCommitted());

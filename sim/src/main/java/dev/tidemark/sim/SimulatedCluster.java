@@ -291,7 +291,7 @@ public final class SimulatedCluster {
     return Errors.forCode(response.responses().get(0).partitions().get(0).errorCode());
   }
 
-  void delete(int nodeId, String topic) {
+  public void delete(int nodeId, String topic) {
     DeleteTopicsRequestData request =
         new DeleteTopicsRequestData().setTopicNames(List.of(topic)).setTimeoutMs(10_000);
     DeleteTopicsResponseData response =

@@ -1,7 +1,9 @@
 package dev.tidemark.sim;
 
 import dev.tidemark.metadata.CommitConfig;
+import dev.tidemark.metadata.ReadConfig;
 import dev.tidemark.sim.check.Anomaly;
+import dev.tidemark.sim.check.BoundedFetches;
 import dev.tidemark.sim.check.ClusterChecks;
 import dev.tidemark.sim.check.GroupHistory;
 import dev.tidemark.sim.check.PartitionHistory;
@@ -39,6 +41,7 @@ public final class Simulation {
   private static final int REPLICAS = 3;
   private static final int PERCENT_LOOSE = 25;
   private static final int PERCENT_QUORUM = 35;
+  private static final int PERCENT_BOUNDED = 20;
   private static final long MS_PER_S = 1_000;
   private static final long NS_PER_MS = 1_000_000;
   private static final long COMPARE_MS = 200;
@@ -177,7 +180,9 @@ public final class Simulation {
     compareLogsNowAndThen();
     cluster.startAll();
     createMainTopic();
-    Workload load = new Workload(cluster, TOPIC, histories, group, plan.layout.recordsPerSecond());
+    Workload load =
+        new Workload(
+            cluster, TOPIC, histories, group, checks.reads(), plan.layout.recordsPerSecond());
     SeededRandomness loose = cluster.randomness(ClusterChecks.LOOSE_TOPIC);
     PartitionHistory looseHistory =
         new PartitionHistory(0, one -> violations.add(ClusterChecks.LOOSE_TOPIC + ", " + one));
@@ -254,6 +259,13 @@ public final class Simulation {
     if (commit.chance(PERCENT_QUORUM)) {
       replicas += commit.nextInt(plan.layout.nodes() - REPLICAS + 1);
       configs.put(CommitConfig.SLACK, String.valueOf(1 + commit.nextInt(replicas - 2)));
+    }
+    SeededRandomness reads = cluster.randomness("reads");
+    if (reads.chance(PERCENT_BOUNDED)) {
+      int boundMs = reads.chance(30) ? 0 : reads.nextInt(3_000);
+      configs.put(ReadConfig.MAX_STALENESS_MS, String.valueOf(boundMs));
+      configs.put(ReadConfig.CONFIRM, reads.chance(15) ? "round" : "lease");
+      cluster.network.tap(new BoundedFetches(checks.reads(), TOPIC, boundMs));
     }
     create(TOPIC, histories.size(), replicas, configs);
   }

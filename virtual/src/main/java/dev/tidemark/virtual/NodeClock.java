@@ -11,6 +11,8 @@ public final class NodeClock implements Clock {
   private final long startWallMs;
   private int driftPpm;
   private long wallOffsetMs;
+  private long stoppedAtNs = -1;
+  private long missedNs;
 
   NodeClock(Scheduler scheduler, long startWallMs, int driftPpm) {
     this.scheduler = scheduler;
@@ -25,7 +27,7 @@ public final class NodeClock implements Clock {
 
   @Override
   public long monotonicNs() {
-    long trueNs = scheduler.nowNs();
+    long trueNs = (stoppedAtNs < 0 ? scheduler.nowNs() : stoppedAtNs) - missedNs;
     return trueNs + trueNs / MILLION * driftPpm + trueNs % MILLION * driftPpm / MILLION;
   }
 
@@ -47,5 +49,13 @@ public final class NodeClock implements Clock {
   /** How much faster it runs, in millionths; to be set before any time has passed. */
   public void drift(int ppm) {
     driftPpm = ppm;
+  }
+
+  /** Stops both clocks, or lets them continue where they stopped. Timers keep true time. */
+  public void setStopped(boolean stopped) {
+    if (stoppedAtNs >= 0) {
+      missedNs += scheduler.nowNs() - stoppedAtNs;
+    }
+    stoppedAtNs = stopped ? scheduler.nowNs() : -1;
   }
 }

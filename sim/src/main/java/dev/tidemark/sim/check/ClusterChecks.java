@@ -43,6 +43,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
   private final Violations violations;
   private final CommittedMetadata metadata;
   private final Completeness completeness;
+  private final ReadChecks reads;
   private final Map<LogId, PartitionTruth> truths = new HashMap<>();
   private final Map<Integer, NodeTrack> nodes = new TreeMap<>();
   private final Map<String, PartitionHistory> histories = new HashMap<>();
@@ -56,6 +57,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
   public ClusterChecks(Violations violations) {
     this.violations = violations;
     this.metadata = new CommittedMetadata(violations, this::onPartition);
+    this.reads = new ReadChecks(violations);
     this.completeness = new Completeness(metadata, violations, this::replicaOn);
     this.recovered = new RecoveredLogs(violations);
     this.voters = new VoterDisks(violations);
@@ -109,6 +111,10 @@ public final class ClusterChecks implements NodeWatch, Committed {
       }
       return null;
     }
+  }
+
+  public ReadChecks reads() {
+    return reads;
   }
 
   private PartitionTruth truth(LogId id) {
@@ -376,6 +382,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
   /** A leader's high watermark has moved. */
   void onHighWatermark(ReplicaTrack leader, int nodeId, long highWatermark) {
     if (leader.truth.advance(nodeId, leader.leaderEpoch(), highWatermark, leader.log)) {
+      reads.onCommitted(leader.log, highWatermark);
       completeness.check(leader.truth, Invariant.HIGH_WATERMARK_COUNTS_ALL);
     }
   }

@@ -50,6 +50,10 @@ public enum Invariant {
   METADATA_SYNCED,
   /** A group's committed offset is never lower or gone. */
   COMMITTED_OFFSETS_STAY,
+  /** A read includes all that was committed before its bound, and before its stated staleness. */
+  READ_FRESHNESS,
+  /** A token is verified only if its record is committed, and reported lost only if it is not. */
+  TOKEN_VERDICT,
   /** Who reads on is given the next record. */
   NOTHING_SKIPPED;
 

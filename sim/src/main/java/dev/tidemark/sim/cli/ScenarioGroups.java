@@ -54,6 +54,15 @@ final class ScenarioGroups {
               move-single-replica cancelled-move cancel-keeps-copies
               """),
           new Group(
+              "Fresh reads",
+              """
+              read-stale-follower read-bounded-consumer read-distant-follower read-late-point
+              read-wrong-clocks read-minority read-new-leader read-stopped-clocks
+              read-earlier-round read-lost-token read-token-comes-back read-token-of-a-retry
+              read-expired-token read-after-unclean-election read-idle-follower
+              read-busy-follower read-fencing
+              """),
+          new Group(
               "Quorum commit",
               """
               quorum-election quorum-epoch-beats-length quorum-marker quorum-report-is-final

@@ -4,6 +4,7 @@ import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.sim.SimulatedCluster;
 import dev.tidemark.sim.check.GroupHistory;
 import dev.tidemark.sim.check.PartitionHistory;
+import dev.tidemark.sim.check.ReadChecks;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -26,6 +27,7 @@ public final class Workload {
   private final Reader reader;
   private final Pruner pruner;
   private final Waiter waiter;
+  private final SessionClient sessions;
 
   /**
    * Clients of a topic that exists.
@@ -38,6 +40,7 @@ public final class Workload {
       String topic,
       List<PartitionHistory> histories,
       GroupHistory group,
+      ReadChecks reads,
       int recordsPerSecond) {
     this.cluster = cluster;
     for (String name : List.of("a", "b")) {
@@ -49,6 +52,7 @@ public final class Workload {
     this.reader = new Reader(cluster, "reader", topic, histories);
     this.pruner = new Pruner(cluster, topic, PRUNED_PARTITION, histories.get(PRUNED_PARTITION));
     this.waiter = new Waiter(cluster, topic, AWAITED_PARTITION, histories.get(AWAITED_PARTITION));
+    this.sessions = new SessionClient(cluster, topic, histories, LEFT_PARTITION, reads);
     new LeaderWatch(cluster, topic, histories);
     new OffsetsWatch(cluster, topic, histories.size(), group);
     for (ClusterNode node : cluster.brokers()) {
@@ -72,6 +76,7 @@ public final class Workload {
   public void calmDown() {
     pruner.stop();
     waiter.stop();
+    sessions.stopWriting();
     onceWriters.forEach(OnceWriter::stop);
   }
 
@@ -93,5 +98,9 @@ public final class Workload {
   /** The consumer that reads everything. */
   public Reader reader() {
     return reader;
+  }
+
+  public SessionClient sessions() {
+    return sessions;
   }
 }

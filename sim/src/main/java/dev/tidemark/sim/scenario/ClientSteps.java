@@ -35,6 +35,10 @@ final class ClientSteps {
   private ClientSteps() {}
 
   private static void produce(Play play, Phrase.Said said) {
+    send(play, said.one(RECORDS), said, batch(play, said));
+  }
+
+  static MemoryRecords batch(Play play, Phrase.Said said) {
     List<String> values = said.all(RECORDS);
     SimpleRecord[] records = records(play, values);
     MemoryRecords batch;
@@ -53,7 +57,7 @@ final class ClientSteps {
     } else {
       batch = MemoryRecords.withRecords(Compression.NONE, records);
     }
-    send(play, values.get(0), said, batch);
+    return batch;
   }
 
   /** One record of no interest, which is known to have arrived when this returns. */
@@ -125,14 +129,17 @@ final class ClientSteps {
     send(play, record, said, play.write(record).batch());
   }
 
+  static short acks(Phrase.Said said) {
+    return switch (said.has(ACKS) ? said.one(ACKS) : "acks=all") {
+      case "acks=1" -> 1;
+      case "acks=0" -> 0;
+      default -> -1;
+    };
+  }
+
   private static void send(Play play, String record, Phrase.Said said, MemoryRecords batch) {
-    short acks =
-        switch (said.has(ACKS) ? said.one(ACKS) : "acks=all") {
-          case "acks=1" -> 1;
-          case "acks=0" -> 0;
-          default -> -1;
-        };
-    Write write = play.stage().client().produce(play.broker(said.number(BROKER)), acks, batch);
+    Write write =
+        play.stage().client().produce(play.broker(said.number(BROKER)), acks(said), batch);
     play.note(record, write);
     play.stage().settle();
   }

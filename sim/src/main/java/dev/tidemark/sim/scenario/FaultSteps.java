@@ -127,7 +127,7 @@ final class FaultSteps {
     return broker;
   }
 
-  private static long msPer(String unit) {
+  static long msPer(String unit) {
     return switch (unit) {
       case "s" -> MS_PER_S;
       case "min" -> MS_PER_MIN;

@@ -35,6 +35,7 @@ final class Play {
   private final Map<Integer, Integer> sequences = new TreeMap<>();
   private @Nullable Errand errand;
   private @Nullable BackgroundWrites backgroundWrites;
+  private final ContractClient contracts = new ContractClient();
   private boolean toldErrand;
 
   // --- the stage ---
@@ -115,6 +116,10 @@ final class Play {
 
   void note(BackgroundWrites started) {
     backgroundWrites = started;
+  }
+
+  ContractClient contracts() {
+    return contracts;
   }
 
   BackgroundWrites backgroundWrites() {

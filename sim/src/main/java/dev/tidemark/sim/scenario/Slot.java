@@ -21,6 +21,9 @@ enum Slot {
   NUMBER("a number", "\\d+", false),
   UNIT("ms, s, min or h", "ms|s|min|h", false),
   ACKS("acks=all, acks=1 or acks=0", "acks=(all|1|0)", false),
+  LEVEL(
+      "eventual, session, bounded or linearizable", "eventual|session|bounded|linearizable", false),
+  CONFIRM("lease or round", "lease|round", false),
   NAME("a name", "[A-Za-z0-9._-]+", false),
   RECORD("a record", Slot.A_RECORD, false),
   RECORDS("one or more records", Slot.A_RECORD, true),

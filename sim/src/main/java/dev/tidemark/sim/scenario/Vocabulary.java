@@ -7,7 +7,9 @@ import java.util.stream.Stream;
 /** All that a story may say. */
 final class Vocabulary {
   private static final List<Condition> CONDITIONS =
-      Stream.of(StateConditions.ALL, AnswerConditions.ALL).flatMap(List::stream).toList();
+      Stream.of(StateConditions.ALL, AnswerConditions.ALL, ReadSteps.CONDITIONS)
+          .flatMap(List::stream)
+          .toList();
 
   private static final List<Step> STEPS =
       Stream.of(
@@ -16,6 +18,8 @@ final class Vocabulary {
               ReplicationSteps.ALL,
               OperatorSteps.ALL,
               DelaySteps.ALL,
+              ReadSteps.ALL,
+              ClockSteps.ALL,
               FaultSteps.ALL,
               CONDITIONS.stream().map(Condition::expect).toList(),
               CONDITIONS.stream().map(Condition::waitUntil).toList())
@@ -34,6 +38,8 @@ final class Vocabulary {
             ReplicationSteps.ALL,
             OperatorSteps.ALL,
             DelaySteps.ALL,
+            ReadSteps.ALL,
+            ClockSteps.ALL,
             FaultSteps.ALL)) {
       steps.forEach(step -> patterns.add(step.phrase().toString()));
     }

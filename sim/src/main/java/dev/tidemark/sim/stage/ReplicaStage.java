@@ -69,6 +69,18 @@ public final class ReplicaStage {
     settle();
   }
 
+  public String topic() {
+    return plan.topic();
+  }
+
+  /** Deletes the topic and creates one with the same name, replicas and configs. */
+  public void recreateTopic() {
+    int broker = anyBroker();
+    cluster.delete(broker, plan.topic());
+    client.create(broker, plan.replicas(), plan.topicSettings());
+    settle();
+  }
+
   /** Whoever asks brokers something about the topic. */
   public TopicClient client() {
     return client;
