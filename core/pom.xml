@@ -67,6 +67,10 @@
       <artifactId>jackson-core</artifactId>
       <version>${jackson.version}</version>
     </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+    </dependency>
     <!-- Kafka's group coordinator wants a registry of it. -->
     <dependency>
       <groupId>com.yammer.metrics</groupId>
