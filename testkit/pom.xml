@@ -183,6 +183,13 @@
                 <includes>
                   <include>dev.tidemark.testkit</include>
                 </includes>
+                <!--
+                  japicmp takes a new annotation element for an abstract method, though one with a default breaks nobody.
+                  List only those here, until a release adds them to the baseline.
+                -->
+                <excludes>
+                  <exclude>dev.tidemark.testkit.Tidemark#http()</exclude>
+                </excludes>
                 <includeExclusively>true</includeExclusively>
                 <accessModifier>protected</accessModifier>
                 <onlyModified>true</onlyModified>
