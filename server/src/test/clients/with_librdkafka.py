@@ -1,12 +1,19 @@
-"""Drives a broker with librdkafka and prints what it sees. OtherClientsIT judges it.
+"""Drives a broker with librdkafka and prints what it sees. The Java tests judge it.
 
-Usage: with_librdkafka.py SERVERS TOPIC produce|consume [KEY=VALUE ...]
+Usage: with_librdkafka.py SERVERS TOPIC produce|consume|follow [KEY=VALUE ...]
 Each line of standard input, with its line end, is one record.
 """
 
 import sys
 
-from confluent_kafka import Consumer, KafkaError, KafkaException, Message, Producer
+from confluent_kafka import (
+    Consumer,
+    KafkaError,
+    KafkaException,
+    Message,
+    Producer,
+    TopicPartition,
+)
 from confluent_kafka.admin import AdminClient, NewTopic
 
 TIMEOUT_S = 60
@@ -49,10 +56,20 @@ def consume(config: dict[str, str], topic: str) -> None:
     consumer.close()
 
 
+def follow(config: dict[str, str], topic: str) -> None:
+    """Prints each record as a line as it arrives, until the topic falls silent."""
+    consumer = Consumer(config | {"group.id": topic, "auto.offset.reset": "earliest"})
+    consumer.assign([TopicPartition(topic, 0, 0)])
+    while (message := consumer.poll(TIMEOUT_S)) is not None:
+        if message.error():
+            raise KafkaException(message.error())
+        print(message.value().decode(), flush=True)
+
+
 def main() -> None:
     servers, topic, action, *settings = sys.argv[1:]
     config = dict(setting.split("=", 1) for setting in settings)
-    actions = {"produce": produce, "consume": consume}
+    actions = {"produce": produce, "consume": consume, "follow": follow}
     actions[action](config | {"bootstrap.servers": servers}, topic)
 
 

@@ -126,7 +126,7 @@ final class FetchAttempt {
     }
     Errors tooStale = staleness.apply(partition);
     if (tooStale != Errors.NONE) {
-      return refused(index, tooStale);
+      return refused(index, tooStale).setPreferredReadReplica(wayToLeader(partition));
     }
     try {
       return readLog(wanted, partition);
@@ -136,6 +136,12 @@ final class FetchAttempt {
       partition.log().faults().tell("Read at " + wanted.fetchOffset(), e);
       return refused(index, Errors.KAFKA_STORAGE_ERROR);
     }
+  }
+
+  private int wayToLeader(PartitionReplica stale) {
+    return reader.mayStayAtFollower() && stale instanceof PartitionFollower follower
+        ? follower.leaderId()
+        : FetchResponse.INVALID_PREFERRED_REPLICA_ID;
   }
 
   private static PartitionData refused(int index, Errors error) {

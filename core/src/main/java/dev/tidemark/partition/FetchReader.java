@@ -23,6 +23,14 @@ public record FetchReader(boolean readCommitted, short version, String rack) {
     return version >= FIRST_VERSION_WITH_TOPIC_ID;
   }
 
+  /**
+   * Whether an error alone may not move it to the leader. librdkafka 2.0, which sends this version,
+   * retries at its preferred read replica for five minutes unless the response names another.
+   */
+  boolean mayStayAtFollower() {
+    return version == FIRST_VERSION_WITH_RACK && !rack.isEmpty();
+  }
+
   /** Whether it may read from a follower, and be redirected to one (KIP-392). */
   boolean readsFollowers() {
     return version >= FIRST_VERSION_WITH_RACK;

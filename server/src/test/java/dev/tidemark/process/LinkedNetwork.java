@@ -168,6 +168,12 @@ public final class LinkedNetwork implements NodeNetwork {
     cutOneWay(other, one);
   }
 
+  /** Cuts two brokers from each other, while both still reach all controllers. */
+  void cutReplication(int one, int other) throws IOException {
+    cut(one, other, false);
+    cut(other, one, false);
+  }
+
   /** Nothing gets to or from any other node. */
   public void isolate(int id) throws IOException {
     for (int other : othersThan(id)) {

@@ -44,13 +44,18 @@ public final class NodeCluster implements AutoCloseable {
   }
 
   /** The same with more lines for the server.properties of each. */
-  static NodeCluster start(int count, String more) throws Exception {
+  public static NodeCluster start(int count, String more) throws Exception {
     return start(count, new DirectNetwork(count), more);
   }
 
   /** The same, of nodes whose {@link #links} can be cut. */
   public static NodeCluster startLinked(int count) throws Exception {
-    return start(count, new LinkedNetwork(count), "");
+    return startLinked(count, "");
+  }
+
+  /** The same with more lines for the server.properties of each. */
+  public static NodeCluster startLinked(int count, String more) throws Exception {
+    return start(count, new LinkedNetwork(count), more);
   }
 
   /** Starts the nodes from another distribution than the current one. */

@@ -7,6 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +19,7 @@ public final class NodeUnderTest {
   private static final int TIMEOUT_SECONDS = 120;
   private static final int KILLED_BY_SIGTERM = 143;
   private static final String READY = "is ready";
+  private static final Pattern HTTP_PORT = Pattern.compile("HTTP port (\\d+)\\D");
 
   private final int id;
   private final NodeNetwork network;
@@ -23,11 +27,11 @@ public final class NodeUnderTest {
   private final Path config;
   private final Path log;
   private Installation installation = Installation.get();
-  private int logBefore;
+  private volatile int logBefore;
   private @Nullable Process process;
 
   /**
-   * @param more lines for its server.properties
+   * @param more lines for its server.properties, in which {@code {id}} stands for its id
    */
   NodeUnderTest(int id, Path folder, NodeNetwork network, String more) throws IOException {
     this.id = id;
@@ -45,7 +49,7 @@ public final class NodeUnderTest {
         log.dirs=%s
         %s%s
         """
-            .formatted(id, dataFolder(), network.properties(id), more));
+            .formatted(id, dataFolder(), network.properties(id), more.replace("{id}", "" + id)));
   }
 
   /** A node that is a whole cluster; later lines of a properties file override earlier ones. */
@@ -77,6 +81,12 @@ public final class NodeUnderTest {
   /** Where clients connect: host and port. */
   public String bootstrap() {
     return network.clients(id);
+  }
+
+  /** The HTTP listener's host and port, once the latest start has printed them. */
+  public Optional<String> httpAddress() throws IOException {
+    Matcher port = HTTP_PORT.matcher(log().substring(logBefore));
+    return port.find() ? Optional.of("127.0.0.1:" + port.group(1)) : Optional.empty();
   }
 
   public Path dataFolder() {
