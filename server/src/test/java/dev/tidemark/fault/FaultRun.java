@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -27,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * One run: load on three nodes, faults by a seed, and what must hold in the end. Every record that
  * was acknowledged is on every replica exactly once, at the offset that was told, in the order in
  * which its writer sent it; the replicas' files are equal; what a reader saw at an offset is there;
- * no end of a partition went back; no two nodes answered as leader in one epoch or at one time.
+ * no end of a partition went back; no two nodes answered as leader in one epoch or at one time; every
+ * read was as fresh as its level requires.
  */
 final class FaultRun {
   private static final int NODES = 3;
@@ -61,10 +63,14 @@ final class FaultRun {
 
   /** Injects faults for so long, then checks. */
   void run(int seconds) throws Exception {
+    String http = "tidemark.http.listener=127.0.0.1:0";
     try (NodeCluster cluster =
-        WITH_CUTS ? NodeCluster.startLinked(NODES) : NodeCluster.start(NODES)) {
+        WITH_CUTS ? NodeCluster.startLinked(NODES, http) : NodeCluster.start(NODES, http)) {
       run(cluster, started -> inject(cluster, started, seconds));
     }
+    assertThat(ServedRead.countByLevel(Objects.requireNonNull(load).served()))
+        .as("%s", this)
+        .containsOnlyKeys(ServedRead.Level.values());
   }
 
   /** What is done to a cluster under load. */
@@ -112,6 +118,7 @@ final class FaultRun {
   }
 
   private void inject(NodeCluster cluster, Load load, int seconds) throws Exception {
+    load.startSessions(cluster, TOPIC);
     Random random = new Random(seed);
     List<Injection> next = new ArrayList<>();
     long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
@@ -174,6 +181,12 @@ final class FaultRun {
         }
         history.read(position, one.offset());
         history.seen(one.offset(), one.key());
+      }
+    }
+    history.sentOnceBy(HttpSession.WRITER);
+    for (ServedRead read : load.served()) {
+      if (read.partition() == partition) {
+        read.keys().forEach(history::seen);
       }
     }
     history.requireSeen(

@@ -5,6 +5,10 @@ import dev.tidemark.sim.check.LeaderAnswer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import dev.tidemark.client.Token;
+import dev.tidemark.process.NodeUnderTest;
 
 /** Who writes and reads a topic during a run, and what they were told. */
 final class Load {
@@ -15,6 +19,7 @@ final class Load {
   private final List<Writer> writers = new ArrayList<>();
   private final Reader reader;
   private final LeaderWatch watch;
+  private final List<HttpSession> sessions = new ArrayList<>();
   private final List<KcatWriter> kcatWriters = new ArrayList<>();
   private final List<KcatReader> kcatReaders = new ArrayList<>();
 
@@ -32,6 +37,19 @@ final class Load {
     }
   }
 
+  /** Adds reads at all consistency levels, at every node. The nodes need HTTP listeners. */
+  void startSessions(NodeCluster cluster, String topic) {
+    Map<Integer, Token> tokens = new ConcurrentHashMap<>();
+    for (NodeUnderTest node : cluster.nodes()) {
+      sessions.add(new HttpSession(node, topic, partitions, tokens));
+    }
+  }
+
+  /** The reads that the sessions were served. */
+  List<ServedRead> served() {
+    return sessions.stream().flatMap(session -> session.served().stream()).toList();
+  }
+
   /** Whoever has given up begins again. */
   void keepUp() throws IOException {
     for (KcatReader one : kcatReaders) {
@@ -41,6 +59,9 @@ final class Load {
 
   /** Ends writing once all that was sent has an end. */
   void stopWriting() throws InterruptedException {
+    for (HttpSession session : sessions) {
+      session.stop();
+    }
     for (Writer writer : writers) {
       writer.stop();
     }
@@ -52,6 +73,7 @@ final class Load {
   /** Ends all that still runs without waiting for the answers of writes. */
   void end() throws IOException, InterruptedException {
     writers.forEach(Writer::abandon);
+    sessions.forEach(HttpSession::abandon);
     reader.stop();
     watch.stop();
     for (KcatWriter writer : kcatWriters) {
@@ -69,6 +91,8 @@ final class Load {
     kcatWriters.forEach(writer -> all.addAll(writer.failures()));
     kcatReaders.forEach(one -> all.addAll(one.violations()));
     all.addAll(watch.failures());
+    sessions.forEach(session -> all.addAll(session.violations()));
+    all.addAll(ServedRead.violations(served(), acknowledged()));
     for (int partition = 0; partition < partitions; partition++) {
       for (String violation : LeaderAnswer.violations(watch.answers(partition))) {
         all.add("partition " + partition + ": " + violation);
@@ -82,6 +106,7 @@ final class Load {
     List<Writer.Acknowledged> all = new ArrayList<>();
     writers.forEach(writer -> all.addAll(writer.acknowledged()));
     kcatWriters.forEach(writer -> all.addAll(writer.acknowledged()));
+    sessions.forEach(session -> all.addAll(session.acknowledged()));
     return all;
   }
 
@@ -116,7 +141,7 @@ final class Load {
                     kcatWriters.get(0).acknowledged().size(),
                     kcatWriters.get(0).runs(),
                     kcatReaders.get(0).runs());
-    return "%d records acknowledged (%s), %d answers of leaders"
-        .formatted(acknowledged().size(), kcat, answers);
+    return "%d records acknowledged (%s), %d answers of leaders, reads %s"
+        .formatted(acknowledged().size(), kcat, answers, ServedRead.countByLevel(served()));
   }
 }

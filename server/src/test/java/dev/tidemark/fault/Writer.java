@@ -33,8 +33,12 @@ final class Writer {
   private final ConcurrentLinkedQueue<Exception> failures = new ConcurrentLinkedQueue<>();
   private volatile boolean stopped;
 
-  /** A record that the cluster promised to keep. */
-  record Acknowledged(int partition, long offset, String key) {}
+  /** A record that the cluster promised to keep, and that was committed before {@code atNs}. */
+  record Acknowledged(int partition, long offset, String key, long atNs) {
+    Acknowledged(int partition, long offset, String key) {
+      this(partition, offset, key, System.nanoTime());
+    }
+  }
 
   /** Starts to write; the writer's name is the first part of all its keys. */
   Writer(String name, String bootstrap, String topic, int partitions, long seed) {
