@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * One run: load on three nodes, faults by a seed, and what must hold in the end. Every record that
  * was acknowledged is on every replica exactly once, at the offset that was told, in the order in
  * which its writer sent it; the replicas' files are equal; what a reader saw at an offset is there;
- * no end of a partition went back; no two nodes answered as leader in one epoch or at one time; every
- * read was as fresh as its level requires.
+ * no end of a partition went back; no two nodes answered as leader in one epoch or at one time;
+ * every read was as fresh as its level requires.
  */
 final class FaultRun {
   private static final int NODES = 3;

@@ -1,14 +1,14 @@
 package dev.tidemark.fault;
 
+import dev.tidemark.client.Token;
 import dev.tidemark.process.NodeCluster;
+import dev.tidemark.process.NodeUnderTest;
 import dev.tidemark.sim.check.LeaderAnswer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import dev.tidemark.client.Token;
-import dev.tidemark.process.NodeUnderTest;
 
 /** Who writes and reads a topic during a run, and what they were told. */
 final class Load {

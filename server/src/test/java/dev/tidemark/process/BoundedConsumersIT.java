@@ -127,7 +127,8 @@ class BoundedConsumersIT {
 
     JavaClient(String servers) {
       Map<String, Object> config =
-          Map.of("bootstrap.servers", servers, "client.rack", RACK, "auto.offset.reset", "earliest");
+          Map.of(
+              "bootstrap.servers", servers, "client.rack", RACK, "auto.offset.reset", "earliest");
       consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer());
       consumer.assign(List.of(new TopicPartition(TOPIC, 0)));
     }
