@@ -85,6 +85,8 @@ final class ClientConfig {
 
   Map<String, Object> admin() {
     Map<String, Object> configs = common("admin");
+    // With this suffix, a leader without a lease confirms its role before it states an end offset.
+    configs.put("client.id", configs.get("client.id") + "-read-points");
     // Kafka's 30 s would spend a whole call on a frozen broker.
     configs.putIfAbsent("request.timeout.ms", 5_000);
     return configs;

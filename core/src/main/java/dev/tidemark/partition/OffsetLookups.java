@@ -58,7 +58,10 @@ final class OffsetLookups {
     boolean isReadPoint =
         asked.timestamp() == ListOffsetsRequest.LATEST_TIMESTAMP
             && query.replicaId() == ListOffsetsRequest.CONSUMER_REPLICA_ID
-            && (point != null || topic.confirmByRound() || topic.maxStalenessMs() >= 0);
+            && (point != null
+                || query.wantsReadPoint()
+                || topic.confirmByRound()
+                || topic.maxStalenessMs() >= 0);
     if (leader == null || !isReadPoint) {
       done.accept(listOffset(query));
     } else if (point == null) {

@@ -8,10 +8,12 @@ import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartiti
  * @param version of the request
  * @param replicaId -1 for a consumer, -2 for a debugging client that may query any replica, or a
  *     broker id
+ * @param wantsReadPoint whether the client uses the latest offset to prove that a read is fresh
  */
 public record OffsetQuery(
     String topic,
     ListOffsetsPartition partition,
     short version,
     boolean readCommitted,
-    int replicaId) {}
+    int replicaId,
+    boolean wantsReadPoint) {}

@@ -47,4 +47,9 @@ public record ReadPointField(
     }
     return null;
   }
+
+  /** The client library cannot send tagged fields, so it asks for read points by its client id. */
+  public static boolean isImpliedBy(@Nullable String clientId) {
+    return clientId != null && clientId.endsWith("-read-points");
+  }
 }

@@ -6,6 +6,7 @@ import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
 import dev.tidemark.partition.OffsetQuery;
 import dev.tidemark.partition.PartitionRouter;
+import dev.tidemark.protocol.ReadPointField;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -115,7 +116,12 @@ public final class ListOffsetsHandler implements RequestHandler {
       } else {
         router.listOffset(
             new OffsetQuery(
-                topic.name(), asked, request.version(), readCommitted, data.replicaId()),
+                topic.name(),
+                asked,
+                request.version(),
+                readCommitted,
+                data.replicaId(),
+                ReadPointField.isImpliedBy(request.header().clientId())),
             pending.nextIn(topic.partitions()));
       }
     }
