@@ -50,6 +50,7 @@ withPage(url.split("#")[0], async (page) => {
   for (const colorScheme of /** @type {const} */ (["light", "dark"])) {
     await page.emulateMedia({ colorScheme });
     backgrounds.add(await page.evaluate(() => getComputedStyle(document.body).backgroundColor));
+    await page.evaluate(() => new Promise((drawn) => requestAnimationFrame(() => requestAnimationFrame(drawn))));
     await page.screenshot({ path: `${screenshots}/${colorScheme}.png` });
   }
   assert.equal(backgrounds.size, 2);

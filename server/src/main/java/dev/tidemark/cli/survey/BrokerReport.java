@@ -23,6 +23,9 @@ public record BrokerReport(
     Map<String, String> configs,
     List<DescribeLogDirsResult> logDirs,
     @Nullable ReplicationSnapshot snapshot) {
+  /** The broker has just responded, and its first snapshot loads the JSON library. */
+  private static final int SNAPSHOT_TIMEOUT_MS = 15_000;
+
   private static final String LEASE = "tidemark.leader.lease";
   private static final String SELECTOR = "replica.selector.class";
   private static final List<String> KEYS =
@@ -46,7 +49,7 @@ public record BrokerReport(
         configs,
         dirs.results(),
         calls.isTidemark()
-            ? SnapshotCall.fetch(node, SnapshotQuery.ALL, ClusterCalls.TIMEOUT_MS).orElse(null)
+            ? SnapshotCall.fetch(node, SnapshotQuery.ALL, SNAPSHOT_TIMEOUT_MS).orElse(null)
             : null);
   }
 

@@ -51,6 +51,8 @@ class Chart {
       parent,
     );
     new ResizeObserver(() => this.plot.setSize({ width: parent.clientWidth, height: HEIGHT })).observe(parent);
+    // A canvas keeps its colors, and no new sample repaints it while the broker is lost.
+    matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => this.plot.redraw(false));
   }
 
   /** @param {Record<string, number | undefined>} values by series; a missing one leaves a gap */
