@@ -167,3 +167,28 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical }
             exp_annotations: { summary: "A log directory has failed. Run: tidemark log-dirs" }
+
+  - name: ReplicaDamaged
+    interval: 1m
+    input_series:
+      - { series: 'tidemark_scrub_damaged_ranges{instance="b1"}', values: 0x9 1x10 }
+    alert_rule_test:
+      - { alertname: TidemarkReplicaDamaged, eval_time: 12m }
+      - alertname: TidemarkReplicaDamaged
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: b1 }
+            exp_annotations: { summary: "b1 has damaged records that it cannot repair. Run: tidemark doctor" }
+
+  - name: ReplicaRepaired
+    interval: 1m
+    input_series:
+      - { series: 'tidemark_scrub_repaired_ranges_total{instance="b1"}', values: 0x9 1x80 }
+    alert_rule_test:
+      - { alertname: TidemarkReplicaRepaired, eval_time: 8m }
+      - alertname: TidemarkReplicaRepaired
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: b1 }
+            exp_annotations: { summary: "b1 repaired damaged records, so its disk may be failing. Run: tidemark verify" }
+      - { alertname: TidemarkReplicaRepaired, eval_time: 80m }

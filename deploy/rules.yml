@@ -86,3 +86,16 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "A log directory has failed. Run: tidemark log-dirs"
+
+      - alert: TidemarkReplicaDamaged
+        expr: tidemark_scrub_damaged_ranges > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} has damaged records that it cannot repair. Run: tidemark doctor"
+
+      - alert: TidemarkReplicaRepaired
+        expr: increase(tidemark_scrub_repaired_ranges_total[1h]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} repaired damaged records, so its disk may be failing. Run: tidemark verify"

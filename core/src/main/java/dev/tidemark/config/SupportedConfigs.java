@@ -180,6 +180,10 @@ public final class SupportedConfigs {
       add(ConfigDefinition.ofLong("tidemark.leader.isolation.timeout.ms", 300_000L, 0));
   public static final ConfigDefinition<Long> TIDEMARK_LOST_TAIL_MAX_BYTES =
       add(ConfigDefinition.ofLong("tidemark.lost.tail.max.bytes", 10_485_760L, 0));
+  public static final ConfigDefinition<Long> TIDEMARK_SCRUB_BYTES_PER_SECOND =
+      add(ConfigDefinition.ofLong("tidemark.scrub.bytes.per.second", 4_194_304L, 0));
+  public static final ConfigDefinition<Long> TIDEMARK_SCRUB_INTERVAL_MS =
+      add(ConfigDefinition.ofLong("tidemark.scrub.interval.ms", 86_400_000L, 1_000));
 
   public static final ConfigDefinition<Integer> GROUP_CONSUMER_ASSIGNMENT_INTERVAL_MS =
       add(ConfigDefinition.ofInt("group.consumer.assignment.interval.ms", 0, 0));

@@ -77,7 +77,11 @@ final class BatchScanner {
     long at = position + BatchHeader.CRC_COVERS_FROM;
     while (at < nextPosition) {
       buffer.clear().limit((int) Math.min(buffer.capacity(), nextPosition - at));
-      at += file.read(buffer, at);
+      int read = file.read(buffer, at);
+      if (read <= 0) {
+        throw new CorruptLog("%s ends at %d bytes, within a batch".formatted(file.path(), at));
+      }
+      at += read;
       crc.update(buffer.flip());
     }
     buffer.limit(0);

@@ -66,6 +66,13 @@ final class IndexFile {
     return folder.size(name) % entryBytes == 0;
   }
 
+  /** A copy of the entries that are not in the file yet. */
+  ByteBuffer copyUnwritten() {
+    return tail == null
+        ? ByteBuffer.allocate(0)
+        : ByteBuffer.allocate(tail.position()).put(tail.duplicate().flip()).flip();
+  }
+
   /** The buffer to put one new entry into. */
   ByteBuffer add() throws IOException {
     written();

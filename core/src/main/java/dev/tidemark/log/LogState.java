@@ -35,6 +35,9 @@ final class LogState {
   long logStartOffset;
   long logEndOffset;
 
+  /** Lets a reader on another thread tell whether bytes that it read were replaced. */
+  int truncations;
+
   /** Something changed that a checkpoint tells, since it was last asked. */
   boolean changed = true;
 

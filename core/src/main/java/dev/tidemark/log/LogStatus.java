@@ -11,6 +11,7 @@ final class LogStatus {
   private PartitionLog.@Nullable FailureListener listener;
   private @Nullable String failure;
   private boolean damaged;
+  private boolean condemned;
   private boolean inconsistent;
   private boolean closed;
 
@@ -29,6 +30,19 @@ final class LogStatus {
 
   boolean isDamaged() {
     return damaged;
+  }
+
+  boolean isCondemned() {
+    return condemned;
+  }
+
+  /** Fails the log for damage that reopening it would not find. */
+  void condemn(String reason) {
+    if (!isClosedOrFailed()) {
+      damaged = true;
+      condemned = true;
+      fail(reason);
+    }
   }
 
   boolean isClosedOrFailed() {

@@ -364,6 +364,11 @@ public final class PartitionLog implements AutoCloseable {
     flushAndWait();
   }
 
+  /** The operations that the scrubber runs on this log. */
+  public Scrubbing scrubbing() {
+    return new Scrubbing(state, status);
+  }
+
   // --- growing smaller ---
 
   /** The operations that the log cleaner runs on this log. */

@@ -87,6 +87,10 @@ final class Segment {
     return offsetIndex;
   }
 
+  ByteBuffer unwrittenIndexEntries() {
+    return offsetIndex == null ? ByteBuffer.allocate(0) : offsetIndex.entries.copyUnwritten();
+  }
+
   private TimeIndex timeIndex() {
     if (timeIndex == null) {
       timeIndex = new TimeIndex(folder, baseOffset);

@@ -108,6 +108,7 @@ final class Truncation {
 
   private void endAt(long offset) throws IOException {
     state.logEndOffset = offset;
+    state.truncations++;
     state.cleanEnd.cutTo(offset);
     state.changed = true;
     state.logStartOffset = Math.min(state.logStartOffset, offset);

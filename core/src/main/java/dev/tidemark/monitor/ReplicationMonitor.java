@@ -13,11 +13,13 @@ import dev.tidemark.replica.FetchHold;
 import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
+import dev.tidemark.scrub.Scrubber;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /** Takes snapshots of a broker's replicas on request. Owned by the data shard. */
 public final class ReplicationMonitor {
@@ -32,6 +34,7 @@ public final class ReplicationMonitor {
   private final Partitions partitions;
   private final GroupCoordination groups;
   private final ReplicationHistory history;
+  private @Nullable Scrubber scrubber;
 
   public ReplicationMonitor(
       int brokerId, Shard shard, Partitions partitions, GroupCoordination groups) {
@@ -46,13 +49,17 @@ public final class ReplicationMonitor {
   /**
    * Records elections and ISR changes from now on; call it after old metadata has been replayed.
    */
-  public void watch(MetadataView view) {
+  public void watch(MetadataView view, Scrubber newScrubber) {
+    scrubber = newScrubber;
     view.addListener(history);
   }
 
   /** Reports the broker-wide counters and the commit latency. */
   public void visit(MetricVisitor visitor) {
     history.visit(visitor);
+    if (scrubber != null) {
+      scrubber.visit(visitor);
+    }
   }
 
   /** Calls back on the shard with one page, which other threads may then read. */
@@ -98,7 +105,8 @@ public final class ReplicationMonitor {
         selected.stream().limit(PAGE_SIZE).map(this::status).toList(),
         selected.size() > PAGE_SIZE,
         history.eventsSince(query.eventsSinceMs()),
-        listed);
+        listed,
+        scrubber == null || query.after() != null ? List.of() : scrubber.damage());
   }
 
   private List<PartitionReplica> select(SnapshotQuery query) {

@@ -1,6 +1,7 @@
 package dev.tidemark.monitor;
 
 import dev.tidemark.group.GroupStatus;
+import dev.tidemark.scrub.DamagedRange;
 import java.util.List;
 
 /**
@@ -14,6 +15,7 @@ import java.util.List;
  * @param hasMore whether further replicas follow those listed
  * @param events the latest events, oldest first
  * @param groups the groups that it coordinates, if requested
+ * @param damage what its scrubber has found and not repaired
  */
 public record ReplicationSnapshot(
     int brokerId,
@@ -23,10 +25,11 @@ public record ReplicationSnapshot(
     List<ReplicaStatus> replicas,
     boolean hasMore,
     List<ReplicationEvent> events,
-    List<GroupStatus> groups) {
+    List<GroupStatus> groups,
+    List<DamagedRange> damage) {
   /** Returns this snapshot with the replicas of all its pages. */
   public ReplicationSnapshot withReplicas(List<ReplicaStatus> all) {
     return new ReplicationSnapshot(
-        brokerId, timestampMs, serving, summary, all, false, events, groups);
+        brokerId, timestampMs, serving, summary, all, false, events, groups, damage);
   }
 }

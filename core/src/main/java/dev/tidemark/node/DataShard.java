@@ -30,6 +30,9 @@ import dev.tidemark.network.HandlerRegistry;
 import dev.tidemark.partition.HostedLogs;
 import dev.tidemark.partition.Partitions;
 import dev.tidemark.replication.Replication;
+import dev.tidemark.scrub.PeerChecks;
+import dev.tidemark.scrub.ReplicaPeers;
+import dev.tidemark.scrub.Scrubber;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -58,7 +61,11 @@ final class DataShard {
 
   /** What exists once the broker is registered. */
   private record Storage(
-      HostedLogs logs, Checkpoints checkpoints, Maintenance maintenance, LogCleaner cleaner) {}
+      HostedLogs logs,
+      Checkpoints checkpoints,
+      Maintenance maintenance,
+      LogCleaner cleaner,
+      Scrubber scrubber) {}
 
   DataShard(
       BrokerConfig config,
@@ -159,6 +166,7 @@ final class DataShard {
             logs::logDirs,
             logs.moves(),
             replication,
+            opening.scrubber(),
             lease,
             membership.life().leadershipProof());
     logs.openAll(
@@ -169,6 +177,7 @@ final class DataShard {
             opening.maintenance().start();
             opening.maintenance().limitProducers(config.heap());
             opening.cleaner().start();
+            opening.scrubber().start();
             reportReplicas.run();
             membership.life().onLoaded();
           } catch (RuntimeException e) {
@@ -200,7 +209,15 @@ final class DataShard {
             checkpoints,
             config.logRetentionCheckIntervalMs(),
             replication),
-        new LogCleaner(shard, partitions, logs, LogCleanerConfig.of(config)));
+        new LogCleaner(shard, partitions, logs, LogCleanerConfig.of(config)),
+        new Scrubber(
+            shard,
+            partitions,
+            logs,
+            new PeerChecks(
+                config.nodeId(), shard, view, dialer, config.cluster().interBrokerListener()),
+            new ReplicaPeers(config.nodeId(), view, topicConfigs),
+            config));
   }
 
   /** Stops the replicas, syncs and closes their logs, and writes the clean shutdown markers. */
@@ -213,6 +230,7 @@ final class DataShard {
     }
     running.maintenance().stop();
     running.cleaner().stop();
+    running.scrubber().stop();
     List<PartitionLog> unclean = running.logs().stop();
     handlers.stop();
     List<PartitionLog> open = new ArrayList<>();

@@ -64,6 +64,8 @@ import dev.tidemark.partition.RackAwareSelector;
 import dev.tidemark.partition.ReplicaSelector;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.replication.Replication;
+import dev.tidemark.scrub.CheckHandler;
+import dev.tidemark.scrub.Scrubber;
 import dev.tidemark.transaction.ProducerIds;
 import java.util.List;
 import java.util.Objects;
@@ -127,6 +129,7 @@ final class Handlers {
       Supplier<List<LogDirStatus>> logDirs,
       LogDirMoveAccess moves,
       Replication replication,
+      Scrubber scrubber,
       ServingLease lease,
       LeadershipProof leadership) {}
 
@@ -157,12 +160,13 @@ final class Handlers {
         new PartitionRouter(
             data, partitions, selector, gates, () -> self.replication().newSession(partitions));
     registerRecords(registry, router, self.replication(), self.lease());
-    registerFolders(registry, router, self.logDirs(), self.moves(), self.replication());
+    registerFolders(
+        registry, router, self.logDirs(), self.moves(), self.replication(), self.scrubber());
     registerMetadata(registry, router, controller, self);
     registerTopics(registry, router, controller, self.room());
     registerConfigs(registry, controller);
     registerGroups(registry, self.lease());
-    monitor.watch(view);
+    monitor.watch(view, self.scrubber());
     return new RecordAccess(settings.nodeId(), router, view, data.timers());
   }
 
@@ -172,7 +176,8 @@ final class Handlers {
       PartitionRouter router,
       Supplier<List<LogDirStatus>> dirs,
       LogDirMoveAccess moves,
-      Replication replication) {
+      Replication replication,
+      Scrubber scrubber) {
     HostedLostTails tails =
         new HostedLostTails(settings.nodeId(), partitions, dirs, replication.losses());
     registry
@@ -180,7 +185,10 @@ final class Handlers {
             ApiKeys.DESCRIBE_LOG_DIRS,
             new LostTailHandler(
                 new SnapshotHandler(
-                    new DescribeLogDirsHandler(router, dirs, moves, data.timers()),
+                    new CheckHandler(
+                        new DescribeLogDirsHandler(router, dirs, moves, data.timers()),
+                        scrubber,
+                        data.background()),
                     monitor,
                     data.background()),
                 tails))

@@ -151,7 +151,7 @@ public final class FailedPartitions {
       LOG.error("{} takes no writes until it is reopened: {}", id, log.failure());
     } else if (log.isDamaged()) {
       LOG.error(
-          "{} takes no more writes: {}. Its files are checked now as after a crash",
+          "{} takes no more writes: {}. It is recovered now, or copied again from its leader",
           id,
           log.failure());
     } else {
@@ -417,6 +417,7 @@ public final class FailedPartitions {
         () -> {
           for (PartitionLog log : old) {
             log.close(false);
+            log.scrubbing().requireNotCondemned();
           }
           if (one.expectedEndOffset() > 0) {
             folder.directory().directory(one.id().folderName()).create();

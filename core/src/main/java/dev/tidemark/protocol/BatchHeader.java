@@ -40,6 +40,7 @@ public final class BatchHeader {
   private static final int LOG_APPEND_TIME_FLAG = 0x08;
   private static final int TRANSACTIONAL_FLAG = 0x10;
   private static final int CONTROL_FLAG = 0x20;
+  private static final int DELETE_HORIZON_FLAG = 0x40;
 
   private final CRC32C crc = new CRC32C();
   private ByteBuffer buffer = ByteBuffer.allocate(0);
@@ -133,6 +134,11 @@ public final class BatchHeader {
 
   public boolean isControl() {
     return (attributes() & CONTROL_FLAG) != 0;
+  }
+
+  /** True when compaction has set the time at which its tombstones or its marker may go. */
+  public boolean hasDeleteHorizon() {
+    return (attributes() & DELETE_HORIZON_FLAG) != 0;
   }
 
   private short attributes() {

@@ -47,7 +47,8 @@ class ModuleTableTest {
       replication:    BASE config membership freshness
       partition:      BASE logdir membership replication freshness
       maintenance:    BASE config logdir replication partition
-      monitor:        BASE controller group metrics network partition
+      scrub:          BASE config logdir metrics network partition
+      monitor:        BASE controller group metrics network partition scrub
       api:            metadata controller config network logdir membership partition
       api.produce:    metadata api network partition transaction
       api.fetch:      metadata api network partition

@@ -5,6 +5,7 @@ import dev.tidemark.monitor.ReplicationEvent;
 import dev.tidemark.monitor.ReplicationSnapshot;
 import dev.tidemark.replica.FollowerStatus;
 import dev.tidemark.replica.LeaderStatus;
+import dev.tidemark.scrub.DamagedRange;
 import dev.tidemark.server.contract.Finding;
 import dev.tidemark.server.contract.Finding.Severity;
 import java.util.List;
@@ -44,6 +45,16 @@ final class ReplicationChecks {
                 "Check for lost records.",
                 "tidemark lost-tail list"));
       }
+    }
+    for (DamagedRange range : snapshot.damage()) {
+      found.add(
+          new Finding(
+              Severity.CRITICAL,
+              "damaged-replica",
+              range.topic() + "-" + range.partition(),
+              "Broker %d has damage at %s.".formatted(snapshot.brokerId(), range.damage()),
+              "Start the other replicas, so that the scrubber can repair it, and check the disk.",
+              "tidemark verify --partition %d %s".formatted(range.partition(), range.topic())));
     }
     for (ReplicaStatus replica : snapshot.replicas()) {
       if (replica.leader() != null) {

@@ -26,7 +26,7 @@ public enum FaultKind {
   RESTORED_DISK(Lane.MACHINES),
   /** All machines lose power, and one comes back with an empty, restored or incomplete disk. */
   OUTAGE_AND_DISK_LOSS(Lane.MACHINES),
-  /** Bits of a replica's newest records flip while its machine is without power. */
+  /** Bits flip in an old segment of a running node, or in the newest one during a power loss. */
   BIT_ROT(Lane.MACHINES),
   /** The folder of one replica is removed while its node is stopped. */
   LOST_REPLICA(Lane.MACHINES),

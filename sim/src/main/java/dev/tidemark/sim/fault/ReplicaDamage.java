@@ -37,13 +37,16 @@ final class ReplicaDamage {
     void to(String folderName) throws IOException;
   }
 
-  /** In the newest segment, which the next start reads: nobody looks for rot in older ones. */
+  /** In an old segment for the scrubber, or in the newest one for the next start. */
   void rot(ClusterNode node, int durationMs) {
+    if (stage.randomness.chance(50) && OldSegmentRot.begin(stage, node, awaitRepair)) {
+      return;
+    }
     processes.powerLoss(List.of(node), durationMs);
     harm(node, name -> rotIn(node, node.folder().directory(name)));
   }
 
-  /** As docs/operations.md has it for a replica whose older segments are damaged. */
+  /** As docs/operations.md has it for a replica that differs from the others. */
   void remove(ClusterNode node, int durationMs) {
     processes.stop(
         node,

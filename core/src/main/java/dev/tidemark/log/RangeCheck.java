@@ -1,0 +1,25 @@
+package dev.tidemark.log;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of one {@link RangeScan}. A batch belongs to the range that holds its last offset.
+ * Component names are part of the wire format.
+ *
+ * @param nextOffset where the next scan continues; after the damage, if there is any
+ * @param checksum the sum of a hash of each batch's offset, leader epoch and CRC, so that adjacent
+ *     ranges add up
+ * @param compactedEndOffset the offset after the last missing or rewritten record; -1 without one
+ * @param batches the valid batches, if they were requested
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared, and JSON has a form for byte arrays
+public record RangeCheck(
+    String topicId,
+    long logStartOffset,
+    long highWatermark,
+    long nextOffset,
+    long bytesRead,
+    long checksum,
+    long compactedEndOffset,
+    @Nullable Damage damage,
+    byte[] batches) {}

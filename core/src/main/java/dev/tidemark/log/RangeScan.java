@@ -1,0 +1,224 @@
+package dev.tidemark.log;
+
+import dev.tidemark.env.Directory.OpenMode;
+import dev.tidemark.env.LogFile;
+import dev.tidemark.env.Shortage;
+import dev.tidemark.protocol.BatchHeader;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks committed batches of one segment, up to {@link #STEP_BYTES} or the first damage. It runs
+ * once, off the shard, while the log goes on changing; {@link Scrubbing#isCurrent} tells afterwards
+ * whether the result counts.
+ */
+public final class RangeScan {
+  /** Bounds a scan, and with it a patch. */
+  public static final int STEP_BYTES = 4 << 20;
+
+  /** Bounds the work for damaged index entries, and for values that look like batch headers. */
+  private static final int MAX_CANDIDATES = 16;
+
+  private static final long GOLDEN = 0x9E3779B97F4A7C15L;
+
+  /** The log when the scan was planned. The segment is for comparing identity on the shard. */
+  record Origin(LogId id, Segment segment, int truncations, long highWatermark) {}
+
+  final Origin origin;
+  final BatchRules rules;
+  final SegmentView segment;
+  private final long from;
+  private final long to;
+  private final ByteArrayOutputStream batches = new ByteArrayOutputStream(0);
+  private int position;
+  private long expectedOffset;
+  private long bytesRead;
+  private long bytesInRange;
+  private long checksum;
+  private long compactedEndOffset = -1;
+
+  RangeScan(Origin origin, BatchRules rules, SegmentView segment, long from, long to) {
+    this.origin = origin;
+    this.rules = rules;
+    this.segment = segment;
+    this.from = from;
+    this.to = to;
+    this.expectedOffset = segment.baseOffset();
+  }
+
+  /** Blocks. A failed read counts as damage up to the segment's end. */
+  public RangeCheck run(boolean withBatches) throws IOException {
+    if (from >= to || segment.size() == 0) {
+      return endOfSegment();
+    }
+    try (LogFile file = segment.folder().open(segment.name(), OpenMode.READ)) {
+      int end = (int) Math.min(segment.size(), file.size());
+      seek(file, end);
+      RangeCheck found = scan(file, end, withBatches);
+      while (found == null) {
+        found = scan(file, end, withBatches);
+      }
+      return found;
+    } catch (IOException e) {
+      if (Shortage.FILE_DESCRIPTORS.explains(e.getMessage())) {
+        throw e;
+      }
+      return damaged(segment.size(), segment.endOffset(), "read failed: " + e.getMessage());
+    }
+  }
+
+  private void seek(LogFile file, int end) throws IOException {
+    SegmentView.Indexed entry = segment.indexedBelow(from);
+    for (int tries = 0; entry != null && tries < MAX_CANDIDATES; tries++) {
+      BatchHeader batch = entry.position() < 0 ? null : validAt(file, entry.position(), end);
+      if (batch != null && batch.lastOffset() == entry.lastOffset()) {
+        bytesRead += batch.sizeInBytes();
+        position = entry.position() + (int) batch.sizeInBytes();
+        expectedOffset = batch.lastOffset() + 1;
+        return;
+      }
+      entry = segment.indexedBelow(entry.lastOffset());
+    }
+  }
+
+  /** Returns null after skipping damage that lies below the range. */
+  private @Nullable RangeCheck scan(LogFile file, int end, boolean withBatches) throws IOException {
+    BatchScanner scanner = new BatchScanner(file, position, end, BatchScanner.FAR_BYTES);
+    while (expectedOffset < to && bytesInRange < STEP_BYTES) {
+      if (position == segment.size()) {
+        return endOfSegment();
+      }
+      if (!scanner.next()) {
+        String cause = end < segment.size() ? "file too short" : "invalid batch header";
+        return onDamage(file, end, position, cause);
+      }
+      BatchHeader batch = scanner.header();
+      String cause = rules.violation(batch, expectedOffset, segment.endOffset());
+      if (cause != null || !scanner.crcMatches()) {
+        return onDamage(file, end, position, cause == null ? "checksum mismatch" : cause);
+      }
+      if (batch.baseOffset() > expectedOffset) {
+        if (overlapsNext(file, scanner, end)) {
+          return onDamage(file, end, (int) scanner.nextPosition(), "offsets out of order");
+        }
+        noteCompacted(batch.baseOffset());
+      }
+      if (batch.lastOffset() >= to) {
+        return result(to, null);
+      }
+      take(scanner, withBatches);
+    }
+    return result(expectedOffset, null);
+  }
+
+  /** A gap is usually compaction, but a base offset that was damaged upwards looks the same. */
+  private static boolean overlapsNext(LogFile file, BatchScanner scanner, int end)
+      throws IOException {
+    if (end - scanner.nextPosition() < BatchHeader.SIZE) {
+      return false;
+    }
+    ByteBuffer bytes = scanner.buffer();
+    long at = scanner.header().position() + scanner.header().sizeInBytes();
+    if (at + BatchHeader.SIZE > bytes.limit()) {
+      bytes = ByteBuffer.allocate(BatchHeader.SIZE);
+      file.read(bytes, scanner.nextPosition());
+      at = 0;
+    }
+    return bytes.get((int) at + BatchHeader.MAGIC_AT) == BatchHeader.MAGIC_V2
+        && bytes.getLong((int) at) <= scanner.header().lastOffset();
+  }
+
+  private void take(BatchScanner scanner, boolean withBatches) throws IOException {
+    BatchHeader batch = scanner.header();
+    int size = (int) batch.sizeInBytes();
+    if (batch.lastOffset() >= from) {
+      bytesInRange += size;
+      checksum += mix(mix(mix(batch.baseOffset()) + batch.leaderEpoch()) + batch.crc());
+      if (batch.recordCount() <= batch.lastOffsetDelta() || batch.hasDeleteHorizon()) {
+        noteCompacted(batch.lastOffset() + 1);
+      }
+      if (withBatches && bytesInRange <= STEP_BYTES) {
+        scanner.loadWhole();
+        batches.write(scanner.buffer().array(), batch.position(), size);
+      }
+    }
+    bytesRead += size;
+    position += size;
+    expectedOffset = batch.lastOffset() + 1;
+  }
+
+  private static long mix(long value) {
+    long product = (value + 1) * GOLDEN;
+    return product ^ (product >>> 29);
+  }
+
+  private void noteCompacted(long endOffset) {
+    if (endOffset > from) {
+      compactedEndOffset = Math.min(endOffset, to);
+    }
+  }
+
+  private RangeCheck endOfSegment() {
+    if (expectedOffset < segment.endOffset()) {
+      noteCompacted(segment.endOffset());
+    }
+    return result(Math.max(from, Math.min(to, segment.endOffset())), null);
+  }
+
+  /** Finds where the damage ends: at the first valid batch that begins above {@code after}. */
+  private @Nullable RangeCheck onDamage(LogFile file, int end, int after, String cause)
+      throws IOException {
+    ByteBuffer window =
+        ByteBuffer.allocate(Math.max(0, Math.min(STEP_BYTES + BatchHeader.SIZE, end - after)));
+    int bytes = file.read(window, after);
+    bytesRead += bytes;
+    BatchHeader header = new BatchHeader();
+    int candidates = 0;
+    for (int at = 1; at + BatchHeader.SIZE <= bytes && candidates < MAX_CANDIDATES; at++) {
+      if (header.wrap(window, at).magic() == BatchHeader.MAGIC_V2
+          && rules.violation(header, expectedOffset + 1, segment.endOffset()) == null) {
+        candidates++;
+        if (validAt(file, after + at, end) != null) {
+          if (header.baseOffset() > from) {
+            return damaged(after + at, header.baseOffset(), cause);
+          }
+          position = after + at;
+          expectedOffset = header.baseOffset();
+          return null;
+        }
+      }
+    }
+    return damaged(segment.size(), segment.endOffset(), cause);
+  }
+
+  private @Nullable BatchHeader validAt(LogFile file, int at, int end) throws IOException {
+    BatchScanner scanner = new BatchScanner(file, at, end, BatchScanner.NEAR_BYTES);
+    return scanner.next()
+            && rules.violation(scanner.header(), expectedOffset, segment.endOffset()) == null
+            && scanner.crcMatches()
+        ? scanner.header()
+        : null;
+  }
+
+  private RangeCheck damaged(int endPosition, long endOffset, String cause) {
+    String file = segment.folder().path() + "/" + segment.name();
+    return result(
+        endOffset,
+        new Damage(file, position, endPosition - position, expectedOffset, endOffset, cause));
+  }
+
+  private RangeCheck result(long nextOffset, @Nullable Damage damage) {
+    return new RangeCheck(
+        origin.id().topicId().toString(),
+        rules.logStartOffset(),
+        origin.highWatermark(),
+        nextOffset,
+        bytesRead,
+        checksum,
+        compactedEndOffset,
+        damage,
+        batches.toByteArray());
+  }
+}

@@ -1,0 +1,126 @@
+package dev.tidemark.log;
+
+import dev.tidemark.env.Background;
+import dev.tidemark.env.Directory.OpenMode;
+import dev.tidemark.env.LogFile;
+import dev.tidemark.protocol.BatchHeader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/**
+ * What scrubbing does to a log on its shard. Nothing here reads a file or makes an idle log active.
+ * See docs/decisions/0036-the-scrubber-patches-in-place.md.
+ */
+public final class Scrubbing {
+  private final LogState state;
+  private final LogStatus status;
+
+  Scrubbing(LogState state, LogStatus status) {
+    this.state = state;
+    this.status = status;
+  }
+
+  /** Plans a scan of what the log has of the range, below the high watermark. */
+  public RangeScan plan(long startOffset, long endOffset, long highWatermark) {
+    long from = Math.max(startOffset, state.logStartOffset);
+    long committed = Math.min(highWatermark, state.logEndOffset);
+    int index = Math.max(0, state.segments.floor(from));
+    Segment segment = state.segments.get(index);
+    return new RangeScan(
+        new RangeScan.Origin(state.id, segment, state.truncations, committed),
+        new BatchRules(LeaderEpochs.of(state.epochs.starts()), state.logStartOffset),
+        new SegmentView(
+            state.folder,
+            segment.baseOffset(),
+            state.segments.endOffset(index, state.logEndOffset),
+            segment.size(),
+            segment.unwrittenIndexEntries()),
+        from,
+        Math.min(endOffset, committed));
+  }
+
+  /** False if the scanned bytes may have been truncated, compacted or deleted since the plan. */
+  @SuppressWarnings("ReferenceEquality") // compaction replaces a segment under the same name
+  public boolean isCurrent(RangeScan scan) {
+    int index = state.segments.floor(scan.segment.baseOffset());
+    return !status.isClosedOrFailed()
+        && state.truncations == scan.origin.truncations()
+        && index >= 0
+        && state.segments.get(index) == scan.origin.segment();
+  }
+
+  /**
+   * Overwrites the damage that a scan found with another replica's batches, if they fit exactly. A
+   * failed write or sync fails the log, as it does for an append.
+   *
+   * @param onSynced runs on the shard once the patch is durable or the log has failed
+   * @return false if nothing was written; {@code onSynced} does not run then
+   */
+  public boolean patch(
+      RangeScan scan, Damage damage, byte[] batches, Background background, Runnable onSynced) {
+    if (!isCurrent(scan) || !fits(scan.rules, damage, ByteBuffer.wrap(batches))) {
+      return false;
+    }
+    String name = scan.segment.name();
+    try {
+      // A new file would not be the one to which an open segment appends.
+      if (!state.folder.exists(name)) {
+        return false;
+      }
+      try (LogFile file = state.folder.open(name, OpenMode.READ_WRITE)) {
+        file.write(ByteBuffer.wrap(batches), damage.position());
+      }
+    } catch (IOException e) {
+      status.fail("repair failed, " + e.getMessage());
+      return false;
+    }
+    background.run(
+        "scrub",
+        () -> {
+          state.folder.syncFile(name);
+          return name;
+        },
+        (synced, failure) -> {
+          if (failure != null && isCurrent(scan)) {
+            status.fail("repair failed, " + failure.getMessage());
+          }
+          onSynced.run();
+        });
+    return true;
+  }
+
+  /** Batches with the same offset and leader epoch are the same on all replicas (KIP-101). */
+  private static boolean fits(BatchRules rules, Damage damage, ByteBuffer batches) {
+    if (batches.limit() != damage.bytes()) {
+      return false;
+    }
+    BatchHeader batch = new BatchHeader();
+    long nextOffset = damage.startOffset();
+    int at = 0;
+    while (batches.limit() - at >= BatchHeader.SIZE) {
+      long size = batch.wrap(batches, at).sizeInBytes();
+      if (size < BatchHeader.SIZE
+          || size > batches.limit() - at
+          || batch.magic() != BatchHeader.MAGIC_V2
+          || rules.violation(batch, nextOffset, damage.endOffset()) != null
+          || !batch.crcMatches()) {
+        return false;
+      }
+      nextOffset = batch.lastOffset() + 1;
+      at += (int) size;
+    }
+    return at > 0 && at == batches.limit();
+  }
+
+  /** Fails the log so that it is not reopened, but copied again from its leader. */
+  public void condemn(Damage damage) {
+    status.condemn("it is damaged at " + damage);
+  }
+
+  /** Throws if the log was condemned. May run wherever the log is closed. */
+  public void requireNotCondemned() throws CorruptLog {
+    if (status.isCondemned()) {
+      throw new CorruptLog(String.valueOf(status.failure()));
+    }
+  }
+}

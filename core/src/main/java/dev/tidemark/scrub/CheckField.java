@@ -1,0 +1,99 @@
+package dev.tidemark.scrub;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.tidemark.log.RangeCheck;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries a {@link CheckQuery} and its {@link RangeCheck} in a tagged field of DescribeLogDirs,
+ * which older brokers skip.
+ *
+ * <p>The request's field is int32 partition, int64 start and end offset, int8 batches flag, and the
+ * topic in UTF-8. The response's field is JSON, so that later releases can add to it.
+ */
+public final class CheckField {
+  /** The request version to send. */
+  public static final short VERSION = 4;
+
+  private static final int TAG = 10_071;
+  private static final int FIXED_BYTES = Integer.BYTES + 2 * Long.BYTES + 1;
+
+  private CheckField() {}
+
+  /** Loaded on first use, and never on the data shard. */
+  private static final class Json {
+    static final ObjectMapper MAPPER =
+        new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+  }
+
+  /** Returns the request for one step. */
+  public static DescribeLogDirsRequestData request(CheckQuery query) {
+    byte[] topic = query.topic().getBytes(UTF_8);
+    ByteBuffer field =
+        ByteBuffer.allocate(FIXED_BYTES + topic.length)
+            .putInt(query.partition())
+            .putLong(query.startOffset())
+            .putLong(query.endOffset())
+            .put((byte) (query.withBatches() ? 1 : 0))
+            .put(topic);
+    DescribeLogDirsRequestData request = new DescribeLogDirsRequestData();
+    request.unknownTaggedFields().add(new RawTaggedField(TAG, field.array()));
+    return request;
+  }
+
+  static @Nullable CheckQuery queryIn(DescribeLogDirsRequestData request) {
+    byte[] bytes = find(request);
+    if (bytes == null || bytes.length < FIXED_BYTES) {
+      return null;
+    }
+    ByteBuffer field = ByteBuffer.wrap(bytes);
+    int partition = field.getInt();
+    long startOffset = field.getLong();
+    long endOffset = field.getLong();
+    boolean withBatches = field.get() != 0;
+    return new CheckQuery(
+        UTF_8.decode(field).toString(), partition, startOffset, endOffset, withBatches);
+  }
+
+  static ApiMessage response(RangeCheck check) throws IOException {
+    ApiMessage response = new DescribeLogDirsResponseData();
+    response
+        .unknownTaggedFields()
+        .add(new RawTaggedField(TAG, Json.MAPPER.writeValueAsBytes(check)));
+    return response;
+  }
+
+  static ApiMessage notAvailable() {
+    return new DescribeLogDirsResponseData().setErrorCode(Errors.REPLICA_NOT_AVAILABLE.code());
+  }
+
+  /** Returns the result in a response; throws with the reason if it has none. */
+  public static RangeCheck checkIn(ApiMessage response) throws IOException {
+    byte[] json = find(response);
+    if (json == null) {
+      throw new IOException(
+          ((DescribeLogDirsResponseData) response).errorCode() == Errors.NONE.code()
+              ? "the broker is too old to report checksums"
+              : "the replica is offline, or was moved or deleted");
+    }
+    return Json.MAPPER.readValue(json, RangeCheck.class);
+  }
+
+  private static byte @Nullable [] find(ApiMessage message) {
+    return message.unknownTaggedFields().stream()
+        .filter(field -> field.tag() == TAG)
+        .findFirst()
+        .map(RawTaggedField::data)
+        .orElse(null);
+  }
+}

@@ -1,0 +1,10 @@
+package dev.tidemark.scrub;
+
+import dev.tidemark.log.Damage;
+
+/**
+ * Damage that the scrubber could not repair yet. Component names are part of the wire format.
+ *
+ * @param attempts the repairs that have failed
+ */
+public record DamagedRange(String topic, int partition, Damage damage, int attempts) {}

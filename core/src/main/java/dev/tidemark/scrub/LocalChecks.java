@@ -1,0 +1,80 @@
+package dev.tidemark.scrub;
+
+import dev.tidemark.env.Background;
+import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.RangeCheck;
+import dev.tidemark.log.RangeScan;
+import dev.tidemark.partition.HostedLogs;
+import dev.tidemark.partition.Partitions;
+import dev.tidemark.replica.PartitionReplica;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Scans this broker's replicas in the background. Owned by the data shard. */
+final class LocalChecks {
+  static final String QUEUE = "scrub";
+
+  private static final Logger LOG = LoggerFactory.getLogger(LocalChecks.class);
+
+  /** How often a scan starts over because its segment was replaced under it. */
+  private static final int MAX_ATTEMPTS = 8;
+
+  private final Partitions partitions;
+  private final HostedLogs logs;
+
+  /** A scan that was current when it completed, and the queues of its log directory. */
+  record Scanned(PartitionLog log, RangeScan scan, RangeCheck check, Background background) {}
+
+  LocalChecks(Partitions partitions, HostedLogs logs) {
+    this.partitions = partitions;
+    this.logs = logs;
+  }
+
+  /** Calls back, possibly at once, with null if the replica cannot be scanned now. */
+  void check(CheckQuery query, Consumer<@Nullable Scanned> callback) {
+    check(query, 1, callback);
+  }
+
+  private void check(CheckQuery query, int attempt, Consumer<@Nullable Scanned> callback) {
+    PartitionReplica replica = partitions.role(query.topic(), query.partition());
+    Background background = replica == null ? null : backgroundOf(replica.log());
+    if (replica == null || background == null || attempt > MAX_ATTEMPTS) {
+      callback.accept(null);
+      return;
+    }
+    PartitionLog log = replica.log();
+    RangeScan scan =
+        log.scrubbing().plan(query.startOffset(), query.endOffset(), replica.highWatermark());
+    background.run(
+        QUEUE,
+        () -> scan.run(query.withBatches()),
+        (check, failure) -> {
+          if (!isHosted(log) || !log.scrubbing().isCurrent(scan)) {
+            check(query, attempt + 1, callback);
+          } else if (check == null) {
+            LOG.warn("Could not check {}: {}", log.id(), String.valueOf(failure));
+            callback.accept(null);
+          } else {
+            callback.accept(new Scanned(log, scan, check, background));
+          }
+        });
+  }
+
+  /** Whether the log is still its partition's, and its files are not about to change hands. */
+  boolean isHosted(PartitionLog log) {
+    return logs.isOpen() && partitions.replicaOf(log) != null;
+  }
+
+  private @Nullable Background backgroundOf(PartitionLog log) {
+    if (!logs.isOpen() || log.failure() != null) {
+      return null;
+    }
+    return logs.onlineFolders().stream()
+        .filter(folder -> folder.holds(log.id()))
+        .findFirst()
+        .map(folder -> logs.failedIn(folder).work())
+        .orElse(null);
+  }
+}

@@ -1,0 +1,42 @@
+package dev.tidemark.scrub;
+
+import dev.tidemark.env.Timers;
+
+/** Spaces the scrubber's reads. Nothing runs after {@link #stop}. Owned by the data shard. */
+final class Pace {
+  /** What a scan counts as at least, so that many small partitions are throttled too. */
+  private static final long MIN_BYTES = 64 << 10;
+
+  private final Timers timers;
+  private final long bytesPerSecond;
+  private boolean stopped;
+
+  Pace(Timers timers, long bytesPerSecond) {
+    this.timers = timers;
+    this.bytesPerSecond = bytesPerSecond;
+  }
+
+  boolean isOn() {
+    return bytesPerSecond > 0 && !stopped;
+  }
+
+  void afterReading(long bytes, Runnable next) {
+    afterMs(1 + Math.max(bytes, MIN_BYTES) * 1000 / bytesPerSecond, next);
+  }
+
+  void afterMs(long delayMs, Runnable next) {
+    if (isOn()) {
+      timers.schedule(
+          delayMs,
+          () -> {
+            if (!stopped) {
+              next.run();
+            }
+          });
+    }
+  }
+
+  void stop() {
+    stopped = true;
+  }
+}

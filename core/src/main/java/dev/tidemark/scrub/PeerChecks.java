@@ -1,0 +1,77 @@
+package dev.tidemark.scrub;
+
+import dev.tidemark.env.Dialer;
+import dev.tidemark.env.Shard;
+import dev.tidemark.log.RangeCheck;
+import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.protocol.PeerConnection;
+import java.util.function.Consumer;
+import org.apache.kafka.common.Endpoint;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.metadata.BrokerRegistration;
+import org.jspecify.annotations.Nullable;
+
+/** Asks other brokers to scan their replicas, one request at a time. Owned by the data shard. */
+public final class PeerChecks {
+  private static final long TIMEOUT_MS = 30_000;
+
+  private final int nodeId;
+  private final Shard shard;
+  private final MetadataView view;
+  private final Dialer dialer;
+  private final String listener;
+  private @Nullable PeerConnection connection;
+
+  /** {@code listener} is the name of the inter-broker listener. */
+  public PeerChecks(int nodeId, Shard shard, MetadataView view, Dialer dialer, String listener) {
+    this.nodeId = nodeId;
+    this.shard = shard;
+    this.view = view;
+    this.dialer = dialer;
+    this.listener = listener;
+  }
+
+  /** Calls back, possibly at once, with null if the broker or its replica is not available. */
+  void check(int brokerId, CheckQuery query, Consumer<@Nullable RangeCheck> callback) {
+    BrokerRegistration broker = view.image().cluster().broker(brokerId);
+    Endpoint at = broker == null || broker.fenced() ? null : broker.listeners().get(listener);
+    if (at == null) {
+      callback.accept(null);
+      return;
+    }
+    connection =
+        new PeerConnection(
+            dialer, shard.timers(), "broker-" + nodeId + "-fetcher", at.host(), at.port());
+    connection.send(
+        ApiKeys.DESCRIBE_LOG_DIRS,
+        CheckField.VERSION,
+        CheckField.request(query),
+        TIMEOUT_MS,
+        new PeerConnection.Answer() {
+          @Override
+          public void onResponse(ApiMessage response) {
+            close();
+            shard
+                .background()
+                .run(
+                    LocalChecks.QUEUE,
+                    () -> CheckField.checkIn(response),
+                    (check, unavailable) -> callback.accept(check));
+          }
+
+          @Override
+          public void onFailed(PeerConnection.Failure failure) {
+            close();
+            callback.accept(null);
+          }
+        });
+  }
+
+  void close() {
+    if (connection != null) {
+      connection.close();
+      connection = null;
+    }
+  }
+}

@@ -1,0 +1,166 @@
+package dev.tidemark.scrub;
+
+import dev.tidemark.log.Damage;
+import dev.tidemark.log.LogId;
+import dev.tidemark.log.RangeCheck;
+import dev.tidemark.log.RangeScan;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt to repair one damaged range. It patches the range from any replica whose batches fit.
+ * Failing that, it has the whole replica copied again, but only if the partition can spare it. See
+ * docs/decisions/0036-the-scrubber-patches-in-place.md. Owned by the data shard.
+ */
+final class Repair {
+  enum Outcome {
+    PATCHED,
+    COPYING,
+    FAILED
+  }
+
+  /** What all repairs of a broker use. */
+  record Context(LocalChecks local, PeerChecks peers, ReplicaPeers replicas, Pace pace) {}
+
+  private final Context context;
+  private final LocalChecks.Scanned found;
+  private final LogId id;
+  private final Damage damage;
+  private final boolean mayCopy;
+  private final Consumer<Outcome> callback;
+
+  /** Waiting will not bring a patch: the damage is too large, or intact batches did not fit. */
+  private boolean needsCopy;
+
+  Repair(
+      Context context,
+      LocalChecks.Scanned found,
+      Damage damage,
+      boolean mayCopy,
+      Consumer<Outcome> callback) {
+    this.context = context;
+    this.found = found;
+    this.id = found.log().id();
+    this.damage = damage;
+    this.mayCopy = mayCopy;
+    this.callback = callback;
+  }
+
+  void start() {
+    needsCopy = damage.bytes() > RangeScan.STEP_BYTES;
+    patchFrom(new ArrayDeque<>(needsCopy ? List.of() : context.replicas().all(id)));
+  }
+
+  private void patchFrom(ArrayDeque<Integer> brokers) {
+    Integer broker = brokers.poll();
+    if (broker == null) {
+      considerCopy();
+    } else {
+      collect(broker, damage.startOffset(), new byte[0], () -> patchFrom(brokers));
+    }
+  }
+
+  /** The other replica may have rolled its segments elsewhere, and a scan ends with its segment. */
+  private void collect(int broker, long offset, byte[] before, Runnable otherwise) {
+    ask(
+        broker,
+        new CheckQuery(id.topic(), id.partition(), offset, damage.endOffset(), true),
+        check -> {
+          // What another replica has deleted is about to be deleted here too.
+          if (check == null || check.logStartOffset() >= damage.endOffset()) {
+            otherwise.run();
+            return;
+          }
+          byte[] batches = Arrays.copyOf(before, before.length + check.batches().length);
+          System.arraycopy(check.batches(), 0, batches, before.length, check.batches().length);
+          if (check.nextOffset() < damage.endOffset() && batches.length <= damage.bytes()) {
+            collect(broker, check.nextOffset(), batches, otherwise);
+          } else if (!patch(batches)) {
+            needsCopy = true;
+            otherwise.run();
+          }
+        });
+  }
+
+  private boolean patch(byte[] batches) {
+    return isCurrent()
+        && found
+            .log()
+            .scrubbing()
+            .patch(
+                found.scan(),
+                damage,
+                batches,
+                found.background(),
+                () ->
+                    callback.accept(
+                        found.log().failure() == null ? Outcome.PATCHED : Outcome.FAILED));
+  }
+
+  private void considerCopy() {
+    List<Integer> inSync = context.replicas().inSyncIfSpare(id);
+    if (!needsCopy || !mayCopy || inSync.isEmpty() || !isCurrent()) {
+      callback.accept(Outcome.FAILED);
+    } else {
+      verify(inSync, 0, 0);
+    }
+  }
+
+  /** Any of them may lead next, so each must be intact up to this replica's high watermark. */
+  private void verify(List<Integer> inSync, int index, long offset) {
+    long endOffset = found.check().highWatermark();
+    if (index == inSync.size()) {
+      copyIfStillSpare(inSync);
+    } else if (offset >= endOffset) {
+      verify(inSync, index + 1, 0);
+    } else {
+      ask(
+          inSync.get(index),
+          new CheckQuery(id.topic(), id.partition(), offset, endOffset, false),
+          check -> {
+            if (check == null || !isCurrent()) {
+              callback.accept(Outcome.FAILED);
+            } else {
+              verify(inSync, index, check.nextOffset());
+            }
+          });
+    }
+  }
+
+  private void copyIfStillSpare(List<Integer> verified) {
+    if (isCurrent() && context.replicas().inSyncIfSpare(id).equals(verified)) {
+      found.log().scrubbing().condemn(damage);
+      callback.accept(Outcome.COPYING);
+    } else {
+      callback.accept(Outcome.FAILED);
+    }
+  }
+
+  /** Calls back after the throttle's pause; with null unless a part of the range was intact. */
+  private void ask(int broker, CheckQuery query, Consumer<@Nullable RangeCheck> next) {
+    context
+        .peers()
+        .check(
+            broker,
+            query,
+            check -> {
+              boolean isIntact =
+                  check != null
+                      && check.damage() == null
+                      && check.nextOffset() > query.startOffset()
+                      && check.topicId().equals(id.topicId().toString());
+              context
+                  .pace()
+                  .afterReading(
+                      check == null ? 0 : check.bytesRead(),
+                      () -> next.accept(isIntact ? check : null));
+            });
+  }
+
+  private boolean isCurrent() {
+    return context.local().isHosted(found.log()) && found.log().scrubbing().isCurrent(found.scan());
+  }
+}

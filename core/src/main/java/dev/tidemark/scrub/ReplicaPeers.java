@@ -1,0 +1,41 @@
+package dev.tidemark.scrub;
+
+import dev.tidemark.log.LogId;
+import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.metadata.TopicConfigs;
+import java.util.Arrays;
+import java.util.List;
+import org.apache.kafka.metadata.PartitionRegistration;
+
+/** The other replicas of a partition, according to the metadata. Owned by the data shard. */
+public final class ReplicaPeers {
+  private final int nodeId;
+  private final MetadataView view;
+  private final TopicConfigs configs;
+
+  public ReplicaPeers(int nodeId, MetadataView view, TopicConfigs configs) {
+    this.nodeId = nodeId;
+    this.view = view;
+    this.configs = configs;
+  }
+
+  List<Integer> all(LogId id) {
+    PartitionRegistration state = view.partition(id.topicId(), id.partition());
+    return state == null ? List.of() : others(state.replicas);
+  }
+
+  /** The other ISR members if they meet min ISR without this replica, else none. */
+  List<Integer> inSyncIfSpare(LogId id) {
+    PartitionRegistration state = view.partition(id.topicId(), id.partition());
+    if (state == null || !state.hasLeader()) {
+      return List.of();
+    }
+    List<Integer> others = others(state.isr);
+    int minIsr = configs.of(view.image(), id.topic()).minInsyncReplicas();
+    return others.size() >= minIsr ? others : List.of();
+  }
+
+  private List<Integer> others(int[] brokers) {
+    return Arrays.stream(brokers).filter(id -> id != nodeId).sorted().boxed().toList();
+  }
+}

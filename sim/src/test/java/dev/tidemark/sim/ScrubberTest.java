@@ -1,0 +1,345 @@
+package dev.tidemark.sim;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.tidemark.env.Directory;
+import dev.tidemark.env.LogFile;
+import dev.tidemark.monitor.SnapshotQuery;
+import dev.tidemark.scrub.DamagedRange;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The scrubber on whole clusters, with logs of several small segments. */
+class ScrubberTest {
+  private static final String TOPIC = "t";
+  private static final String FIRST = "00000000000000000000.log";
+  private static final int RECORDS = 30;
+  private static final long PASS_MS = 1_500;
+
+  private ClusterDriver cluster;
+  private int batchBytes;
+
+  private void start(long seed, List<Integer> replicas, String... configs) throws IOException {
+    cluster =
+        new ClusterDriver(
+            seed, 3, Map.of("tidemark.scrub.interval.ms", "1000", "log.cleaner.backoff.ms", "500"));
+    List<String> all =
+        new ArrayList<>(
+            List.of(
+                "internal.segment.bytes",
+                "1024",
+                "index.interval.bytes",
+                "200",
+                "retention.ms",
+                "-1"));
+    all.addAll(List.of(configs));
+    cluster.create(TOPIC, replicas, all.toArray(String[]::new));
+    write(RECORDS);
+    batchBytes = 12 + ByteBuffer.wrap(folder(1).readAll(FIRST)).getInt(8);
+    cluster.runForMs(100);
+  }
+
+  private void write(int records) {
+    for (int i = 0; i < records; i++) {
+      var request = ClusterDriver.produceRequest(TOPIC, -1, 5_000, "");
+      SimpleRecord record = new SimpleRecord(1, ("k" + i % 3).getBytes(UTF_8), new byte[20]);
+      request
+          .topicData()
+          .iterator()
+          .next()
+          .partitionData()
+          .get(0)
+          .setRecords(MemoryRecords.withRecords(Compression.NONE, record));
+      int leader = cluster.state(TOPIC).leader;
+      long before = cluster.endOffset(leader, TOPIC);
+      cluster.answer(cluster.send(leader, ApiKeys.PRODUCE, (short) 9, request, any -> Errors.NONE));
+      assertThat(cluster.highWatermark(leader, TOPIC)).isGreaterThan(before);
+    }
+  }
+
+  private Directory folder(int broker) {
+    return cluster.broker(broker).folder().directory(TOPIC + "-0");
+  }
+
+  private Map<String, ByteBuffer> segments(int broker) {
+    Map<String, ByteBuffer> files = new TreeMap<>();
+    try {
+      for (String name : folder(broker).list()) {
+        if (name.endsWith(".log")) {
+          files.put(name, ByteBuffer.wrap(folder(broker).readAll(name)));
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return files;
+  }
+
+  private void flip(int broker, String name, int position, int bits) throws IOException {
+    byte[] flipped = {(byte) (folder(broker).readAll(name)[position] ^ bits)};
+    try (LogFile file = folder(broker).open(name, Directory.OpenMode.READ_WRITE)) {
+      file.write(ByteBuffer.wrap(flipped), position);
+      file.sync();
+    }
+  }
+
+  private void damageBatch(int broker, int batch) throws IOException {
+    flip(broker, FIRST, batch * batchBytes + 70, 1);
+  }
+
+  private List<DamagedRange> damage(int broker) {
+    List<DamagedRange> found = new ArrayList<>();
+    cluster
+        .broker(broker)
+        .insight()
+        .metrics()
+        .replication()
+        .snapshot(SnapshotQuery.ALL, one -> found.addAll(one.damage()));
+    return found;
+  }
+
+  private boolean wasCopied(int broker) throws IOException {
+    return cluster.broker(broker).folder().list().stream()
+        .anyMatch(name -> name.endsWith("-damaged"));
+  }
+
+  @Test
+  void replicasThatAreAllDamagedInDifferentPlacesRepairEachOtherWithoutLeavingTheIsr()
+      throws IOException {
+    start(1, List.of(1, 2, 3), "min.insync.replicas", "3");
+    var intact = List.of(segments(1), segments(2), segments(3));
+    int partitionEpoch = cluster.state(TOPIC).partitionEpoch;
+    for (int broker = 1; broker <= 3; broker++) {
+      damageBatch(broker, broker);
+      damageBatch(broker, broker == 3 ? 8 : 6); // only broker 3 has batch 6 now
+    }
+
+    cluster.runForMs(3 * PASS_MS);
+
+    assertThat(List.of(segments(1), segments(2), segments(3))).isEqualTo(intact);
+    assertThat(cluster.state(TOPIC).partitionEpoch).isEqualTo(partitionEpoch);
+    assertThat(damage(1)).isEmpty();
+  }
+
+  /** The CRC covers neither the offset, the length, the epoch nor the magic byte. */
+  @Test
+  void aFlippedBitInAnyHeaderByteIsRepaired() throws IOException {
+    start(2, List.of(1, 2));
+    var intact = segments(1);
+    Random random = new Random(2);
+    for (int at = 0; at < 23; at++) {
+      for (int bit : at == 7 ? List.of(0, 1, 2, 3, 4) : List.of(random.nextInt(8))) {
+        flip(1, FIRST, 4 * batchBytes + at, 1 << bit);
+        cluster.runForMs(PASS_MS);
+        assertThat(segments(1)).as("byte %d, bit %d", at, bit).isEqualTo(intact);
+      }
+    }
+    assertThat(wasCopied(1)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void randomDamageUnderWritesIsRepairedDurably(long seed) throws IOException {
+    start(seed, List.of(1, 2, 3), "flush.messages", "1");
+    Random random = new Random(seed);
+    for (int round = 0; round < 8; round++) {
+      int broker = 1 + random.nextInt(3);
+      var intact = segments(broker);
+      List<String> names = List.copyOf(intact.keySet());
+      String name = names.get(random.nextInt(names.size() - 1));
+      int size = intact.get(name).limit();
+      int position = random.nextInt(size);
+      try (LogFile file = folder(broker).open(name, Directory.OpenMode.READ_WRITE)) {
+        if (random.nextBoolean()) {
+          file.truncate(position);
+        } else {
+          file.write(ByteBuffer.allocate(Math.min(300, size - position)), position);
+        }
+        file.sync();
+      }
+      write(3);
+      cluster.runForMs(2 * PASS_MS);
+      assertThat(segments(broker).get(name)).as("round %d", round).isEqualTo(intact.get(name));
+      assertThat(
+              cluster
+                  .broker(broker)
+                  .machine()
+                  .disk()
+                  .isDurable(folder(broker).path() + "/" + name, 0, size))
+          .isTrue();
+    }
+  }
+
+  @Test
+  void damageThatNoReplicaCanRepairIsReportedAndNothingIsChanged() throws IOException {
+    start(3, List.of(1, 2, 3), "min.insync.replicas", "1");
+    for (int broker = 1; broker <= 3; broker++) {
+      damageBatch(broker, 2);
+    }
+    var damaged = segments(1);
+
+    cluster.runForMs(10 * PASS_MS);
+
+    assertThat(segments(1)).isEqualTo(damaged);
+    assertThat(cluster.isr(TOPIC)).hasSize(3);
+    for (int broker = 1; broker <= 3; broker++) {
+      assertThat(wasCopied(broker)).isFalse();
+      assertThat(damage(broker))
+          .singleElement()
+          .satisfies(
+              one -> {
+                assertThat(List.of(one.damage().startOffset(), one.damage().endOffset()))
+                    .containsExactly(2L, 3L);
+                assertThat(one.attempts()).isGreaterThan(4);
+              });
+    }
+  }
+
+  @Test
+  void aSingleReplicaKeepsServingAndItsReportEndsWhenTheFileIsRestored() throws IOException {
+    start(4, List.of(1));
+    damageBatch(1, 2);
+    cluster.runForMs(5 * PASS_MS);
+    assertThat(damage(1)).hasSize(1);
+    write(1);
+
+    damageBatch(1, 2);
+    cluster.runForMs(PASS_MS);
+    assertThat(damage(1)).isEmpty();
+  }
+
+  @Test
+  void aRepairWaitsForAReplicaThatCannotBeReached() throws IOException {
+    start(5, List.of(1, 2), "min.insync.replicas", "1");
+    var intact = segments(2);
+    cluster.cut(1, 2);
+    damageBatch(2, 0);
+    cluster.runForMs(40_000);
+    assertThat(damage(2)).hasSize(1);
+
+    cluster.heal();
+    cluster.await(() -> damage(2).isEmpty());
+    assertThat(segments(2)).isEqualTo(intact);
+    assertThat(wasCopied(2)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aReplicaWithoutOneOfItsFilesIsCopiedAgain(int broker) throws IOException {
+    start(6, List.of(1, 2, 3), "min.insync.replicas", "2");
+    folder(broker).delete(FIRST);
+
+    cluster.runForMs(10 * PASS_MS);
+
+    assertThat(wasCopied(broker)).isTrue();
+    assertThat(cluster.isr(TOPIC)).hasSize(3);
+    assertThat(damage(broker)).isEmpty();
+    assertThat(folder(broker).readAll(FIRST)).startsWith(folder(3).readAll(FIRST));
+    write(1);
+  }
+
+  @Test
+  void noReplicaIsCopiedIfThatWouldBreakMinIsr() throws IOException {
+    start(7, List.of(1, 2, 3), "min.insync.replicas", "3");
+    folder(2).delete(FIRST);
+
+    cluster.runForMs(10 * PASS_MS);
+
+    assertThat(wasCopied(2)).isFalse();
+    assertThat(damage(2)).hasSize(1);
+    write(1);
+  }
+
+  @Test
+  void noReplicaIsCopiedWhileItHasTheLastCopyOfOtherRecords() throws IOException {
+    start(8, List.of(1, 2), "min.insync.replicas", "1");
+    folder(1).delete(FIRST);
+    folder(2).delete(List.copyOf(segments(2).keySet()).get(1));
+
+    cluster.runForMs(10 * PASS_MS);
+
+    assertThat(wasCopied(1) || wasCopied(2)).isFalse();
+    assertThat(damage(1)).hasSize(1);
+    assertThat(damage(2)).hasSize(1);
+  }
+
+  @Test
+  void compactionIsNoDamageAndACompactedReplicaIsRepaired() throws IOException {
+    start(9, List.of(1, 2, 3), "cleanup.policy", "compact", "min.cleanable.dirty.ratio", "0.01");
+    for (int round = 0; round < 10; round++) {
+      write(7);
+      cluster.runForMs(700);
+      assertThat(List.of(damage(1), damage(2), damage(3))).allMatch(List::isEmpty);
+    }
+    assertThat(segments(2).values().stream().mapToInt(ByteBuffer::limit).sum())
+        .isLessThan(50 * batchBytes);
+    cluster.runForMs(2 * PASS_MS);
+    var intact = segments(2);
+    flip(2, FIRST, 30, 1);
+    cluster.runForMs(PASS_MS);
+    assertThat(segments(2)).isEqualTo(intact);
+  }
+
+  /** Damage stops a replica's cleaner, so the others soon lack the batches that would fit. */
+  @Test
+  void aReplicaWhosePeersHaveCompactedTheDamagedBatchIsCopiedAgain() throws IOException {
+    start(11, List.of(1, 2, 3), "min.insync.replicas", "2");
+    cluster.cut(2, 1);
+    cluster.cut(2, 3);
+    damageBatch(2, 2);
+    cluster.configure(ConfigResource.Type.TOPIC, TOPIC, "cleanup.policy", "compact");
+    cluster.runForMs(20_000);
+    cluster.heal();
+
+    cluster.runForMs(60_000);
+
+    assertThat(wasCopied(2)).isTrue();
+    assertThat(damage(2)).isEmpty();
+    assertThat(cluster.isr(TOPIC)).hasSize(3);
+  }
+
+  @Test
+  void aPassKeepsToItsRateAndNoFileIsTouchedBeforeOrAfterIt() throws IOException {
+    cluster = new ClusterDriver(10, 1, Map.of("tidemark.scrub.bytes.per.second", "65536"));
+    cluster.create(TOPIC, List.of(1), "internal.segment.bytes", "1024", "retention.ms", "-1");
+    write(100);
+    int segments = segments(1).size();
+    cluster.runForMs(120_000);
+    AtomicInteger accesses = new AtomicInteger();
+    cluster
+        .broker(1)
+        .machine()
+        .denyAccess(
+            path -> {
+              accesses.addAndGet(path.contains("/" + TOPIC + "-0") ? 1 : 0);
+              return false;
+            });
+    cluster.runForMs(470_000);
+    assertThat(accesses).hasValue(0);
+
+    cluster.await(() -> accesses.get() > 0);
+    cluster.runForMs((segments - 2) * 1_000L); // each small segment counts as one second's bytes
+    int beforeTheLast = accesses.get();
+    cluster.runForMs(3_000);
+    assertThat(accesses.getAndSet(0)).isGreaterThan(beforeTheLast);
+    cluster.runForMs(60_000);
+    assertThat(accesses).hasValue(0);
+  }
+}
