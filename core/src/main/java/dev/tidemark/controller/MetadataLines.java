@@ -1,7 +1,11 @@
 package dev.tidemark.controller;
 
+import dev.tidemark.metadata.BrokerKeys;
+import dev.tidemark.metadata.DynamicOnlyKeys;
 import java.util.List;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.metadata.BrokerRegistrationChangeRecord;
 import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.common.metadata.FeatureLevelRecord;
@@ -65,13 +69,7 @@ final class MetadataLines {
     } else if (record instanceof RemoveTopicRecord removed) {
       LOG.info("Removed topic with ID {}.", removed.topicId());
     } else if (record instanceof ConfigRecord config) {
-      ConfigResource.Type type = ConfigResource.Type.forId(config.resourceType());
-      if (config.value() == null) {
-        LOG.info("{} '{}': removed configuration {}", type, config.resourceName(), config.name());
-      } else {
-        // Not the value: some are secrets.
-        LOG.info("{} '{}': set configuration {}", type, config.resourceName(), config.name());
-      }
+      tell(config);
     } else if (record instanceof RegisterBrokerRecord broker) {
       LOG.info("Registered broker {} with epoch {}", broker.brokerId(), broker.brokerEpoch());
     } else if (record instanceof BrokerRegistrationChangeRecord change) {
@@ -81,6 +79,32 @@ final class MetadataLines {
     } else if (record instanceof FeatureLevelRecord feature) {
       LOG.info("Set the feature level of {} to {}", feature.name(), feature.featureLevel());
     }
+  }
+
+  private static void tell(ConfigRecord config) {
+    ConfigResource.Type type = ConfigResource.Type.forId(config.resourceType());
+    String resource =
+        config.resourceName().isEmpty() ? "Cluster" : type + " '" + config.resourceName() + "'";
+    if (config.value() == null) {
+      LOG.info("{}: removed configuration {}", resource, config.name());
+    } else {
+      boolean isHidden = type == ConfigResource.Type.BROKER && mayBeSecret(config.name());
+      LOG.info(
+          "{}: set configuration {} to {}",
+          resource,
+          config.name(),
+          isHidden ? "[hidden]" : config.value());
+    }
+  }
+
+  private static boolean mayBeSecret(String brokerKey) {
+    if (brokerKey.equals(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG)) {
+      return false; // every first start sets it, and need not load Kafka's definitions for that
+    }
+    ConfigDef.ConfigKey known = BrokerKeys.find(brokerKey);
+    return known == null
+        ? DynamicOnlyKeys.find(brokerKey) == null
+        : known.type == ConfigDef.Type.PASSWORD;
   }
 
   private static void tell(BrokerRegistrationChangeRecord change) {

@@ -1,6 +1,7 @@
 package dev.tidemark.controller;
 
 import dev.tidemark.env.Randomness;
+import dev.tidemark.metadata.CordonedBrokers;
 import dev.tidemark.metadata.DefaultReplicationFactor;
 import dev.tidemark.metadata.Refusal;
 import java.util.ArrayList;
@@ -74,7 +75,7 @@ final class TopicPlacement {
       return new StripedReplicaPlacer(new Random(randomness.nextLong()))
               .place(
                   new PlacementSpec(firstPartition, count, (short) replicationFactor),
-                  new Brokers(image.cluster()))
+                  new Brokers(candidates(image, replicationFactor)))
               .assignments()
               .stream()
               .map(PartitionAssignment::replicas)
@@ -82,6 +83,16 @@ final class TopicPlacement {
     } catch (InvalidReplicationFactorException e) {
       throw new Refusal(Errors.INVALID_REPLICATION_FACTOR, String.valueOf(e.getMessage()));
     }
+  }
+
+  /** The brokers by id, without the cordoned ones unless the partitions need them. */
+  private static List<BrokerRegistration> candidates(MetadataImage image, int replicationFactor) {
+    List<BrokerRegistration> all = List.copyOf(new TreeMap<>(image.cluster().brokers()).values());
+    List<BrokerRegistration> open =
+        all.stream().filter(broker -> !CordonedBrokers.contains(image, broker.id())).toList();
+    return open.size() >= replicationFactor && open.stream().anyMatch(TopicPlacement::isAlive)
+        ? open
+        : all;
   }
 
   /** The folder of the broker for one more replica. */
@@ -148,11 +159,10 @@ final class TopicPlacement {
   }
 
   /** The cluster for Kafka's placer, in the order of broker ids. */
-  private record Brokers(ClusterImage cluster) implements ClusterDescriber {
+  private record Brokers(List<BrokerRegistration> brokers) implements ClusterDescriber {
     @Override
     public Iterator<UsableBroker> usableBrokers() {
-      Map<Integer, BrokerRegistration> sorted = new TreeMap<>(cluster.brokers());
-      return sorted.values().stream()
+      return brokers.stream()
           .map(
               broker ->
                   new UsableBroker(

@@ -118,6 +118,9 @@ public final class ConfigRules {
           Errors.INVALID_CONFIG,
           minIsr + " cannot be removed from the cluster: set another value instead.");
     }
+    if (proposed.containsKey(CordonedBrokers.KEY)) {
+      CordonedBrokers.check(name, proposed.get(CordonedBrokers.KEY));
+    }
     for (Map.Entry<String, String> config : proposed.entrySet()) {
       if (!config.getValue().equals(current.get(config.getKey()))) {
         checkBrokerKey(config.getKey(), config.getValue());

@@ -14,7 +14,7 @@ final class DynamicKeys {
   private static final Set<String> FIXED_PREFIXES =
       Set.of("ssl.", "sasl.", "listener", "remote.", "principal.builder", "config.providers");
 
-  private static final Set<String> FIXED = Set.of("metric.reporters", "cordoned.log.dirs");
+  private static final Set<String> FIXED = Set.of("metric.reporters");
 
   private static final Pattern UNSUPPORTED =
       Pattern.compile(

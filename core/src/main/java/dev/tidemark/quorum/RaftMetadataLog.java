@@ -237,6 +237,11 @@ public final class RaftMetadataLog implements MetadataLog {
 
     @Override
     public void onLeaderChange(Leadership now) {
+      if (now.leaderId() == Leadership.NONE) {
+        LOG.info("No active controller is known in epoch {}", now.epoch());
+      } else {
+        LOG.info("Node {} is the active controller in epoch {}", now.leaderId(), now.epoch());
+      }
       leadership = now;
       pending.failAll(notActive());
       told().onLeaderChange(now);

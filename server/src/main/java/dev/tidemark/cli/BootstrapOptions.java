@@ -11,11 +11,16 @@ import picocli.CommandLine.Option;
 /** Which broker a client command talks to. */
 final class BootstrapOptions {
   @Option(
-      names = "--bootstrap-server",
+      names = {"-b", "--bootstrap-server"},
       paramLabel = "HOST:PORT",
-      defaultValue = "localhost:9092",
-      description = "The broker, or several separated by commas. Default: ${DEFAULT-VALUE}.")
-  String servers = "";
+      description =
+          "The broker, or several separated by commas. Default: the environment variable TIDEMARK_BOOTSTRAP_SERVER, or localhost:9092.")
+  String servers = defaultServers();
+
+  private static String defaultServers() {
+    String variable = System.getenv("TIDEMARK_BOOTSTRAP_SERVER");
+    return variable == null || variable.isBlank() ? "localhost:9092" : variable;
+  }
 
   /**
    * Properties of a Kafka client that asks a few questions. It begins with the server that answered
@@ -44,7 +49,7 @@ final class BootstrapOptions {
 
   /** This option for a suggested command, so that it reaches the same cluster. */
   String asOption() {
-    return servers.equals("localhost:9092")
+    return servers.equals(defaultServers())
         ? ""
         : " --bootstrap-server " + CommandText.quote(servers);
   }

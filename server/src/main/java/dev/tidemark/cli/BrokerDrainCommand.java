@@ -1,20 +1,29 @@
 package dev.tidemark.cli;
 
+import dev.tidemark.metadata.CordonedBrokers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code tidemark broker drain}. */
 @Command(
     name = "drain",
-    description = "Moves all replicas of a broker to the others, so that it can be taken out.")
+    description =
+        "Moves all replicas of a broker to the others and keeps new ones away, so that it can be taken out.")
 final class BrokerDrainCommand extends AdminCommand {
   @Parameters(paramLabel = "ID", description = "The broker's id.")
   int id;
+
+  @Option(names = "--dry-run", description = "Print the moves, and change nothing.")
+  boolean dryRun;
 
   @Override
   boolean isDecidedByController() {
@@ -28,12 +37,52 @@ final class BrokerDrainCommand extends AdminCommand {
     Map<TopicPartition, List<Integer>> there = state.replicas(id);
     List<Integer> others = new ArrayList<>(state.serving());
     others.remove(Integer.valueOf(id));
+    others.removeAll(cordoned(admin, others));
     ReplicaSpread spread = new ReplicaSpread(there, others, state.replicas(-1));
     if (!spread.vacate(one -> one == id)) {
       throw CommandFailure.failed(
-          "without broker %d too few brokers serve for so many replicas, only %s; add one first"
+          "without broker %d too few brokers serve for so many replicas, only %s; add one first (drained ones do not count)"
               .formatted(id, Reassignments.text(others)));
     }
-    Reassignments.begin(admin, there, spread.changes());
+    Reassignments.begin(admin, there, spread.changes(), dryRun);
+    if (!dryRun) {
+      cordon(admin);
+    }
+  }
+
+  private static List<Integer> cordoned(Admin admin, List<Integer> brokers)
+      throws CommandFailure, InterruptedException {
+    List<Integer> cordoned = new ArrayList<>();
+    await(admin.describeConfigs(brokers.stream().map(BrokerDrainCommand::resource).toList()).all())
+        .forEach(
+            (broker, config) -> {
+              ConfigEntry entry = config.get(CordonedBrokers.KEY);
+              if (entry != null && CordonedBrokers.ALL.equals(entry.value())) {
+                cordoned.add(Integer.valueOf(broker.name()));
+              }
+            });
+    return cordoned;
+  }
+
+  /** The client sends a broker's configs to that broker, and Tidemark 0.1.0 rejects this one. */
+  private void cordon(Admin admin) throws InterruptedException {
+    AlterConfigOp set =
+        new AlterConfigOp(
+            new ConfigEntry(CordonedBrokers.KEY, CordonedBrokers.ALL), AlterConfigOp.OpType.SET);
+    try {
+      Brokers.requireAll(admin, List.of(id));
+      await(admin.incrementalAlterConfigs(Map.of(resource(id), List.of(set))).all());
+      System.out.printf(
+          "New partitions avoid broker %d until 'tidemark config unset --broker %d %s'.%n",
+          id, id, CordonedBrokers.KEY);
+    } catch (CommandFailure e) {
+      System.err.printf(
+          "Warning: broker %d can still get new partitions until it is unregistered: %s%n",
+          id, e.getMessage());
+    }
+  }
+
+  private static ConfigResource resource(int brokerId) {
+    return new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(brokerId));
   }
 }

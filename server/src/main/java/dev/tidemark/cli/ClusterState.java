@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
-import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
@@ -28,16 +27,12 @@ record ClusterState(List<Node> brokers, Map<TopicPartition, TopicPartitionInfo> 
     Collection<Node> nodes =
         AdminCommand.await(
             admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true)).nodes());
-    Collection<String> names =
-        AdminCommand.await(admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
-    Map<String, TopicDescription> topics =
-        AdminCommand.await(admin.describeTopics(names).allTopicNames());
     Map<TopicPartition, TopicPartitionInfo> partitions = new TreeMap<>(ORDER);
-    topics.forEach(
-        (name, topic) ->
-            topic
-                .partitions()
-                .forEach(one -> partitions.put(new TopicPartition(name, one.partition()), one)));
+    for (TopicDescription topic : Topics.describeAll(admin)) {
+      topic
+          .partitions()
+          .forEach(one -> partitions.put(new TopicPartition(topic.name(), one.partition()), one));
+    }
     return new ClusterState(
         nodes.stream().sorted(Comparator.comparingInt(Node::id)).toList(), partitions);
   }

@@ -40,5 +40,17 @@ final class ConfigSetCommand extends AdminCommand {
     await(admin.incrementalAlterConfigs(Map.of(target.resource(admin), changes)).all());
     System.out.println(
         "Set " + String.join(", ", settings.keySet()) + " of " + target.text() + ".");
+    warnings(admin).forEach(System.err::println);
+  }
+
+  private List<String> warnings(Admin admin) throws CommandFailure, InterruptedException {
+    String topic = target.choice.topic;
+    if (topic != null) {
+      return ConfigWarnings.ofTopic(
+          settings, Topics.replicationFactor(Topics.describe(admin, topic)));
+    }
+    return target.isBroker()
+        ? ConfigWarnings.ofBrokers(settings, Brokers.ids(admin).size())
+        : List.of();
   }
 }

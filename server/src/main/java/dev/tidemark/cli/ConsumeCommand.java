@@ -1,7 +1,5 @@
 package dev.tidemark.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.tidemark.client.TidemarkClient;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
@@ -39,6 +37,7 @@ final class ConsumeCommand implements Callable<Integer> {
 
   @Mixin BootstrapOptions bootstrap = new BootstrapOptions();
   @Mixin ConsistentRead consistent = new ConsistentRead();
+  @Mixin RecordLines lines = new RecordLines();
 
   @Parameters(paramLabel = "TOPIC", description = "The topic.")
   String topic = "";
@@ -64,10 +63,16 @@ final class ConsumeCommand implements Callable<Integer> {
   @Nullable String group;
 
   @Option(
-      names = "--key-separator",
-      paramLabel = "TEXT",
-      description = "Print the key and this text before each value.")
-  @Nullable String keySeparator;
+      names = {"-p", "--partition"},
+      paramLabel = "N",
+      description = "Read only this partition.")
+  @Nullable Integer partition;
+
+  @Option(
+      names = {"-o", "--offset"},
+      paramLabel = "N",
+      description = "Begin at this offset. Needs --partition if the topic has several.")
+  @Nullable Long offset;
 
   @Option(
       names = "--property",
@@ -109,7 +114,6 @@ final class ConsumeCommand implements Callable<Integer> {
     if (timeoutMs != Long.MAX_VALUE) {
       settings.putIfAbsent("default.api.timeout.ms", Long.toString(timeoutMs));
     }
-    byte[] separator = keySeparator == null ? null : keySeparator.getBytes(UTF_8);
     try (TidemarkClient client = TidemarkClient.connect(Utils.propsToMap(settings))) {
       ByteArrayOutputStream line = new ByteArrayOutputStream();
       consistent.run(
@@ -118,7 +122,7 @@ final class ConsumeCommand implements Callable<Integer> {
           maxMessages,
           record -> {
             line.reset();
-            print(record, separator, line);
+            lines.print(record, line);
             line.writeTo(System.out);
             if (System.out.checkError()) {
               throw new IOException("standard output is closed");
@@ -132,7 +136,8 @@ final class ConsumeCommand implements Callable<Integer> {
 
   private Properties settings() throws CommandFailure {
     Properties settings = bootstrap.clientProperties(properties);
-    settings.putIfAbsent("auto.offset.reset", fromBeginning ? "earliest" : "latest");
+    settings.putIfAbsent(
+        "auto.offset.reset", fromBeginning || offset != null ? "earliest" : "latest");
     settings.putIfAbsent("default.api.timeout.ms", "30000");
     settings.putIfAbsent("allow.auto.create.topics", "false");
     if (group == null) {
@@ -145,13 +150,20 @@ final class ConsumeCommand implements Callable<Integer> {
 
   private void refuseMistakes() throws CommandFailure {
     Topics.requireName(topic);
+    if ((partition != null || offset != null) && (group != null || consistent.isRequested())) {
+      throw CommandFailure.usage(
+          "--partition and --offset cannot be combined with --group or a consistency level");
+    }
+    if (offset != null && (offset < 0 || fromBeginning)) {
+      throw CommandFailure.usage("--offset must be at least 0, and excludes --from-beginning");
+    }
     if (maxMessages < 1) {
       throw CommandFailure.usage("--max-messages must be at least 1, not " + maxMessages);
     }
     if (timeoutMs < 1) {
       throw CommandFailure.usage("--timeout-ms must be at least 1, not " + timeoutMs);
     }
-    if (keySeparator != null && keySeparator.isEmpty()) {
+    if ("".equals(lines.keySeparator)) {
       throw CommandFailure.usage("--key-separator is empty; leave it out to print values only");
     }
   }
@@ -175,29 +187,53 @@ final class ConsumeCommand implements Callable<Integer> {
 
   private void begin(KafkaConsumer<byte[], byte[]> consumer) throws CommandFailure {
     List<TopicPartition> partitions = new ArrayList<>();
-    for (PartitionInfo partition : consumer.partitionsFor(topic)) {
-      partitions.add(new TopicPartition(topic, partition.partition()));
+    for (PartitionInfo one : consumer.partitionsFor(topic)) {
+      partitions.add(new TopicPartition(topic, one.partition()));
     }
     if (partitions.isEmpty()) {
       throw Topics.unknown(topic);
     }
-    if (group == null) {
-      consumer.assign(partitions);
-    } else {
+    if (group != null) {
       consumer.subscribe(List.of(topic));
+      return;
     }
+    if (partition != null) {
+      partitions = List.of(Topics.requirePartition(topic, partition, partitions.size()));
+    }
+    consumer.assign(partitions);
+    if (offset != null) {
+      seek(consumer, partitions, offset);
+    }
+  }
+
+  /** The consumer would silently reset an offset that is out of range. */
+  private void seek(KafkaConsumer<byte[], byte[]> consumer, List<TopicPartition> assigned, long to)
+      throws CommandFailure {
+    if (assigned.size() > 1) {
+      throw CommandFailure.usage(
+          "--offset needs --partition, since %s has %d partitions"
+              .formatted(topic, assigned.size()));
+    }
+    TopicPartition one = assigned.get(0);
+    long start = consumer.beginningOffsets(assigned).getOrDefault(one, 0L);
+    long end = consumer.endOffsets(assigned).getOrDefault(one, 0L);
+    if (to < start || to > end) {
+      throw CommandFailure.failed(
+          "--offset %d is out of range for %s; give one from %d to %d"
+              .formatted(to, one, start, end));
+    }
+    consumer.seek(one, to);
   }
 
   private void printAll(KafkaConsumer<byte[], byte[]> consumer, OutputStream out)
       throws IOException {
-    byte[] separator = keySeparator == null ? null : keySeparator.getBytes(UTF_8);
     long printed = 0;
     long quietSinceNs = System.nanoTime();
     while (printed < maxMessages) {
       ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
       for (ConsumerRecord<byte[], byte[]> record : records) {
         if (printed < maxMessages) {
-          print(record, separator, out);
+          lines.print(record, out);
           printed++;
         } else {
           giveBack(consumer, record);
@@ -220,20 +256,5 @@ final class ConsumeCommand implements Callable<Integer> {
     if (record.offset() < consumer.position(partition)) {
       consumer.seek(partition, record.offset());
     }
-  }
-
-  private static void print(
-      ConsumerRecord<byte[], byte[]> record, byte @Nullable [] separator, OutputStream out)
-      throws IOException {
-    if (separator != null) {
-      out.write(orNull(record.key()));
-      out.write(separator);
-    }
-    out.write(orNull(record.value()));
-    out.write('\n');
-  }
-
-  private static byte[] orNull(byte @Nullable [] bytes) {
-    return bytes == null ? "null".getBytes(UTF_8) : bytes;
   }
 }

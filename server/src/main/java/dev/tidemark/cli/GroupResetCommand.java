@@ -1,5 +1,8 @@
 package dev.tidemark.cli;
 
+import java.time.Duration;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -17,6 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
 
 /** {@code tidemark group reset-offsets}. */
 @Command(
@@ -36,18 +40,22 @@ final class GroupResetCommand extends AdminCommand {
       required = true,
       paramLabel = "PLACE",
       description =
-          "earliest, latest, or an offset; where a partition has no such one, the nearest it has.")
+          "earliest, latest, an offset, or a time such as 2026-01-31T09:00Z or '2h ago'. Where a partition has no such place, the nearest it has.")
   String to = "";
+
+  @Option(names = "--dry-run", description = "Print the new offsets, and change nothing.")
+  boolean dryRun;
 
   @Override
   void refuseMistakes() throws CommandFailure {
     Topics.requireName(topic);
-    Long unused = wantedOffset();
+    Long unused = wantedOffset(wantedTimeMs());
   }
 
   @Override
   void run(Admin admin) throws CommandFailure, InterruptedException {
-    Long wanted = wantedOffset();
+    Long timeMs = wantedTimeMs();
+    Long wanted = wantedOffset(timeMs);
     List<String> notes = new ArrayList<>();
     Map<Integer, Long> offsets = new TreeMap<>();
     Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>();
@@ -55,7 +63,10 @@ final class GroupResetCommand extends AdminCommand {
       long earliest = offset(admin, partition, OffsetSpec.earliest());
       long latest = offset(admin, partition, OffsetSpec.latest());
       long offset = to.equals("earliest") ? earliest : latest;
-      if (wanted != null) {
+      if (timeMs != null) {
+        long first = offset(admin, partition, OffsetSpec.forTimestamp(timeMs));
+        offset = first < 0 ? latest : first;
+      } else if (wanted != null) {
         offset = Math.max(earliest, Math.min(wanted, latest));
       }
       if (wanted != null && offset != wanted) {
@@ -66,7 +77,11 @@ final class GroupResetCommand extends AdminCommand {
       offsets.put(partition.partition(), offset);
       committed.put(partition, new OffsetAndMetadata(offset));
     }
-    commit(admin, committed);
+    if (dryRun) {
+      notes.add("Nothing was changed.");
+    } else {
+      commit(admin, committed);
+    }
     notes.forEach(System.err::println);
     output.print(
         offsets.entrySet().stream().map(this::document).toList(),
@@ -85,9 +100,26 @@ final class GroupResetCommand extends AdminCommand {
     return document;
   }
 
-  /** Null for earliest and latest. */
-  private @Nullable Long wantedOffset() throws CommandFailure {
-    if (to.equals("earliest") || to.equals("latest")) {
+  /** Null unless it is a time. At least 0, as ListOffsets gives negative times other meanings. */
+  private @Nullable Long wantedTimeMs() throws CommandFailure {
+    try {
+      if (to.endsWith("ago")) {
+        Duration age = new DurationConverter().convert(to.replaceFirst("[ -]?ago$", ""));
+        return Math.max(0, System.currentTimeMillis() - age.toMillis());
+      }
+      return to.matches("\\d{4}-.*")
+          ? Math.max(0, OffsetDateTime.parse(to.replaceFirst(" ", "T")).toInstant().toEpochMilli())
+          : null;
+    } catch (DateTimeParseException | TypeConversionException e) {
+      throw CommandFailure.usage(
+          "--to is '%s'; give a time with its zone, such as 2026-01-31T09:00Z or 2026-01-31T10:00:00+01:00, or an age such as '2h ago'"
+              .formatted(to));
+    }
+  }
+
+  /** Null for earliest, latest and times. */
+  private @Nullable Long wantedOffset(@Nullable Long timeMs) throws CommandFailure {
+    if (timeMs != null || to.equals("earliest") || to.equals("latest")) {
       return null;
     }
     try {
@@ -98,7 +130,8 @@ final class GroupResetCommand extends AdminCommand {
     } catch (NumberFormatException e) {
       // said below
     }
-    throw CommandFailure.usage("--to is '" + to + "'; give earliest, latest or an offset");
+    throw CommandFailure.usage(
+        "--to is '" + to + "'; give earliest, latest or an offset, or a time such as '2h ago'");
   }
 
   private List<TopicPartition> partitions(Admin admin) throws CommandFailure, InterruptedException {

@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
@@ -16,6 +18,8 @@ import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -70,6 +74,19 @@ final class ProduceCommand implements Callable<Integer> {
       description = "Print each record's token, for 'consume --token'.")
   boolean printToken;
 
+  @Option(
+      names = {"-p", "--partition"},
+      paramLabel = "N",
+      description = "Write to this partition of an existing topic.")
+  @Nullable Integer partition;
+
+  @Option(
+      names = {"-H", "--header"},
+      paramLabel = "KEY=VALUE",
+      description = "A header for every record; may be repeated.")
+  List<String> headerTexts = new ArrayList<>();
+
+  private final List<Header> headers = new ArrayList<>();
   private final AtomicLong acknowledged = new AtomicLong();
   private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
 
@@ -115,6 +132,11 @@ final class ProduceCommand implements Callable<Integer> {
         });
     Admin admin = Admin.create(connection);
     try {
+      if (partition != null) {
+        Topics.requirePartition(
+            topic, partition, Topics.describe(admin, topic).partitions().size());
+        return;
+      }
       if (Topics.exists(admin, topic)) {
         return;
       }
@@ -136,6 +158,13 @@ final class ProduceCommand implements Callable<Integer> {
     if (properties.containsKey("transactional.id")) {
       throw CommandFailure.failed(
           "transactional.id cannot be used: transactions are not supported yet; leave it out");
+    }
+    for (String text : headerTexts) {
+      int at = text.indexOf('=');
+      if (at < 1) {
+        throw CommandFailure.usage("--header '" + text + "' is not of the form KEY=VALUE");
+      }
+      headers.add(new RecordHeader(text.substring(0, at), text.substring(at + 1).getBytes(UTF_8)));
     }
     if (!ACKS.contains(acks)) {
       throw CommandFailure.usage("--acks " + acks + " is not one of all, 1, 0");
@@ -213,7 +242,7 @@ final class ProduceCommand implements Callable<Integer> {
   private @Nullable ProducerRecord<byte[], byte[]> record(
       byte[] line, byte @Nullable [] separator) {
     if (separator == null) {
-      return new ProducerRecord<>(topic, line);
+      return new ProducerRecord<>(topic, partition, (byte[]) null, line, headers);
     }
     int at = indexOf(line, separator);
     if (at < 0) {
@@ -221,8 +250,10 @@ final class ProduceCommand implements Callable<Integer> {
     }
     return new ProducerRecord<>(
         topic,
+        partition,
         Arrays.copyOf(line, at),
-        Arrays.copyOfRange(line, at + separator.length, line.length));
+        Arrays.copyOfRange(line, at + separator.length, line.length),
+        headers);
   }
 
   private static int indexOf(byte[] line, byte[] separator) {

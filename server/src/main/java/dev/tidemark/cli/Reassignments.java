@@ -16,11 +16,12 @@ import org.jspecify.annotations.Nullable;
 final class Reassignments {
   private Reassignments() {}
 
-  /** Begins the moves and prints them. */
+  /** Prints the moves, and begins them unless this is a dry run. */
   static void begin(
       Admin admin,
       Map<TopicPartition, List<Integer>> before,
-      Map<TopicPartition, List<Integer>> changes)
+      Map<TopicPartition, List<Integer>> changes,
+      boolean dryRun)
       throws CommandFailure, InterruptedException {
     if (changes.isEmpty()) {
       System.out.println("Nothing is to be moved.");
@@ -29,12 +30,16 @@ final class Reassignments {
     Map<TopicPartition, Optional<NewPartitionReassignment>> asked = new HashMap<>();
     changes.forEach(
         (partition, ids) -> asked.put(partition, Optional.of(new NewPartitionReassignment(ids))));
-    Void unused = AdminCommand.await(admin.alterPartitionReassignments(asked).all());
+    if (!dryRun) {
+      Void unused = AdminCommand.await(admin.alterPartitionReassignments(asked).all());
+    }
     changes.forEach(
         (partition, ids) ->
             System.out.printf("%s  %s -> %s%n", partition, text(before.get(partition)), text(ids)));
     System.out.println(
-        "The moves have begun; 'tidemark topic moves' shows those that are still under way.");
+        dryRun
+            ? "Nothing was changed."
+            : "The moves have begun; 'tidemark topic moves' shows those that are still under way.");
   }
 
   /** The moves under way, by topic and partition. */

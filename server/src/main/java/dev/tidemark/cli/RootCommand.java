@@ -8,11 +8,7 @@ import picocli.CommandLine.Spec;
 /** {@code tidemark} itself. */
 @Command(
     name = "tidemark",
-    description = {
-      "A replicated log that speaks the Kafka protocol.",
-      "'tidemark sim' runs whole clusters in virtual time, under faults; 'tidemark sim --help'.",
-      "'tidemark scenario' tells failovers step by step; 'tidemark scenario --help'."
-    },
+    description = "A replicated log that speaks the Kafka protocol.",
     mixinStandardHelpOptions = true,
     versionProvider = VersionText.class,
     scope = CommandLine.ScopeType.INHERIT,
@@ -36,6 +32,10 @@ import picocli.CommandLine.Spec;
       CatchUpCommand.class,
       FailoverCommand.class,
       RehearseCommand.class,
+      VerifyCommand.class,
+      LauncherCommand.Scenario.class,
+      LauncherCommand.Sim.class,
+      CompletionCommand.class,
       RandomUuidCommand.class
     })
 final class RootCommand implements Runnable {

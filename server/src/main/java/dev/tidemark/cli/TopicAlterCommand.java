@@ -8,13 +8,18 @@ import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.config.ConfigResource;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code tidemark topic alter}. */
-@Command(name = "alter", description = "Switches a topic's commit rule while it is in use.")
+@Command(
+    name = "alter",
+    description = "Adds partitions or switches the commit rule of a topic in use.")
 final class TopicAlterCommand extends AdminCommand {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final long POLL_MS = 100;
@@ -24,15 +29,23 @@ final class TopicAlterCommand extends AdminCommand {
 
   @Option(
       names = "--commit",
-      required = true,
       paramLabel = "RULE",
       converter = CommitRule.Converter.class,
       description = CommitRule.HELP)
-  CommitRule commit = new CommitRule("isr");
+  @Nullable CommitRule commit;
+
+  @Option(
+      names = {"-p", "--partitions"},
+      paramLabel = "N",
+      description = "Add partitions until there are N. Keys then map to other partitions.")
+  @Nullable Integer partitions;
 
   @Override
   void refuseMistakes() throws CommandFailure {
     Topics.requireName(name);
+    if (commit == null && partitions == null) {
+      throw CommandFailure.usage("give --partitions or --commit; 'config set' changes configs");
+    }
   }
 
   @Override
@@ -42,7 +55,35 @@ final class TopicAlterCommand extends AdminCommand {
 
   @Override
   void run(Admin admin) throws CommandFailure, InterruptedException {
-    int replicas = Topics.replicationFactor(Topics.describe(admin, name));
+    TopicDescription topic = Topics.describe(admin, name);
+    if (partitions != null) {
+      addPartitions(admin, topic, partitions);
+    }
+    if (commit != null) {
+      switchRule(admin, commit, Topics.replicationFactor(topic));
+    }
+  }
+
+  private void addPartitions(Admin admin, TopicDescription topic, int total)
+      throws CommandFailure, InterruptedException {
+    int before = topic.partitions().size();
+    if (total < before) {
+      throw CommandFailure.failed(
+          "topic %s has %d partitions, and none can be removed; --partitions is the new total"
+              .formatted(name, before));
+    }
+    if (total > before) {
+      if (topic.isInternal()) {
+        throw CommandFailure.failed(
+            name + " is internal: with more partitions, its coordinators would lose their state");
+      }
+      await(admin.createPartitions(Map.of(name, NewPartitions.increaseTo(total))).all());
+    }
+    System.out.printf("Topic %s has %d partitions; %d were added.%n", name, total, total - before);
+  }
+
+  private void switchRule(Admin admin, CommitRule commit, int replicas)
+      throws CommandFailure, InterruptedException {
     Map<String, String> configs = commit.isQuorum() ? commit.configs(replicas) : Map.of();
     List<AlterConfigOp> changes = new ArrayList<>();
     configs.forEach(

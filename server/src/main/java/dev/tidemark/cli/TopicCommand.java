@@ -18,7 +18,8 @@ import picocli.CommandLine.Spec;
       TopicDeleteCommand.class,
       TopicElectCommand.class,
       TopicReassignCommand.class,
-      TopicMovesCommand.class
+      TopicMovesCommand.class,
+      TopicCancelMovesCommand.class
     })
 final class TopicCommand implements Runnable {
   @Spec CommandSpec spec = CommandSpec.create();

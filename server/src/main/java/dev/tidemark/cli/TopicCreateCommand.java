@@ -20,13 +20,13 @@ final class TopicCreateCommand extends AdminCommand {
   String name = "";
 
   @Option(
-      names = "--partitions",
+      names = {"-p", "--partitions"},
       paramLabel = "N",
       description = "How many partitions. Default: the broker's num.partitions.")
   @Nullable Integer partitions;
 
   @Option(
-      names = "--replication-factor",
+      names = {"-r", "--replication-factor"},
       paramLabel = "N",
       description = "How many replicas. Default: the broker's default.replication.factor.")
   @Nullable Short replicationFactor;
@@ -83,7 +83,8 @@ final class TopicCreateCommand extends AdminCommand {
           new NewTopic(name, Optional.ofNullable(partitions), Optional.of((short) replicas))
               .configs(configs);
     }
-    await(admin.createTopics(List.of(topic)).all());
+    int replicas = await(admin.createTopics(List.of(topic)).replicationFactor(name));
     System.out.println("Created topic " + name + ".");
+    ConfigWarnings.ofTopic(configs, replicas).forEach(System.err::println);
   }
 }

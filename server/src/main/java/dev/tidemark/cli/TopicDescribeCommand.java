@@ -1,6 +1,7 @@
 package dev.tidemark.cli;
 
 import dev.tidemark.metadata.CommitConfig;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code tidemark topic describe}. */
@@ -21,28 +23,63 @@ import picocli.CommandLine.Parameters;
 final class TopicDescribeCommand extends AdminCommand {
   @Mixin OutputOptions output = new OutputOptions();
 
-  @Parameters(paramLabel = "NAME", description = "The topic's name.")
-  String name = "";
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "NAME",
+      description = "The topic's name. Without it: all topics, and in JSON a list.")
+  @Nullable String name;
+
+  @Option(
+      names = "--under-replicated",
+      description = "Only partitions that have a replica outside the ISR, or no leader.")
+  boolean underReplicated;
 
   @Override
   void refuseMistakes() throws CommandFailure {
-    Topics.requireName(name);
+    if (name != null) {
+      Topics.requireName(name);
+    }
   }
 
   @Override
   void run(Admin admin) throws CommandFailure, InterruptedException {
-    TopicDescription topic = Topics.describe(admin, name);
-    Map<String, String> settings = Topics.ownConfigs(admin, name);
-    output.print(document(topic, settings), () -> printText(topic, settings));
+    Map<TopicDescription, Map<String, String>> topics = new LinkedHashMap<>();
+    for (TopicDescription topic :
+        name == null ? Topics.describeAll(admin) : List.of(Topics.describe(admin, name))) {
+      if (name != null || !selected(topic).isEmpty()) {
+        topics.put(topic, Topics.ownConfigs(admin, topic.name()));
+      }
+    }
+    List<Object> documents = new ArrayList<>();
+    topics.forEach((topic, settings) -> documents.add(document(topic, settings)));
+    output.print(
+        name == null ? documents : documents.get(0),
+        () -> {
+          topics.forEach(this::printText);
+          if (topics.keySet().stream().allMatch(topic -> selected(topic).isEmpty())) {
+            System.err.println(
+                underReplicated ? "No partition is under-replicated." : "No topics.");
+          }
+        });
+  }
+
+  private List<TopicPartitionInfo> selected(TopicDescription topic) {
+    return topic.partitions().stream()
+        .filter(
+            one ->
+                !underReplicated
+                    || one.leader() == null
+                    || one.isr().size() < one.replicas().size())
+        .toList();
   }
 
   private Map<String, Object> document(TopicDescription topic, Map<String, String> settings) {
     Map<String, Object> document = new LinkedHashMap<>();
-    document.put("name", name);
+    document.put("name", topic.name());
     document.put("id", topic.topicId().toString());
     document.put("configs", settings);
     document.put("commit", commitRule(topic, settings).name());
-    document.put("partitions", topic.partitions().stream().map(this::document).toList());
+    document.put("partitions", selected(topic).stream().map(this::document).toList());
     return document;
   }
 
@@ -58,7 +95,7 @@ final class TopicDescribeCommand extends AdminCommand {
   private void printText(TopicDescription topic, Map<String, String> settings) {
     System.out.printf(
         "%s  id %s  partitions %d%s%n",
-        name,
+        topic.name(),
         topic.topicId(),
         topic.partitions().size(),
         settings.isEmpty() ? "" : "  " + settings);
@@ -69,7 +106,7 @@ final class TopicDescribeCommand extends AdminCommand {
               + commit.name()
               + (CommitConfig.of(settings).draining() ? ", switching to isr" : ""));
     }
-    for (TopicPartitionInfo partition : topic.partitions()) {
+    for (TopicPartitionInfo partition : selected(topic)) {
       System.out.printf(
           "  %d  leader %s  replicas %s  in sync %s%n",
           partition.partition(),

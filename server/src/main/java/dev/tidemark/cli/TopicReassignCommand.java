@@ -35,14 +35,20 @@ final class TopicReassignCommand extends AdminCommand {
       description = "Exactly these replicas for --partition, the preferred leader first.")
   List<Integer> replicas = new ArrayList<>();
 
-  @Option(names = "--partition", paramLabel = "N", description = "The partition for --replicas.")
+  @Option(
+      names = {"-p", "--partition"},
+      paramLabel = "N",
+      description = "The partition for --replicas.")
   @Nullable Integer partition;
 
   @Option(
-      names = "--replication-factor",
+      names = {"-r", "--replication-factor"},
       paramLabel = "N",
       description = "With --brokers: add replicas until each partition has N.")
   @Nullable Integer replicationFactor;
+
+  @Option(names = "--dry-run", description = "Print the moves, and change nothing.")
+  boolean dryRun;
 
   @Override
   void refuseMistakes() throws CommandFailure {
@@ -71,17 +77,13 @@ final class TopicReassignCommand extends AdminCommand {
     }
     Map<TopicPartition, List<Integer>> changes =
         brokers.isEmpty() ? exactly(before) : spread(before);
-    Reassignments.begin(admin, before, changes);
+    Reassignments.begin(admin, before, changes, dryRun);
   }
 
   private Map<TopicPartition, List<Integer>> exactly(Map<TopicPartition, List<Integer>> before)
       throws CommandFailure {
-    TopicPartition one = new TopicPartition(name, partition == null ? 0 : partition);
-    if (!before.containsKey(one)) {
-      throw CommandFailure.failed(
-          "topic %s has no partition %d; it has 0 to %d"
-              .formatted(name, one.partition(), before.size() - 1));
-    }
+    TopicPartition one =
+        Topics.requirePartition(name, partition == null ? 0 : partition, before.size());
     return replicas.equals(before.get(one)) ? Map.of() : Map.of(one, replicas);
   }
 

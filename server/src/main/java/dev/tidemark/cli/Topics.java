@@ -7,9 +7,11 @@ import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.TopicExistsException;
@@ -46,6 +48,15 @@ final class Topics {
     }
   }
 
+  /** All topics by name, the internal ones too. */
+  static List<TopicDescription> describeAll(Admin admin)
+      throws CommandFailure, InterruptedException {
+    Collection<String> names =
+        AdminCommand.await(admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
+    return List.copyOf(
+        new TreeMap<>(AdminCommand.await(admin.describeTopics(names).allTopicNames())).values());
+  }
+
   /** Whether there is such a topic. */
   static boolean exists(Admin admin, String name) throws CommandFailure, InterruptedException {
     try {
@@ -70,6 +81,16 @@ final class Topics {
   /** The same failure, and what to do where the topic does not exist. */
   static CommandFailure explained(CommandFailure e, String name) {
     return isUnknown(e) ? unknown(name, e.getCause()) : e;
+  }
+
+  /** Fails unless a topic with {@code count} partitions has this one. */
+  static TopicPartition requirePartition(String name, int partition, int count)
+      throws CommandFailure {
+    if (partition < 0 || partition >= count) {
+      throw CommandFailure.failed(
+          "topic %s has no partition %d; it has 0 to %d".formatted(name, partition, count - 1));
+    }
+    return new TopicPartition(name, partition);
   }
 
   static CommandFailure unknown(String name) {

@@ -30,6 +30,10 @@ public final class ServerLogging {
     limit("io.netty", Level.WARNING);
     // Two lines for each of the offsets topic's partitions at each start; we write one for all.
     limit("org.apache.kafka.coordinator.common.runtime", Level.WARNING);
+    // kafka-raft dumps its whole state at each transition; RaftMetadataLog logs the outcome.
+    if (level(Level.INFO).equals(Level.INFO)) {
+      limit("org.apache.kafka.raft", Level.WARNING);
+    }
   }
 
   /** For a development broker, whose standard output says what matters: warnings and worse. */

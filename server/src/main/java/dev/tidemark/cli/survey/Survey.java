@@ -70,7 +70,9 @@ public record Survey(
     List<String> keys = new ArrayList<>(TopicRules.KEYS);
     keys.addAll(
         List.of(
-            "leader.replication.throttled.replicas", "follower.replication.throttled.replicas"));
+            "leader.replication.throttled.replicas",
+            "follower.replication.throttled.replicas",
+            "cleanup.policy"));
     var configs =
         calls.configs(
             calls.preferred(),

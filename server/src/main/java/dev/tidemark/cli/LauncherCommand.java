@@ -1,0 +1,21 @@
+package dev.tidemark.cli;
+
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+
+/**
+ * Lists a command in help and completion for which {@code bin/tidemark} starts another main class,
+ * with other JVM flags.
+ */
+abstract class LauncherCommand implements Callable<Integer> {
+  @Override
+  public Integer call() throws CommandFailure {
+    throw CommandFailure.usage("this command must be the first argument of bin/tidemark");
+  }
+
+  @Command(name = "sim", description = "Runs whole clusters in virtual time, under faults.")
+  static final class Sim extends LauncherCommand {}
+
+  @Command(name = "scenario", description = "Lists and runs failure scenarios, step by step.")
+  static final class Scenario extends LauncherCommand {}
+}

@@ -1,0 +1,83 @@
+package dev.tidemark.cli;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.PartitionReassignment;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.NoReassignmentInProgressException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code tidemark topic cancel-moves}. */
+@Command(
+    name = "cancel-moves",
+    description = "Cancels moves under way; their partitions keep the replicas that they had.")
+final class TopicCancelMovesCommand extends AdminCommand {
+  @Parameters(arity = "0..1", paramLabel = "NAME", description = "The topic's name.")
+  @Nullable String name;
+
+  @Option(names = "--all", description = "The moves of all topics.")
+  boolean all;
+
+  @Option(
+      names = {"-p", "--partition"},
+      paramLabel = "N",
+      description = "Only this partition of the topic.")
+  @Nullable Integer partition;
+
+  @Override
+  void refuseMistakes() throws CommandFailure {
+    if (all == (name != null) || (all && partition != null)) {
+      throw CommandFailure.usage("give a topic, optionally with --partition, or --all");
+    }
+    if (name != null) {
+      Topics.requireName(name);
+    }
+  }
+
+  @Override
+  boolean isDecidedByController() {
+    return true;
+  }
+
+  @Override
+  void run(Admin admin) throws CommandFailure, InterruptedException {
+    Map<TopicPartition, PartitionReassignment> moves = Reassignments.underWay(admin);
+    if (name != null) {
+      int count = Topics.describe(admin, name).partitions().size();
+      moves.keySet().removeIf(one -> !one.topic().equals(name));
+      if (partition != null) {
+        moves.keySet().retainAll(List.of(Topics.requirePartition(name, partition, count)));
+      }
+    }
+    if (moves.isEmpty()) {
+      System.out.println("No move is to be cancelled.");
+      return;
+    }
+    Map<TopicPartition, Optional<NewPartitionReassignment>> cancels = new HashMap<>();
+    moves.keySet().forEach(one -> cancels.put(one, Optional.empty()));
+    var results = admin.alterPartitionReassignments(cancels).values();
+    int failed = 0;
+    for (TopicPartition one : moves.keySet()) {
+      try {
+        await(Objects.requireNonNull(results.get(one)));
+        System.out.println(one + "  cancelled");
+      } catch (CommandFailure e) {
+        boolean hasEnded = e.getCause() instanceof NoReassignmentInProgressException;
+        System.out.println(one + (hasEnded ? "  has already moved" : "  " + e.getMessage()));
+        failed += hasEnded ? 0 : 1;
+      }
+    }
+    if (failed > 0) {
+      throw CommandFailure.failed(
+          failed + " moves could not be cancelled; see 'tidemark topic moves'");
+    }
+  }
+}

@@ -1,0 +1,138 @@
+package dev.tidemark.cli;
+
+import dev.tidemark.cli.health.Units;
+import dev.tidemark.cli.survey.Survey;
+import dev.tidemark.cli.verify.ClusterVerification;
+import dev.tidemark.cli.verify.PartitionVerdict;
+import dev.tidemark.cli.verify.PartitionVerdict.Status;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code tidemark verify}. */
+@Command(
+    name = "verify",
+    description = {
+      "Checks every committed batch on every replica, and compares the replicas' checksums.",
+      "Exits with 1 if a replica is damaged, differs or cannot be read."
+    })
+final class VerifyCommand implements Callable<Integer> {
+  record Report(boolean ok, long bytesRead, List<PartitionVerdict> partitions) {}
+
+  @Mixin BootstrapOptions bootstrap = new BootstrapOptions();
+  @Mixin OutputOptions output = new OutputOptions();
+
+  @Parameters(arity = "0..*", paramLabel = "TOPIC", description = "The topics. Default: all.")
+  List<String> topics = new ArrayList<>();
+
+  @Option(
+      names = {"-p", "--partition"},
+      paramLabel = "N",
+      description = "Only this partition of the one topic.")
+  @Nullable Integer partition;
+
+  @Option(
+      names = "--max-rate",
+      paramLabel = "RATE",
+      defaultValue = "100MB/s",
+      converter = Units.Converter.class,
+      description = "What all brokers together may read. Default: ${DEFAULT-VALUE}.")
+  double bytesPerSecond;
+
+  @Override
+  public Integer call() throws CommandFailure, IOException, InterruptedException {
+    for (String topic : topics) {
+      Topics.requireName(topic);
+    }
+    if (partition != null && topics.size() != 1) {
+      throw CommandFailure.usage("--partition needs exactly one topic");
+    }
+    if (bytesPerSecond <= 0) {
+      throw CommandFailure.usage("--max-rate must be above 0, such as 20MB/s");
+    }
+    Survey survey = Survey.take(bootstrap.calls());
+    survey.requireSnapshots("verify");
+    List<PartitionVerdict> verdicts =
+        new ClusterVerification(survey, select(survey), bytesPerSecond, System.err::println).run();
+    Report report =
+        new Report(
+            verdicts.stream().allMatch(one -> one.status() == Status.OK),
+            verdicts.stream().mapToLong(PartitionVerdict::bytesRead).sum(),
+            verdicts);
+    output.print(report, () -> printText(report));
+    return report.ok() ? ExitCodes.OK : ExitCodes.FAILURE;
+  }
+
+  private List<TopicPartition> select(Survey survey) throws CommandFailure {
+    for (String topic : topics) {
+      if (!survey.topicConfigs().containsKey(topic)) {
+        throw Topics.unknown(topic);
+      }
+    }
+    List<TopicPartition> all =
+        survey.partitions().keySet().stream()
+            .filter(one -> topics.isEmpty() || topics.contains(one.topic()))
+            .toList();
+    return partition == null
+        ? all
+        : List.of(Topics.requirePartition(topics.get(0), partition, all.size()));
+  }
+
+  private static void printText(Report report) {
+    TextTable table =
+        new TextTable("PARTITION", "STATUS", "BROKERS", "OFFSETS", "COMPARED", "COMPACTED");
+    TextTable problems = new TextTable("PARTITION", "PROBLEM", "BROKERS", "OFFSETS", "DETAIL");
+    int empty = 0;
+    for (PartitionVerdict one : report.partitions()) {
+      String name = one.topic() + "-" + one.partition();
+      if (one.status() == Status.OK && one.startOffset() >= one.endOffset()) {
+        empty++;
+        continue;
+      }
+      table.add(
+          name,
+          one.status(),
+          Reassignments.text(one.brokers()),
+          offsets(one.startOffset(), one.endOffset()),
+          one.comparedOffsets(),
+          one.compactedOffsets());
+      for (PartitionVerdict.Problem problem : one.problems()) {
+        problems.add(
+            name,
+            problem.status(),
+            Reassignments.text(problem.brokers()),
+            offsets(problem.startOffset(), problem.endOffset()),
+            problem.detail());
+      }
+    }
+    if (empty < report.partitions().size()) {
+      table.print();
+    }
+    if (!report.ok()) {
+      System.out.println();
+      problems.print();
+    }
+    System.out.printf(
+        "Partitions: %d, of which %d are empty and %d have problems. Read %s.%n",
+        report.partitions().size(),
+        empty,
+        report.partitions().stream().filter(one -> one.status() != Status.OK).count(),
+        Units.megabytes((double) report.bytesRead()));
+    if (!report.ok()) {
+      System.out.println(
+          "Brokers repair damage from another replica unless their scrubber is off; run this again."
+              + " If a problem stays, see docs/operations.md#when-a-replica-is-damaged.");
+    }
+  }
+
+  private static String offsets(long start, long endExclusive) {
+    return start >= endExclusive ? "" : start + " to " + (endExclusive - 1);
+  }
+}

@@ -1,0 +1,47 @@
+package dev.tidemark.cli.verify;
+
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * What {@code verify} found in one partition. Component names are JSON fields; end offsets are
+ * exclusive.
+ *
+ * @param status the worst of its problems
+ * @param brokers those whose replicas were read
+ * @param comparedOffsets offsets that two or more replicas have, with equal checksums
+ * @param compactedOffsets offsets that were checked on each replica but that compaction made differ
+ */
+public record PartitionVerdict(
+    String topic,
+    int partition,
+    Status status,
+    List<Integer> brokers,
+    long startOffset,
+    long endOffset,
+    long comparedOffsets,
+    long compactedOffsets,
+    long bytesRead,
+    List<Problem> problems) {
+  /** The worst first. */
+  public enum Status {
+    /** A batch fails its own checks. */
+    DAMAGED,
+    /** Replicas have valid but different batches. */
+    DIFFERENT,
+    /** A replica could not be read. */
+    INCOMPLETE,
+    OK;
+
+    @JsonValue
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** An offset range that is not known to be intact on these brokers. */
+  public record Problem(
+      Status status, List<Integer> brokers, long startOffset, long endOffset, String detail) {}
+}
