@@ -40,6 +40,7 @@
     <netty4.1.version>4.1.118.Final</netty4.1.version>
     <jackson2.17.version>2.17.2</jackson2.17.version>
     <jackson.version>2.21.7</jackson.version>
+    <re2j.version>1.8</re2j.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <netty.version>4.2.18.Final</netty.version>
     <prometheus.version>1.10.0</prometheus.version>
@@ -139,6 +140,7 @@
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-tools</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>
+      <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
       <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-core</artifactId><version>${log4j.version}</version></dependency>
       <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-api</artifactId><version>${log4j.version}</version></dependency>

@@ -1,6 +1,6 @@
 package dev.tidemark.api;
 
-import dev.tidemark.config.OffsetsTopicConfig;
+import dev.tidemark.config.InternalTopicConfig;
 import dev.tidemark.metadata.DefaultReplicationFactor;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.Reply;
@@ -18,6 +18,7 @@ import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicCon
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,7 +35,6 @@ public final class AutoTopicCreation {
   private final TopicCreator creator;
   private final SpaceForPartitions room;
   private final MetadataView view;
-  private final OffsetsTopicConfig offsetsTopic;
   private final Map<String, List<Runnable>> waiting = new HashMap<>();
   private final Map<String, String> properties;
   private String lastFailure = "";
@@ -48,7 +48,6 @@ public final class AutoTopicCreation {
     this.room = room;
     this.view = view;
     this.properties = properties;
-    this.offsetsTopic = OffsetsTopicConfig.of(properties);
   }
 
   /**
@@ -94,20 +93,29 @@ public final class AutoTopicCreation {
     CreatableTopic topic =
         new CreatableTopic()
             .setName(name)
-            .setNumPartitions(OffsetsTopicConfig.number(properties, "num.partitions", -1))
+            .setNumPartitions(InternalTopicConfig.number(properties, "num.partitions", -1))
             .setReplicationFactor(
-                (short) OffsetsTopicConfig.number(properties, "default.replication.factor", -1));
-    if (name.equals(Topic.GROUP_METADATA_TOPIC_NAME)) {
+                (short) InternalTopicConfig.number(properties, "default.replication.factor", -1));
+    InternalTopicConfig internal = internalConfig(name);
+    if (internal != null) {
       topic
-          .setNumPartitions(offsetsTopic.numPartitions())
-          .setReplicationFactor(offsetsTopic.replicationFactor(view.image()));
-      offsetsTopic
+          .setNumPartitions(internal.numPartitions())
+          .setReplicationFactor(internal.replicationFactor(view.image()));
+      internal
           .configs()
           .forEach(
               (key, value) ->
                   topic.configs().mustAdd(new CreatableTopicConfig().setName(key).setValue(value)));
     }
     return topic;
+  }
+
+  private @Nullable InternalTopicConfig internalConfig(String name) {
+    return switch (name) {
+      case Topic.GROUP_METADATA_TOPIC_NAME -> InternalTopicConfig.offsets(properties);
+      case Topic.TRANSACTION_STATE_TOPIC_NAME -> InternalTopicConfig.transactions(properties);
+      default -> null;
+    };
   }
 
   /** Clients retry many times a second, so a repeated failure is logged once. */
@@ -155,13 +163,14 @@ public final class AutoTopicCreation {
     public void succeed(CreateTopicsResponseData result) {
       for (CreatableTopicResult topic : result.topics()) {
         Errors error = Errors.forCode(topic.errorCode());
+        InternalTopicConfig internal = internalConfig(topic.name());
         if (error != Errors.NONE && error != Errors.TOPIC_ALREADY_EXISTS) {
           logFailure(
               "Topic %s was not created on first use: %s (%s)"
                   .formatted(topic.name(), topic.errorMessage(), error));
         } else if (error == Errors.NONE
-            && topic.name().equals(Topic.GROUP_METADATA_TOPIC_NAME)
-            && offsetsTopic.explicitReplicationFactor() < 0) {
+            && internal != null
+            && internal.explicitReplicationFactor() < 0) {
           DefaultReplicationFactor.warnIfLowered(
               topic.name(), topic.replicationFactor(), properties);
         }

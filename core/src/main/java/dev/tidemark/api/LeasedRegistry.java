@@ -89,9 +89,9 @@ public final class LeasedRegistry {
   }
 
   private static void isNoCoordinator(Request request) {
-    // ListGroups has no other coordinator to look for, so clients do not retry NOT_COORDINATOR.
+    // A listing has no other coordinator to look for, so clients do not retry NOT_COORDINATOR.
     Errors error =
-        request.api() == ApiKeys.LIST_GROUPS
+        request.api() == ApiKeys.LIST_GROUPS || request.api() == ApiKeys.LIST_TRANSACTIONS
             ? Errors.COORDINATOR_NOT_AVAILABLE
             : Errors.NOT_COORDINATOR;
     request.fail(

@@ -1,7 +1,7 @@
 package dev.tidemark.config;
 
 /**
- * Divides the heap among the state that clients and configs can make grow. A quarter remains for
+ * Divides the heap among the state that clients and configs can make grow. An eighth remains for
  * metadata, partitions and requests.
  *
  * @param maxBytes the size of the heap
@@ -14,6 +14,10 @@ public record HeapBudget(long maxBytes) {
 
   public long groupBytes() {
     return maxBytes / 4;
+  }
+
+  public long transactionalIdBytes() {
+    return maxBytes / 8;
   }
 
   /** Counts a producer once for each partition that it wrote to. */

@@ -269,6 +269,10 @@ public final class SupportedConfigs {
   public static final ConfigDefinition<Integer> COMPRESSION_ZSTD_LEVEL =
       add(ConfigDefinition.ofInt("compression.zstd.level", 3, -131_072, 22));
 
+  static {
+    TransactionConfigs.ALL.forEach(SupportedConfigs::add);
+  }
+
   private SupportedConfigs() {}
 
   /** Every key, in the order of this page. */

@@ -1,8 +1,11 @@
 package dev.tidemark.group;
 
+import dev.tidemark.log.TransactionGuard;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.function.BiConsumer;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +19,23 @@ public interface OffsetsPartitions {
    * exclusive. Listeners hear of a new high watermark only after this returned. Throws Kafka's
    * exceptions, e.g. NOT_LEADER_OR_FOLLOWER's or NOT_ENOUGH_REPLICAS's.
    */
-  long append(TopicPartition partition, ByteBuffer records);
+  long append(
+      TopicPartition partition,
+      ByteBuffer records,
+      @Nullable TransactionGuard guard,
+      short transactionVersion);
+
+  /**
+   * Has the transaction coordinator confirm or add the partition, before a transactional append.
+   * {@code done} gets the guard for that append, which may be null, and the error.
+   */
+  void verifyTransaction(
+      TopicPartition partition,
+      String transactionalId,
+      long producerId,
+      short producerEpoch,
+      int requestVersion,
+      BiConsumer<@Nullable TransactionGuard, Errors> done);
 
   /**
    * Whole batches from {@code startOffset} on, copied into a buffer of at most about {@code

@@ -1,12 +1,15 @@
 package dev.tidemark.group;
 
 import dev.tidemark.group.OffsetsPartitions.HighWatermarkListener;
+import dev.tidemark.log.TransactionGuard;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.coordinator.common.runtime.PartitionWriter;
 import org.apache.kafka.storage.internals.log.LogConfig;
@@ -14,7 +17,11 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
 
 /** The coordinator's appends, on our own partitions. */
 final class OffsetsWriter implements PartitionWriter {
+  /** A commit that fails after its verification never appends, so old guards are dropped. */
+  private static final int MAX_GUARDS = 10_000;
+
   private final OffsetsPartitions partitions;
+  private final Map<VerificationGuard, TransactionGuard> guards = new LinkedHashMap<>();
   private final ToIntFunction<String> maxMessageBytes;
   private final Map<Listener, HighWatermarkListener> listeners = new HashMap<>();
   private LogConfig config = new LogConfig(Map.of());
@@ -63,7 +70,8 @@ final class OffsetsWriter implements PartitionWriter {
       VerificationGuard verificationGuard,
       MemoryRecords records,
       short transactionVersion) {
-    return partitions.append(partition, records.buffer());
+    return partitions.append(
+        partition, records.buffer(), guards.remove(verificationGuard), transactionVersion);
   }
 
   @Override
@@ -73,8 +81,30 @@ final class OffsetsWriter implements PartitionWriter {
       long producerId,
       short producerEpoch,
       int apiVersion) {
-    return CompletableFuture.failedFuture(
-        new UnsupportedOperationException("There are no transactions"));
+    CompletableFuture<VerificationGuard> verified = new CompletableFuture<>();
+    partitions.verifyTransaction(
+        partition,
+        transactionalId,
+        producerId,
+        producerEpoch,
+        apiVersion,
+        (guard, error) -> {
+          if (error == Errors.NONE) {
+            verified.complete(guard == null ? VerificationGuard.SENTINEL : keep(guard));
+          } else {
+            verified.completeExceptionally(error.exception());
+          }
+        });
+    return verified;
+  }
+
+  private VerificationGuard keep(TransactionGuard guard) {
+    VerificationGuard key = new VerificationGuard();
+    guards.put(key, guard);
+    if (guards.size() > MAX_GUARDS) {
+      guards.remove(guards.keySet().iterator().next());
+    }
+    return key;
   }
 
   @Override

@@ -163,14 +163,7 @@ final class LogReader {
       throws IOException {
     List<AbortedTxn> found = new ArrayList<>();
     for (int i = Math.max(0, state.segments.floor(startOffset)); i < state.segments.count(); i++) {
-      boolean complete = false;
-      for (AbortedTxn txn : state.segments.get(i).txnIndex().entries()) {
-        if (txn.lastOffset() >= startOffset && txn.firstOffset() < endOffsetExclusive) {
-          found.add(txn);
-        }
-        complete |= txn.lastStableOffset() >= endOffsetExclusive;
-      }
-      if (complete) {
+      if (state.segments.get(i).txnIndex().collect(startOffset, endOffsetExclusive, found)) {
         break;
       }
     }

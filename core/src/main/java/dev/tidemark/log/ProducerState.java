@@ -25,7 +25,14 @@ public final class ProducerState {
 
   private static final NavigableMap<Long, Long> NO_TRANSACTIONS = new TreeMap<>();
 
+  /**
+   * Beyond so many, the oldest ended transactions count as stable early. That is safe, because the
+   * coordinator has committed their outcome, and it bounds the replay of a large segment.
+   */
+  private static final int MAX_ENDED = 10_000;
+
   private final LogId log;
+  private @Nullable Object generation;
   private Map<Long, ProducerWindow> producers = NO_PRODUCERS;
 
   /** Open transactions: first offset to producer. */
@@ -56,6 +63,18 @@ public final class ProducerState {
   public @Nullable ProducerEntry entry(long producerId) {
     ProducerWindow window = producers.get(producerId);
     return window == null ? null : window.entry();
+  }
+
+  @Nullable ProducerWindow find(long producerId) {
+    return producers.get(producerId);
+  }
+
+  /** The same object until a producer is forgotten; see {@link TransactionGuard}. */
+  Object generation() {
+    if (generation == null) {
+      generation = new Object();
+    }
+    return generation;
   }
 
   List<ProducerWindow> sorted() {
@@ -182,7 +201,8 @@ public final class ProducerState {
     ProducerWindow window = window(batch.producerId());
     long firstOffset = window.txnFirstOffset();
     long markerOffset = batch.lastOffset();
-    window.endTransaction(batch.producerEpoch(), marker.coordinatorEpoch(), batch.maxTimestampMs());
+    window.endTransaction(
+        batch.producerEpoch(), marker.coordinatorEpoch(), markerOffset, batch.maxTimestampMs());
     if (firstOffset < 0) {
       return null;
     }
@@ -192,6 +212,9 @@ public final class ProducerState {
       ended = new TreeMap<>();
     }
     ended.put(firstOffset, markerOffset);
+    if (ended.size() > MAX_ENDED) {
+      ended.pollFirstEntry();
+    }
     return marker.commit()
         ? null
         : new AbortedTxn(batch.producerId(), firstOffset, markerOffset, stable);
@@ -222,6 +245,9 @@ public final class ProducerState {
             window ->
                 window.txnFirstOffset() < 0 && nowMs - window.lastTimestampMs() >= expirationMs);
     int expired = before - producers.size();
+    if (expired > 0) {
+      generation = null;
+    }
     if (producers.isEmpty()) {
       producers = NO_PRODUCERS;
     }
@@ -244,6 +270,7 @@ public final class ProducerState {
   }
 
   void evictThrough(long offset) {
+    generation = null;
     producers
         .values()
         .removeIf(window -> window.txnFirstOffset() < 0 && lastOffset(window) <= offset);
@@ -258,13 +285,15 @@ public final class ProducerState {
     forgetEndedBelow(logStartOffset);
   }
 
-  private void forgetEndedBelow(long offset) {
+  /** Drops the transactions whose markers are below {@code offset}, the high watermark. */
+  public void forgetEndedBelow(long offset) {
     if (!ended.isEmpty() && ended.values().removeIf(markerOffset -> markerOffset < offset)) {
       ended = ended.isEmpty() ? NO_TRANSACTIONS : ended;
     }
   }
 
   void clear() {
+    generation = null;
     producers = NO_PRODUCERS;
     open = NO_TRANSACTIONS;
     ended = NO_TRANSACTIONS;

@@ -17,6 +17,7 @@ final class ProducerWindow {
   private int coordinatorEpoch = -1;
   private long lastTimestampMs = -1;
   private long txnFirstOffset = -1;
+  private long lastMarkerOffset = -1;
 
   private final Batch[] batches = new Batch[KEPT_BATCHES];
   private int batchCount;
@@ -58,6 +59,17 @@ final class ProducerWindow {
   /** First offset of the open transaction, -1 without one. */
   long txnFirstOffset() {
     return txnFirstOffset;
+  }
+
+  boolean isOpenIn(short producerEpoch) {
+    return txnFirstOffset >= 0 && epoch == producerEpoch;
+  }
+
+  /**
+   * The last marker that may have ended a transaction of the current epoch; -1 if none is known.
+   */
+  long lastMarkerOffset() {
+    return lastMarkerOffset;
   }
 
   @Nullable Batch lastBatch() {
@@ -128,7 +140,12 @@ final class ProducerWindow {
     unbrokenRecords = 0;
   }
 
-  void endTransaction(short markerEpoch, int markerCoordinatorEpoch, long timestampMs) {
+  void endTransaction(
+      short markerEpoch, int markerCoordinatorEpoch, long offset, long timestampMs) {
+    // A marker that ends an earlier epoch's records is the one that the next transaction waits for.
+    if (txnFirstOffset < 0 || markerEpoch == epoch) {
+      lastMarkerOffset = offset;
+    }
     if (markerEpoch != epoch) {
       moveToEpoch(markerEpoch);
     }

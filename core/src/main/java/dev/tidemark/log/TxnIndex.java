@@ -5,18 +5,21 @@ import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The aborted transactions whose markers stand in one segment. No file without any. */
+/**
+ * The aborted transactions whose markers stand in one segment, in the order of the markers. No file
+ * without any. Entries are not kept on the heap: a segment can have millions.
+ */
 final class TxnIndex {
   private static final int ENTRY_BYTES = 34;
+  private static final int READ_ENTRIES = 120;
   private static final short VERSION = 0;
 
   private final Directory folder;
   private final String name;
-  private @Nullable List<AbortedTxn> entries;
+  private long count = -1; // until the file is looked at
   private @Nullable LogFile file;
 
   TxnIndex(Directory folder, long baseOffset) {
@@ -28,36 +31,74 @@ final class TxnIndex {
     return name;
   }
 
-  /** All of them, in the order of their markers. */
-  List<AbortedTxn> entries() throws IOException {
-    if (entries == null) {
-      entries = folder.exists(name) ? load(ByteBuffer.wrap(folder.readAll(name))) : List.of();
+  private long count() throws IOException {
+    if (count < 0) {
+      count = folder.exists(name) ? folder.size(name) / ENTRY_BYTES : 0;
     }
-    return entries;
+    return count;
   }
 
-  private List<AbortedTxn> load(ByteBuffer bytes) throws IOException {
-    List<AbortedTxn> loaded = new ArrayList<>();
-    while (bytes.remaining() >= ENTRY_BYTES) {
-      short version = bytes.getShort();
-      if (version != VERSION) {
-        throw new IOException(
-            "The transaction index " + folder.path() + "/" + name + " has version " + version);
+  /**
+   * Adds the transactions that touch the range to {@code found}.
+   *
+   * @return true if no later segment has any
+   */
+  boolean collect(long startOffset, long endOffsetExclusive, List<AbortedTxn> found)
+      throws IOException {
+    for (long next = firstEndingAtOrAfter(startOffset); next < count(); next += READ_ENTRIES) {
+      ByteBuffer entries = read(next, (int) Math.min(READ_ENTRIES, count() - next));
+      while (entries.hasRemaining()) {
+        AbortedTxn txn = decode(entries);
+        if (txn.firstOffset() < endOffsetExclusive) {
+          found.add(txn);
+        }
+        if (txn.lastStableOffset() >= endOffsetExclusive) {
+          return true;
+        }
       }
-      loaded.add(
-          new AbortedTxn(bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.getLong()));
     }
-    return loaded;
+    return false;
+  }
+
+  private long firstEndingAtOrAfter(long offset) throws IOException {
+    long low = 0;
+    long high = count();
+    long probe = high - 1; // most readers are past the last abort
+    while (low < high) {
+      if (decode(read(probe, 1)).lastOffset() < offset) {
+        low = probe + 1;
+      } else {
+        high = probe;
+      }
+      probe = (low + high) >>> 1;
+    }
+    return low;
+  }
+
+  private ByteBuffer read(long first, int entries) throws IOException {
+    ByteBuffer bytes = ByteBuffer.allocate(entries * ENTRY_BYTES);
+    if (open().read(bytes, first * ENTRY_BYTES) < bytes.capacity()) {
+      throw new IOException("The transaction index " + folder.path() + "/" + name + " has shrunk");
+    }
+    return bytes.flip();
+  }
+
+  private AbortedTxn decode(ByteBuffer bytes) throws IOException {
+    short version = bytes.getShort();
+    if (version != VERSION) {
+      throw new IOException(
+          "The transaction index " + folder.path() + "/" + name + " has version " + version);
+    }
+    return new AbortedTxn(bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.getLong());
   }
 
   void append(AbortedTxn txn) throws IOException {
-    List<AbortedTxn> all = new ArrayList<>(entries());
     ByteBuffer bytes = ByteBuffer.allocate(ENTRY_BYTES).putShort(VERSION);
     bytes.putLong(txn.producerId()).putLong(txn.firstOffset());
     bytes.putLong(txn.lastOffset()).putLong(txn.lastStableOffset());
-    open().write(bytes.flip(), (long) all.size() * ENTRY_BYTES);
-    all.add(txn);
-    entries = all;
+    long position = count() * ENTRY_BYTES;
+    open().write(bytes.flip(), position);
+    count++;
   }
 
   /**
@@ -65,11 +106,11 @@ final class TxnIndex {
    * came back would make readers drop good records.
    */
   void truncate(long offset) throws IOException {
-    List<AbortedTxn> kept = new ArrayList<>(entries());
-    if (kept.removeIf(txn -> txn.lastOffset() >= offset)) {
-      open().truncate((long) kept.size() * ENTRY_BYTES);
+    long kept = firstEndingAtOrAfter(offset);
+    if (kept < count()) {
+      open().truncate(kept * ENTRY_BYTES);
       open().sync();
-      entries = kept;
+      count = kept;
     }
   }
 
@@ -79,7 +120,7 @@ final class TxnIndex {
       open().truncate(0);
       open().sync();
     }
-    entries = null;
+    count = -1;
   }
 
   private LogFile open() throws IOException {
@@ -91,11 +132,11 @@ final class TxnIndex {
 
   /** The file to sync, or null when there is none. */
   @Nullable LogFile fileIfAny() throws IOException {
-    return entries().isEmpty() ? null : open();
+    return count() == 0 ? null : open();
   }
 
   void close() throws IOException {
-    entries = null;
+    count = -1;
     if (file != null) {
       file.close();
       file = null;

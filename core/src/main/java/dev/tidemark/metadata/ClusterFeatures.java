@@ -13,6 +13,7 @@ public final class ClusterFeatures {
   /** The level of tidemark.version that adds read contracts and quorum commit. */
   public static final short READ_CONTRACTS_LEVEL = 2;
 
+  private static final short FIRST_LEVEL_WITH_TRANSACTIONS = 2;
   private static final short OFF = 0;
 
   private ClusterFeatures() {}
@@ -58,6 +59,24 @@ public final class ClusterFeatures {
     short level =
         image.features().finalizedVersions().getOrDefault(Feature.GROUP_VERSION.featureName(), OFF);
     return level >= GroupVersion.GV_1.featureLevel();
+  }
+
+  /** The finalized level of {@code transaction.version} (KIP-890). */
+  public static short transactionVersion(MetadataImage image) {
+    return image
+        .features()
+        .finalizedVersions()
+        .getOrDefault(Feature.TRANSACTION_VERSION.featureName(), OFF);
+  }
+
+  /**
+   * Whether all registered brokers can coordinate transactions and write markers. That needs no
+   * finalized level, since no metadata record changes.
+   */
+  public static boolean supportsTransactions(MetadataImage image) {
+    return image.cluster().brokers().values().stream()
+        .map(broker -> broker.supportedFeatures().get(MetadataBootstrap.TIDEMARK_FEATURE))
+        .allMatch(range -> range != null && range.max() >= FIRST_LEVEL_WITH_TRANSACTIONS);
   }
 
   /** Whether all nodes implement read contracts and quorum commit. */

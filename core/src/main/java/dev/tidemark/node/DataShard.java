@@ -33,6 +33,8 @@ import dev.tidemark.replication.Replication;
 import dev.tidemark.scrub.PeerChecks;
 import dev.tidemark.scrub.ReplicaPeers;
 import dev.tidemark.scrub.Scrubber;
+import dev.tidemark.transaction.InterBroker;
+import dev.tidemark.transaction.TransactionCoordinator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -93,6 +95,10 @@ final class DataShard {
 
   AutoTopicCreation topicCreation() {
     return handlers.topicCreation();
+  }
+
+  TransactionCoordinator transactions() {
+    return handlers.transactions().coordinator();
   }
 
   Dialer dialer() {
@@ -168,7 +174,14 @@ final class DataShard {
             replication,
             opening.scrubber(),
             lease,
-            membership.life().leadershipProof());
+            membership.life().leadershipProof(),
+            new InterBroker(
+                nodeId,
+                membership::brokerEpoch,
+                shard,
+                view,
+                dialer,
+                config.cluster().interBrokerListener()));
     logs.openAll(
         view.image(),
         () -> {

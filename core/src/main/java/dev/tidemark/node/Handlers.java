@@ -39,10 +39,11 @@ import dev.tidemark.api.group.OffsetCommitHandler;
 import dev.tidemark.api.group.OffsetDeleteHandler;
 import dev.tidemark.api.group.OffsetFetchHandler;
 import dev.tidemark.api.group.SyncGroupHandler;
+import dev.tidemark.api.group.TxnOffsetCommitHandler;
 import dev.tidemark.api.produce.DescribeProducersHandler;
-import dev.tidemark.api.produce.InitProducerIdHandler;
 import dev.tidemark.api.produce.ProduceHandler;
 import dev.tidemark.api.records.RecordAccess;
+import dev.tidemark.api.transaction.MarkerWriter;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.env.LogLevels;
@@ -66,6 +67,7 @@ import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.replication.Replication;
 import dev.tidemark.scrub.CheckHandler;
 import dev.tidemark.scrub.Scrubber;
+import dev.tidemark.transaction.InterBroker;
 import dev.tidemark.transaction.ProducerIds;
 import java.util.List;
 import java.util.Objects;
@@ -83,6 +85,7 @@ final class Handlers {
   private final ReplicationMonitor monitor;
   private final LoggerConfigs loggers;
   private @Nullable AutoTopicCreation creation;
+  private @Nullable Transactions transactions;
 
   Handlers(
       BrokerConfig settings,
@@ -97,7 +100,7 @@ final class Handlers {
     this.partitions = partitions;
     this.groups =
         new GroupCoordination(
-            new HostedOffsetsPartitions(partitions, data),
+            new HostedOffsetsPartitions(partitions, data, () -> transactions().verifier()),
             view,
             data.inApplicationTime(),
             settings.nodeId(),
@@ -109,6 +112,10 @@ final class Handlers {
 
   AutoTopicCreation topicCreation() {
     return Objects.requireNonNull(creation, "the broker has not started");
+  }
+
+  Transactions transactions() {
+    return Objects.requireNonNull(transactions, "the broker has not started");
   }
 
   ReplicationMonitor monitor() {
@@ -131,7 +138,8 @@ final class Handlers {
       Replication replication,
       Scrubber scrubber,
       ServingLease lease,
-      LeadershipProof leadership) {}
+      LeadershipProof leadership,
+      InterBroker peers) {}
 
   /** Returns the operations on records that have no Kafka API. */
   RecordAccess register(HandlerRegistry registry, ControllerAccess controller, Self self) {
@@ -159,6 +167,12 @@ final class Handlers {
     PartitionRouter router =
         new PartitionRouter(
             data, partitions, selector, gates, () -> self.replication().newSession(partitions));
+    ProducerIds producerIds = new ProducerIds(controller.producerIdBlocks());
+    producerIds.prefetch(); // so that the first producer need not wait for a sync
+    transactions =
+        new Transactions(
+            settings, self.peers(), partitions, producerIds, new MarkerWriter(router, groups));
+    transactions.register(registry, self.lease());
     registerRecords(registry, router, self.replication(), self.lease());
     registerFolders(
         registry, router, self.logDirs(), self.moves(), self.replication(), self.scrubber());
@@ -206,7 +220,7 @@ final class Handlers {
     registry.add(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersHandler(router));
     CurrentLeaders leaders = new CurrentLeaders(view, settings.nodeId());
     new LeasedRegistry(registry, lease)
-        .produce(new ProduceHandler(router, data.timers(), leaders))
+        .produce(new ProduceHandler(router, transactions().verifier(), data.timers(), leaders))
         .fetch(
             new FetchHandler(
                 router,
@@ -228,8 +242,6 @@ final class Handlers {
             view, self.clusterId(), settings.nodeId(), router, controller::activeController);
     creation =
         new AutoTopicCreation(controller.topicCreator(), self.room(), view, settings.texts());
-    ProducerIds producerIds = new ProducerIds(controller.producerIdBlocks());
-    producerIds.prefetch(); // so that the first producer need not wait for a sync
     registry
         .add(
             ApiKeys.METADATA,
@@ -243,8 +255,7 @@ final class Handlers {
             controller.quorum(new DescribeQuorumHandler(controller.here(), nodes, data.clock())))
         .add(ApiKeys.ADD_RAFT_VOTER, controller.quorum(QuorumHandler::rejectVoterChange))
         .add(ApiKeys.REMOVE_RAFT_VOTER, controller.quorum(QuorumHandler::rejectVoterChange))
-        .add(ApiKeys.FIND_COORDINATOR, new FindCoordinatorHandler(nodes, creation, groups))
-        .add(ApiKeys.INIT_PRODUCER_ID, new InitProducerIdHandler(producerIds));
+        .add(ApiKeys.FIND_COORDINATOR, new FindCoordinatorHandler(nodes, creation, groups));
   }
 
   private void registerTopics(
@@ -279,6 +290,7 @@ final class Handlers {
         .coordinatorTells(ApiKeys.HEARTBEAT, new HeartbeatHandler(groups))
         .coordinatorCommits(ApiKeys.LEAVE_GROUP, new LeaveGroupHandler(groups))
         .coordinatorCommits(ApiKeys.OFFSET_COMMIT, new OffsetCommitHandler(groups, view))
+        .coordinatorCommits(ApiKeys.TXN_OFFSET_COMMIT, new TxnOffsetCommitHandler(groups, view))
         .coordinatorTells(ApiKeys.OFFSET_FETCH, new OffsetFetchHandler(groups, view))
         .coordinatorCommits(ApiKeys.OFFSET_DELETE, new OffsetDeleteHandler(groups, view))
         .coordinatorTells(ApiKeys.LIST_GROUPS, new ListGroupsHandler(groups))
@@ -300,5 +312,8 @@ final class Handlers {
   /** Ends what waits for groups; they load when the first request of one comes. */
   void stop() {
     groups.stop();
+    if (transactions != null) {
+      transactions.stop();
+    }
   }
 }

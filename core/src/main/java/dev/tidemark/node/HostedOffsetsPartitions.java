@@ -7,47 +7,93 @@ import dev.tidemark.log.AppendOrigin;
 import dev.tidemark.log.LogRead;
 import dev.tidemark.log.OffsetOutOfRange;
 import dev.tidemark.log.RefusedAppend;
+import dev.tidemark.log.TransactionChecks;
+import dev.tidemark.log.TransactionGuard;
 import dev.tidemark.partition.Partitions;
+import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.replica.HighWatermarkListener;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
+import dev.tidemark.transaction.TransactionVerifier;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /** The group coordinator's partitions, as they are hosted here. Owned by the data shard. */
 final class HostedOffsetsPartitions implements OffsetsPartitions {
   private final Partitions partitions;
   private final Shard shard;
+  private final Supplier<TransactionVerifier> verifier;
   private final Map<TopicPartition, List<HighWatermarkListener>> listeners = new HashMap<>();
 
-  HostedOffsetsPartitions(Partitions partitions, Shard shard) {
+  HostedOffsetsPartitions(
+      Partitions partitions, Shard shard, Supplier<TransactionVerifier> verifier) {
+    this.verifier = verifier;
     this.partitions = partitions;
     this.shard = shard;
   }
 
   @Override
-  public long append(TopicPartition partition, ByteBuffer records) {
+  public long append(
+      TopicPartition partition,
+      ByteBuffer records,
+      @Nullable TransactionGuard guard,
+      short transactionVersion) {
     PartitionLeader leader = find(partition);
     if (leader == null) {
       throw new NotLeaderOrFollowerException(partition + " is not led by this broker");
     }
-    ByteBuffer copy = ByteBuffer.allocateDirect(records.remaining()).put(records).flip();
     try {
-      leader.append(copy, AppendOrigin.COORDINATOR);
+      BatchHeader batch = new BatchHeader().wrap(records, records.position());
+      if (batch.isControl() && transactionVersion >= 2) {
+        TransactionChecks.checkVersion2Marker(
+            leader.log(), batch.producerId(), batch.producerEpoch());
+      } else if (batch.isTransactional() && !batch.isControl()) {
+        TransactionChecks.checkBatch(leader.log(), batch, guard, false);
+      }
+      leader.append(records, AppendOrigin.COORDINATOR);
       return leader.log().logEndOffset();
     } catch (RefusedAppend e) {
       throw e.error().exception(e.getMessage());
     } catch (IOException e) {
       throw new KafkaStorageException("the append to " + partition + " failed", e);
     }
+  }
+
+  @Override
+  public void verifyTransaction(
+      TopicPartition partition,
+      String transactionalId,
+      long producerId,
+      short producerEpoch,
+      int requestVersion,
+      BiConsumer<@Nullable TransactionGuard, Errors> done) {
+    PartitionLeader leader = find(partition);
+    TransactionGuard guard =
+        leader == null ? null : TransactionChecks.guard(leader.log(), producerId, producerEpoch);
+    if (guard == null) {
+      done.accept(null, leader == null ? Errors.NOT_COORDINATOR : Errors.NONE);
+      return;
+    }
+    verifier
+        .get()
+        .verify(
+            transactionalId,
+            producerId,
+            producerEpoch,
+            List.of(partition),
+            TransactionVerifier.Mode.ofTxnOffsetCommit(requestVersion),
+            results -> done.accept(guard, results.apply(partition)));
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.tidemark.node;
 import dev.tidemark.partition.Partitions;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionReplica;
+import dev.tidemark.transaction.TransactionCoordinator;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.image.MetadataImage;
@@ -54,6 +55,11 @@ public final class NodeInsight {
   /** What it tells those who watch it, once it is ready. */
   public NodeMetrics metrics() {
     return metrics.get();
+  }
+
+  /** Its transaction coordinator, once it is ready. */
+  public TransactionCoordinator transactions() {
+    return data.transactions();
   }
 
   /** How often periodic work has looked at a partition. */

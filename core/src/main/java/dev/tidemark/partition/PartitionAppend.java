@@ -1,9 +1,13 @@
 package dev.tidemark.partition;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.AppendResult;
 import dev.tidemark.log.ClientBatch;
 import dev.tidemark.log.RefusedAppend;
+import dev.tidemark.log.TransactionChecks;
+import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.protocol.ReceivedRequest;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.WaitingAcknowledgement;
@@ -57,6 +61,7 @@ final class PartitionAppend implements WaitingAcknowledgement {
   void start(Partitions partitions) {
     PartitionLeader leader = findLeader(partitions);
     ByteBuffer records = batch.records();
+    TransactionalWrite transaction = batch.transaction();
     if (leader == null) {
       partitions.traffic().produced(false);
     } else if (records == null) {
@@ -67,10 +72,23 @@ final class PartitionAppend implements WaitingAcknowledgement {
       fail(
           Errors.UNSUPPORTED_COMPRESSION_TYPE,
           "zstd needs version 7 of Produce: readers as old as this client could not read it");
+    } else if (transaction != null && transaction.verification() != Errors.NONE) {
+      leader.produced(false);
+      failBeforeRetry(transaction.verification(), whyUnverified(transaction.verification()));
     } else if (!validateAndAppend(leader, records)) {
       return;
     }
     report();
+  }
+
+  private static String whyUnverified(Errors error) {
+    return switch (error) {
+      case INVALID_TXN_STATE, TRANSACTION_ABORTABLE ->
+          "The partition was not added to the transaction.";
+      case NOT_ENOUGH_REPLICAS ->
+          "The transaction coordinator is not available to verify the partition. Retry.";
+      default -> error.message();
+    };
   }
 
   /** Returns null, with the error set, if the client cannot write to the partition here. */
@@ -175,6 +193,7 @@ final class PartitionAppend implements WaitingAcknowledgement {
 
   private void append(PartitionLeader leader, ClientBatch valid) {
     try {
+      checkTransaction(leader);
       AppendResult appended =
           batch.options().waitsForIsr() ? leader.appendForAll(valid) : leader.append(valid);
       result
@@ -193,6 +212,20 @@ final class PartitionAppend implements WaitingAcknowledgement {
       leader.produced(false);
       failBeforeRetry(Errors.KAFKA_STORAGE_ERROR, "the write failed: " + e.getMessage());
     }
+  }
+
+  private void checkTransaction(PartitionLeader leader) throws RefusedAppend {
+    BatchHeader header = new BatchHeader().wrap(requireNonNull(batch.records()), recordsAt);
+    if (!header.isTransactional()) {
+      return;
+    }
+    TransactionalWrite transaction = batch.transaction();
+    if (transaction == null) {
+      throw new RefusedAppend(
+          Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+          "The batch is transactional, but the request has no transactional id.");
+    }
+    TransactionChecks.checkBatch(leader.log(), header, transaction.guard(), transaction.version2());
   }
 
   /** acks=all waits for the high watermark; acks=1 only for the sync that a topic may require. */

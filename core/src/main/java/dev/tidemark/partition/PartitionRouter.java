@@ -7,6 +7,9 @@ import dev.tidemark.freshness.Positions;
 import dev.tidemark.freshness.ReadGates;
 import dev.tidemark.freshness.RecordResult;
 import dev.tidemark.log.LogId;
+import dev.tidemark.log.TransactionChecks;
+import dev.tidemark.log.TransactionGuard;
+import dev.tidemark.protocol.TransactionMarker;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.fetch.ServedSession;
 import java.io.IOException;
@@ -14,6 +17,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
@@ -23,6 +27,7 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,6 +79,26 @@ public final class PartitionRouter implements OfflinePartitions {
   public void append(ProduceBatch batch, AppendListener listener) {
     shard.requireCurrent();
     new PartitionAppend(shard, sequences, batch, listener).start(partitions);
+  }
+
+  /** Starts the verification of a transaction; null if none is needed or this is not the leader. */
+  public @Nullable TransactionGuard guardTransaction(
+      TopicPartition partition, long producerId, short producerEpoch) {
+    shard.requireCurrent();
+    PartitionLeader leader = partitions.serving(partition.topic(), partition.partition());
+    return leader == null ? null : TransactionChecks.guard(leader.log(), producerId, producerEpoch);
+  }
+
+  /** Appends a transaction marker, and calls back once it is committed or has failed. */
+  public void appendMarker(TransactionMarker marker, Consumer<Errors> done) {
+    shard.requireCurrent();
+    MarkerAppend.run(partitions, marker, shard.inApplicationTime().clock().wallMs(), done);
+  }
+
+  /** Whether this broker leads a marker's partition, in the epoch that the marker names. */
+  public Errors checkLeaderFor(TransactionMarker marker) {
+    shard.requireCurrent();
+    return MarkerAppend.checkLeader(partitions, marker);
   }
 
   /**

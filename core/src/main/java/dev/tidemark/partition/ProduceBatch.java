@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param topicId zero if the request uses topic names
  * @param records must stay valid until the append has a result; offsets are assigned in place
  * @param repeated whether the request has named this partition before, which is an error
+ * @param transaction null if the request has no transactional id
  */
 public record ProduceBatch(
     @Nullable String topic,
@@ -18,7 +19,8 @@ public record ProduceBatch(
     int partition,
     @Nullable ByteBuffer records,
     boolean repeated,
-    ProduceOptions options) {
+    ProduceOptions options,
+    @Nullable TransactionalWrite transaction) {
   /** The topic's name or id, whichever the producer uses. */
   Object topicKey() {
     return topic != null && Uuid.ZERO_UUID.equals(topicId) ? topic : topicId;

@@ -1,13 +1,27 @@
 package dev.tidemark.protocol;
 
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Replaces error codes that are newer than a request's version with ones its client retries. */
+/** Replaces error codes that are newer than a request's version with ones its client knows. */
 public final class LegacyErrors {
   private static final short FIRST_FETCH_WITH_STORAGE_ERROR = 6;
   private static final short FIRST_METADATA_WITH_LISTENER_ERROR = 6;
+  private static final short FIRST_INIT_WITH_PRODUCER_FENCED = 4;
+  private static final short FIRST_OTHER_WITH_PRODUCER_FENCED = 2;
 
   private LegacyErrors() {}
+
+  /** The error in a response of the transaction coordinator. */
+  public static Errors forTransaction(Errors error, ApiKeys api, short version) {
+    short first =
+        api == ApiKeys.INIT_PRODUCER_ID
+            ? FIRST_INIT_WITH_PRODUCER_FENCED
+            : FIRST_OTHER_WITH_PRODUCER_FENCED;
+    return error == Errors.PRODUCER_FENCED && version < first
+        ? Errors.INVALID_PRODUCER_EPOCH
+        : error;
+  }
 
   /** The error code of a partition in a Fetch response of {@code version}. */
   public static short forFetch(short code, short version) {

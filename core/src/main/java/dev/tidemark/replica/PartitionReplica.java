@@ -163,6 +163,7 @@ public abstract sealed class PartitionReplica implements AutoCloseable
 
   final void setHighWatermark(long offset) {
     highWatermark = offset;
+    log.producers().forgetEndedBelow(offset); // a replica that nobody reads would collect them
   }
 
   /** The offset, or the bound of the log that it is outside of. */

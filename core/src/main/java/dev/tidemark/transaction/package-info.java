@@ -1,4 +1,4 @@
-/** Producer ids, and later the transaction coordinator. */
+/** Producer ids and the transaction coordinator (KIP-98, KIP-360, KIP-890). */
 @NullMarked
 package dev.tidemark.transaction;
 

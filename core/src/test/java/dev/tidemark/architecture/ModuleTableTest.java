@@ -50,10 +50,11 @@ class ModuleTableTest {
       scrub:          BASE config logdir metrics network partition
       monitor:        BASE controller group metrics network partition scrub
       api:            metadata controller config network logdir membership partition
-      api.produce:    metadata api network partition transaction
+      api.produce:    log metadata api network partition transaction
       api.fetch:      metadata api network partition
       api.records:    metadata freshness partition
       api.group:      metadata api network group
+      api.transaction: metadata api network partition group transaction
       api.cluster:    quorum metadata api network controller
       api.controller: quorum metadata api network controller
       api.admin:      log metadata api network controller config logdir partition

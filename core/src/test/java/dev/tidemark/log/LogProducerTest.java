@@ -3,6 +3,7 @@ package dev.tidemark.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.virtual.DiskFaults.Change;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -259,15 +260,20 @@ class LogProducerTest {
   }
 
   @Test
-  void aClientsTransactionThatNobodyWouldEndIsRefusedAndHoldsNoReaderUp() throws Exception {
+  void aVerificationHoldsUntilAMarkerIsAppendedOrAProducerIsForgotten() throws Exception {
     ByteBuffer batch = Batches.transactional(ID, 0, 20, fixture.clock.wallMs(), "t");
-    assertThatThrownBy(() -> log.append(batch, 1, AppendOrigin.CLIENT))
-        .isInstanceOfSatisfying(
-            RefusedAppend.class, e -> assertThat(e.error()).isEqualTo(Errors.INVALID_TXN_STATE))
-        .hasMessageContaining("does not support transactions yet");
-    assertThat(log.logEndOffset()).isEqualTo(20);
-    assertThat(log.lastStableOffset(20)).isEqualTo(20);
-    assertThat(append(0, 20, "plain").baseOffset()).isEqualTo(20);
+    BatchHeader header = new BatchHeader().wrap(batch, batch.position());
+    assertRefused(
+        Errors.NOT_ENOUGH_REPLICAS, () -> TransactionChecks.checkBatch(log, header, null, false));
+    TransactionGuard guard = TransactionChecks.guard(log, ID, (short) 0);
+    TransactionChecks.checkBatch(log, header, guard, false);
+
+    end(false, 0);
+    assertRefused(
+        Errors.NOT_ENOUGH_REPLICAS, () -> TransactionChecks.checkBatch(log, header, guard, false));
+    log.evictProducers(0);
+    assertRefused(
+        Errors.NOT_ENOUGH_REPLICAS, () -> TransactionChecks.checkBatch(log, header, guard, false));
   }
 
   @Test

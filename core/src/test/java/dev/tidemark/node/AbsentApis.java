@@ -32,16 +32,6 @@ final class AbsentApis {
   private static Map<String, List<ApiKeys>> reasons() {
     Map<String, List<ApiKeys>> all = new LinkedHashMap<>();
     all.put(
-        "No transactions",
-        List.of(
-            ApiKeys.ADD_PARTITIONS_TO_TXN,
-            ApiKeys.ADD_OFFSETS_TO_TXN,
-            ApiKeys.END_TXN,
-            ApiKeys.WRITE_TXN_MARKERS,
-            ApiKeys.TXN_OFFSET_COMMIT,
-            ApiKeys.DESCRIBE_TRANSACTIONS,
-            ApiKeys.LIST_TRANSACTIONS));
-    all.put(
         "No authentication, ACLs or quotas",
         List.of(
             ApiKeys.SASL_HANDSHAKE,

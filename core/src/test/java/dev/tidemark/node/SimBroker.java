@@ -9,6 +9,7 @@ import dev.tidemark.log.RefusedAppend;
 import dev.tidemark.logdir.InitialVoters;
 import dev.tidemark.logdir.LogDirectories;
 import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.transaction.TransactionCoordinator;
 import dev.tidemark.virtual.DiskFaults;
 import dev.tidemark.virtual.FakeShard;
 import dev.tidemark.virtual.SeededRandomness;
@@ -244,6 +245,10 @@ public final class SimBroker {
     if (!done[0]) {
       throw new AssertionError("the broker did not stop");
     }
+  }
+
+  public TransactionCoordinator transactions() {
+    return broker.insight().transactions();
   }
 
   /** How often periodic work looked at a partition. */

@@ -17,6 +17,7 @@ import dev.tidemark.node.SimFetch;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.virtual.FakeShard;
 import java.io.IOException;
+import java.lang.reflect.Array;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
@@ -48,7 +49,7 @@ class PartitionRouterTest {
     CurrentLeaders leaders = new CurrentLeaders(new MetadataView(), 1);
     HandlerRegistry handlers =
         new HandlerRegistry()
-            .add(ApiKeys.PRODUCE, new ProduceHandler(router, shard.timers(), leaders))
+            .add(ApiKeys.PRODUCE, new ProduceHandler(router, null, shard.timers(), leaders))
             .add(
                 ApiKeys.FETCH,
                 new FetchHandler(
@@ -94,7 +95,7 @@ class PartitionRouterTest {
     for (Method method : methods) {
       Object[] arguments =
           Arrays.stream(method.getParameterTypes())
-              .map(type -> type == int.class ? 0 : null)
+              .map(type -> Array.get(Array.newInstance(type, 1), 0))
               .toArray();
       shard.runElsewhere(
           () ->

@@ -15,7 +15,8 @@ final class NodeClientIds {
 
   private static final int ID_POSITION = LENGTH_POSITION + Short.BYTES;
   private static final Pattern NODE =
-      Pattern.compile("raft-\\d+|broker-\\d+-(fetcher|heartbeats|requests|forwarding)");
+      Pattern.compile(
+          "raft-\\d+|broker-\\d+-(fetcher|heartbeats|requests|forwarding|transactions)");
 
   private NodeClientIds() {}
 

@@ -2,6 +2,7 @@ package dev.tidemark.api.cluster;
 
 import dev.tidemark.api.AutoTopicCreation;
 import dev.tidemark.api.ClusterNodes;
+import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
 import java.util.ArrayList;
@@ -69,8 +70,11 @@ public final class MetadataHandler implements RequestHandler {
   }
 
   /** The internal topics of features that are not here yet must not come to be as ordinary ones. */
-  private static boolean mayBeCreated(String name) {
-    return !Topic.isInternal(name) || name.equals(Topic.GROUP_METADATA_TOPIC_NAME);
+  private boolean mayBeCreated(String name) {
+    return !Topic.isInternal(name)
+        || name.equals(Topic.GROUP_METADATA_TOPIC_NAME)
+        || (name.equals(Topic.TRANSACTION_STATE_TOPIC_NAME)
+            && ClusterFeatures.supportsTransactions(nodes.image()));
   }
 
   private List<String> missing(MetadataRequestData data) {

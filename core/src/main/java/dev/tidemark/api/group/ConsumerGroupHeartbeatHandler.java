@@ -1,5 +1,6 @@
 package dev.tidemark.api.group;
 
+import dev.tidemark.api.RegexLimit;
 import dev.tidemark.env.Randomness;
 import dev.tidemark.group.GroupCoordination;
 import dev.tidemark.metadata.ClusterFeatures;
@@ -35,6 +36,9 @@ public final class ConsumerGroupHeartbeatHandler implements RequestHandler {
     }
     ConsumerGroupHeartbeatRequestData data = request.data(ConsumerGroupHeartbeatRequestData.class);
     groups.checkRoomFor(data.groupId());
+    if (data.subscribedTopicRegex() != null) {
+      RegexLimit.check(data.subscribedTopicRegex());
+    }
     if (request.version() <= LAST_VERSION_WITH_IDS_OF_THE_BROKER
         && data.memberEpoch() == JOIN
         && data.memberId().isEmpty()) {

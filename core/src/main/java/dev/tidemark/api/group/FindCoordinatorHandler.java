@@ -4,6 +4,7 @@ import dev.tidemark.api.AutoTopicCreation;
 import dev.tidemark.api.ClusterNodes;
 import dev.tidemark.api.RequestedNames;
 import dev.tidemark.group.GroupCoordination;
+import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
 import java.util.List;
@@ -18,8 +19,12 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
+import org.jspecify.annotations.Nullable;
 
-/** FindCoordinator: the leader of the offsets partition of a group; several at once (KIP-699). */
+/**
+ * FindCoordinator: the leader of the partition of a group or transactional id; several at once
+ * (KIP-699).
+ */
 public final class FindCoordinatorHandler implements RequestHandler {
   private static final short FIRST_VERSION_WITH_SEVERAL = 4;
 
@@ -37,11 +42,34 @@ public final class FindCoordinatorHandler implements RequestHandler {
   @Override
   public void handle(Request request) {
     FindCoordinatorRequestData data = request.data(FindCoordinatorRequestData.class);
-    if (data.keyType() == CoordinatorType.GROUP.id()) {
-      creation.create(List.of(Topic.GROUP_METADATA_TOPIC_NAME), () -> answer(request, data));
+    String topic = topicOf(data.keyType());
+    if (topic != null && mayCreate(topic)) {
+      creation.create(List.of(topic), () -> answer(request, data));
     } else {
       answer(request, data);
     }
+  }
+
+  private static @Nullable String topicOf(byte keyType) {
+    if (keyType == CoordinatorType.GROUP.id()) {
+      return Topic.GROUP_METADATA_TOPIC_NAME;
+    }
+    return keyType == CoordinatorType.TRANSACTION.id() ? Topic.TRANSACTION_STATE_TOPIC_NAME : null;
+  }
+
+  private boolean mayCreate(String topic) {
+    return topic.equals(Topic.GROUP_METADATA_TOPIC_NAME)
+        || ClusterFeatures.supportsTransactions(nodes.image());
+  }
+
+  private String whyMissing(String topic) {
+    if (!mayCreate(topic)) {
+      return "Transactions need every registered broker to be newer than 0.1.0. Upgrade or unregister the others.";
+    }
+    String prefix =
+        topic.equals(Topic.GROUP_METADATA_TOPIC_NAME) ? "offsets.topic" : "transaction.state.log";
+    return "%s could not be created. It needs as many registered brokers as %s.replication.factor; the broker's log has the cause."
+        .formatted(topic, prefix);
   }
 
   private void answer(Request request, FindCoordinatorRequestData data) {
@@ -69,23 +97,13 @@ public final class FindCoordinatorHandler implements RequestHandler {
   }
 
   private Coordinator find(byte keyType, String key, ListenerName listener) {
-    if (keyType == CoordinatorType.TRANSACTION.id()) {
-      return none(
-          key,
-          Errors.INVALID_REQUEST,
-          "Tidemark has no transactions yet: remove transactional.id from the producer; it stays"
-              + " idempotent.");
-    }
-    if (keyType != CoordinatorType.GROUP.id()) {
+    String name = topicOf(keyType);
+    if (name == null) {
       return none(key, Errors.INVALID_REQUEST, "There are no coordinators of type " + keyType);
     }
-    TopicImage topic = nodes.image().topics().getTopic(Topic.GROUP_METADATA_TOPIC_NAME);
+    TopicImage topic = nodes.image().topics().getTopic(name);
     if (topic == null) {
-      return none(
-          key,
-          Errors.COORDINATOR_NOT_AVAILABLE,
-          "__consumer_offsets could not be created. It needs as many registered brokers as"
-              + " offsets.topic.replication.factor; the broker's log has the cause.");
+      return none(key, Errors.COORDINATOR_NOT_AVAILABLE, whyMissing(name));
     }
     int id = Utils.abs(key.hashCode()) % topic.partitions().size();
     PartitionRegistration partition = topic.partitions().get(id);
@@ -94,7 +112,7 @@ public final class FindCoordinatorHandler implements RequestHandler {
       return none(
           key,
           Errors.COORDINATOR_NOT_AVAILABLE,
-          "__consumer_offsets-%d has no leader on listener %s.".formatted(id, listener.value()));
+          "%s-%d has no leader on listener %s.".formatted(name, id, listener.value()));
     }
     return new Coordinator()
         .setKey(key)

@@ -5,17 +5,21 @@ import dev.tidemark.env.Timers;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
 import dev.tidemark.partition.PartitionRouter;
+import dev.tidemark.transaction.TransactionVerifier;
 import org.apache.kafka.common.errors.InvalidRequiredAcksException;
 import org.apache.kafka.common.message.ProduceRequestData;
 
 /** Produce: appends each partition's batch and acknowledges as the client asked. */
 public final class ProduceHandler implements RequestHandler {
   private final PartitionRouter router;
+  private final TransactionVerifier verifier;
   private final Timers timers;
   private final CurrentLeaders leaders;
 
-  public ProduceHandler(PartitionRouter router, Timers timers, CurrentLeaders leaders) {
+  public ProduceHandler(
+      PartitionRouter router, TransactionVerifier verifier, Timers timers, CurrentLeaders leaders) {
     this.router = router;
+    this.verifier = verifier;
     this.timers = timers;
     this.leaders = leaders;
   }
@@ -29,6 +33,6 @@ public final class ProduceHandler implements RequestHandler {
       return;
     }
     DelayedProduce answer = new DelayedProduce(request, acks, data.timeoutMs(), timers, leaders);
-    new ProduceRun(request, answer, router).proceed();
+    new ProduceRun(request, answer, router).start(verifier);
   }
 }

@@ -5,13 +5,16 @@ import dev.tidemark.partition.AppendListener;
 import dev.tidemark.partition.PartitionRouter;
 import dev.tidemark.partition.ProduceBatch;
 import dev.tidemark.partition.ProduceOptions;
+import dev.tidemark.partition.TransactionalWrite;
 import dev.tidemark.protocol.InflationBudget;
 import dev.tidemark.protocol.ReceivedRequest;
+import dev.tidemark.transaction.TransactionVerifier;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.Objects;
 import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
@@ -40,6 +43,7 @@ final class ProduceRun {
   private final ProduceOptions options;
   private final Iterator<TopicProduceData> topics;
 
+  private @Nullable ProduceVerification verification;
   private TopicProduceData topic = new TopicProduceData();
   private @Nullable String topicName;
   private int next; // of the topic's partitions
@@ -52,17 +56,50 @@ final class ProduceRun {
     ProduceRequestData data = request.data(ProduceRequestData.class);
     this.topics = data.topicData().iterator();
     long shardBytes = Math.max(SHARD_AT_LEAST_BYTES, (long) request.sizeInBytes() * SHARD_GROWTH);
+    // A commit must not outlive its records, so a transaction's writes always wait for the ISR.
+    short acks = data.transactionalId() != null && data.acks() == 1 ? -1 : data.acks();
     this.options =
         new ProduceOptions(
-            data.acks(),
+            acks,
             ADMIN_CLIENT_ID.equals(request.header().clientId()),
             request.version() >= FIRST_VERSION_WITH_ZSTD,
             InflationBudget.of(Math.min(SHARD_AT_MOST_BYTES, shardBytes)),
             InflationBudget.ofRequest(request.sizeInBytes()));
   }
 
+  /** The connection's later requests wait for a verification too, so batches keep their order. */
+  void start(TransactionVerifier verifier) {
+    ProduceRequestData data = request.data(ProduceRequestData.class);
+    if (data.transactionalId() != null) {
+      verification = new ProduceVerification(data.transactionalId(), request.version(), router);
+      for (TopicProduceData one : data.topicData()) {
+        String name = nameOf(one);
+        for (int i = 0; name != null && i < one.partitionData().size(); i++) {
+          PartitionProduceData partition = one.partitionData().get(i);
+          verification.add(
+              new TopicPartition(name, partition.index()), ReceivedRequest.recordsOf(partition));
+        }
+      }
+      if (verification.start(verifier, this::resume)) {
+        request.takesLonger();
+        return;
+      }
+    }
+    proceed();
+  }
+
+  private void resume() {
+    request.goOn(request.isAbandoned() ? request::tookIn : this::proceed);
+  }
+
+  private @Nullable String nameOf(TopicProduceData data) {
+    return request.version() >= FIRST_VERSION_WITH_TOPIC_ID
+        ? router.topicName(data.topicId())
+        : data.name();
+  }
+
   /** Appends the remaining batches, or suspends at the first whose result is not immediate. */
-  void proceed() {
+  private void proceed() {
     while (next < topic.partitionData().size() || nextTopic()) {
       if (next < topic.partitionData().size() && !append(topic.partitionData().get(next++))) {
         request.takesLonger();
@@ -82,8 +119,7 @@ final class ProduceRun {
     topic = topics.next();
     next = 0;
     seen = topic.partitionData().size() > 1 ? new HashSet<>() : Set.of();
-    boolean byId = request.version() >= FIRST_VERSION_WITH_TOPIC_ID;
-    topicName = byId ? router.topicName(topic.topicId()) : topic.name();
+    topicName = nameOf(topic);
     response.nextTopic(topic.name(), topic.topicId());
     return true;
   }
@@ -92,9 +128,14 @@ final class ProduceRun {
   private boolean append(PartitionProduceData data) {
     boolean repeated = topic.partitionData().size() > 1 && !seen.add(data.index());
     ByteBuffer records = ReceivedRequest.recordsOf(data);
+    TransactionalWrite transaction =
+        verification == null || topicName == null
+            ? null
+            : verification.resultFor(new TopicPartition(topicName, data.index()));
     Outcome outcome = new Outcome();
     router.append(
-        new ProduceBatch(topicName, topic.topicId(), data.index(), records, repeated, options),
+        new ProduceBatch(
+            topicName, topic.topicId(), data.index(), records, repeated, options, transaction),
         outcome);
     outcome.suspended = outcome.result == null;
     return !outcome.suspended;
@@ -112,7 +153,7 @@ final class ProduceRun {
       codeIfAcknowledged = appended.errorCode();
       response.add(appended, awaitsAck);
       if (suspended) {
-        request.goOn(request.isAbandoned() ? request::tookIn : ProduceRun.this::proceed);
+        resume();
       }
     }
 

@@ -75,7 +75,7 @@ public final class RecordAccess {
     ProduceOptions options =
         new ProduceOptions(acks, false, true, InflationBudget.of(batch.remaining()), budget);
     ProduceBatch produce =
-        new ProduceBatch(topic, Uuid.ZERO_UUID, partition, batch, false, options);
+        new ProduceBatch(topic, Uuid.ZERO_UUID, partition, batch, false, options, null);
     new PendingWrite(nodeId, router, view, timers, produce, done).start(timeoutMs);
   }
 

@@ -319,7 +319,7 @@ class AdminRequestsTest {
   }
 
   @Test
-  void a_transactional_producer_is_refused() {
-    assertThat(initProducerId("tx").errorCode()).isEqualTo(Errors.UNSUPPORTED_VERSION.code());
+  void a_transactional_producer_must_find_its_coordinator_first() {
+    assertThat(initProducerId("tx").errorCode()).isEqualTo(Errors.NOT_COORDINATOR.code());
   }
 }

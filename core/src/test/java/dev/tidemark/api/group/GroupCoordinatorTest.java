@@ -24,8 +24,10 @@ class GroupCoordinatorTest {
   }
 
   @Test
-  void a_transactional_coordinator_is_refused_in_words() {
-    assertThat(groups.findCoordinator(1, "tx").errorMessage()).contains("transactional.id");
+  void the_first_transactional_id_creates_the_transaction_topic() {
+    assertThat(groups.findCoordinator(1, "tx").nodeId()).isEqualTo(1);
+    assertThat(groups.node().image().topics().getTopic("__transaction_state").partitions())
+        .hasSize(50);
   }
 
   @Test

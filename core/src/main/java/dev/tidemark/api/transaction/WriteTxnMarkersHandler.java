@@ -1,0 +1,121 @@
+package dev.tidemark.api.transaction;
+
+import dev.tidemark.env.Timers;
+import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.network.Request;
+import dev.tidemark.network.RequestHandler;
+import dev.tidemark.protocol.MarkerFields;
+import dev.tidemark.protocol.MarkerFields.Sender;
+import dev.tidemark.protocol.TransactionMarker;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarker;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarkerTopic;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.WriteTxnMarkersResponse;
+import org.apache.kafka.metadata.BrokerRegistration;
+
+/** WriteTxnMarkers: from coordinators, and from an operator who aborts a hanging transaction. */
+public final class WriteTxnMarkersHandler implements RequestHandler {
+  /** A stalled partition holds up the other markers of its coordinator for at most this long. */
+  private static final long TIMEOUT_MS = 5_000;
+
+  private final MarkerWriter writer;
+  private final MetadataView view;
+  private final Timers timers;
+  private final Map<Integer, Sender> newest = new HashMap<>();
+
+  public WriteTxnMarkersHandler(MarkerWriter writer, MetadataView view, Timers timers) {
+    this.writer = writer;
+    this.view = view;
+    this.timers = timers;
+  }
+
+  @Override
+  public void handle(Request request) {
+    WriteTxnMarkersRequestData data = request.data(WriteTxnMarkersRequestData.class);
+    Sender sender = MarkerFields.sender(data);
+    if (sender != null && !admit(sender)) {
+      request.fail(Errors.STALE_BROKER_EPOCH.exception());
+      return;
+    }
+    Response response = new Response(request);
+    for (WritableTxnMarker marker : data.markers()) {
+      for (WritableTxnMarkerTopic topic : marker.topics()) {
+        for (int index : topic.partitionIndexes()) {
+          response.write(
+              new TransactionMarker(
+                  new TopicPartition(topic.name(), index),
+                  marker.producerId(),
+                  marker.producerEpoch(),
+                  marker.transactionResult(),
+                  marker.coordinatorEpoch(),
+                  marker.transactionVersion() >= 2,
+                  MarkerFields.leaderEpoch(topic)));
+        }
+      }
+    }
+    response.countDown();
+  }
+
+  /** Rejects a request that a later one of the same coordinator has overtaken. */
+  private boolean admit(Sender sender) {
+    BrokerRegistration broker = view.image().cluster().broker(sender.brokerId());
+    Sender last = newest.get(sender.brokerId());
+    if (broker == null
+        || broker.epoch() != sender.brokerEpoch()
+        || (last != null
+            && last.brokerEpoch() == sender.brokerEpoch()
+            && last.sequence() >= sender.sequence())) {
+      return false;
+    }
+    newest.put(sender.brokerId(), sender);
+    return true;
+  }
+
+  private final class Response {
+    private final Request request;
+    private final Map<Long, Map<TopicPartition, Errors>> results = new LinkedHashMap<>();
+    private final Timers.Timer timeout = timers.schedule(TIMEOUT_MS, this::send);
+    private int missing = 1; // until all are started
+    private boolean sent;
+
+    Response(Request request) {
+      this.request = request;
+    }
+
+    void write(TransactionMarker marker) {
+      Map<TopicPartition, Errors> ofProducer =
+          results.computeIfAbsent(marker.producerId(), id -> new LinkedHashMap<>());
+      if (marker.producerId() < 0 || marker.producerEpoch() < 0) {
+        ofProducer.put(marker.partition(), Errors.INVALID_REQUEST);
+        return;
+      }
+      ofProducer.put(marker.partition(), Errors.REQUEST_TIMED_OUT);
+      missing++;
+      writer.write(
+          marker,
+          error -> {
+            ofProducer.put(marker.partition(), error);
+            countDown();
+          });
+    }
+
+    void countDown() {
+      if (--missing == 0) {
+        timeout.cancel();
+        send();
+      }
+    }
+
+    private void send() {
+      if (!sent) {
+        sent = true;
+        request.answer(new WriteTxnMarkersResponse(results).data());
+      }
+    }
+  }
+}

@@ -1,0 +1,67 @@
+package dev.tidemark.log;
+
+import dev.tidemark.protocol.BatchHeader;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps a leader from appending records that no marker would end, or a marker that is too late. */
+public final class TransactionChecks {
+  private TransactionChecks() {}
+
+  /**
+   * Starts a verification. Returns null if the log alone decides on the producer's batch: its
+   * transaction is open here, or its epoch is outdated.
+   */
+  public static @Nullable TransactionGuard guard(PartitionLog log, long producerId, short epoch) {
+    ProducerWindow window = log.producers().find(producerId);
+    return window != null && (epoch < window.epoch() || window.isOpenIn(epoch))
+        ? null
+        : new TransactionGuard(log.producers().generation(), log.logEndOffset());
+  }
+
+  /**
+   * Checks a transactional batch, right before its append.
+   *
+   * @param guard of the verification that succeeded, if there was one
+   * @param startsAtZero whether sequences restart with each transaction, as in version 2
+   */
+  public static void checkBatch(
+      PartitionLog log, BatchHeader batch, @Nullable TransactionGuard guard, boolean startsAtZero)
+      throws RefusedAppend {
+    ProducerState producers = log.producers();
+    producers.checkEpoch(batch);
+    ProducerWindow window = producers.find(batch.producerId());
+    if (window != null && window.isOpenIn(batch.producerEpoch())) {
+      return;
+    }
+    if (guard == null
+        || !guard.generation().equals(producers.generation())
+        || (window != null && window.lastMarkerOffset() >= guard.logEndOffset())) {
+      throw new RefusedAppend(
+          Errors.NOT_ENOUGH_REPLICAS,
+          "The transaction of producer %d may have ended in %s while it was verified. Retry."
+              .formatted(batch.producerId(), log.id()));
+    }
+    if (startsAtZero && window == null && batch.baseSequence() != 0) {
+      throw new RefusedAppend(
+          Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
+          "The first batch of producer %d for %s has the sequence %d instead of 0."
+              .formatted(batch.producerId(), log.id(), batch.baseSequence()));
+    }
+  }
+
+  /**
+   * A marker of version 2 has a later epoch than its records. One in the epoch of an open
+   * transaction is therefore a late copy of the previous transaction's marker (KIP-1228).
+   */
+  public static void checkVersion2Marker(PartitionLog log, long producerId, short epoch)
+      throws RefusedAppend {
+    ProducerWindow window = log.producers().find(producerId);
+    if (window != null && window.isOpenIn(epoch) && epoch != Short.MAX_VALUE) {
+      throw new RefusedAppend(
+          Errors.INVALID_PRODUCER_EPOCH,
+          "The marker of producer %d for %s belongs to an earlier transaction."
+              .formatted(producerId, log.id()));
+    }
+  }
+}

@@ -1,0 +1,53 @@
+package dev.tidemark.partition;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.log.AppendOrigin;
+import dev.tidemark.log.AppendResult;
+import dev.tidemark.log.RefusedAppend;
+import dev.tidemark.log.TransactionChecks;
+import dev.tidemark.protocol.TransactionMarker;
+import dev.tidemark.replica.PartitionLeader;
+import java.io.IOException;
+import java.util.function.Consumer;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Appends a transaction marker to a leader and waits for its commit. */
+final class MarkerAppend {
+  private MarkerAppend() {}
+
+  /** Whether the partition is led here, in the epoch that the marker was sent for. */
+  static Errors checkLeader(Partitions partitions, TransactionMarker marker) {
+    String topic = marker.partition().topic();
+    int index = marker.partition().partition();
+    PartitionLeader leader = partitions.serving(topic, index);
+    return leader == null
+        ? partitions.missing(topic, index)
+        : leader.checkEpoch(marker.leaderEpoch());
+  }
+
+  static void run(
+      Partitions partitions, TransactionMarker marker, long nowMs, Consumer<Errors> done) {
+    Errors error = checkLeader(partitions, marker);
+    if (error != Errors.NONE) {
+      done.accept(error);
+      return;
+    }
+    PartitionLeader leader = requireNonNull(partitions.find(marker.partition()));
+    AppendResult appended;
+    try {
+      if (marker.version2()) {
+        TransactionChecks.checkVersion2Marker(
+            leader.log(), marker.producerId(), marker.producerEpoch());
+      }
+      appended = leader.append(marker.batch(nowMs), AppendOrigin.COORDINATOR);
+    } catch (RefusedAppend e) {
+      done.accept(e.error());
+      return;
+    } catch (IOException e) {
+      done.accept(Errors.KAFKA_STORAGE_ERROR);
+      return;
+    }
+    leader.whenCommitted(appended.lastOffset() + 1, done::accept);
+  }
+}

@@ -1,0 +1,159 @@
+package dev.tidemark.transaction;
+
+import dev.tidemark.metadata.MetadataListener;
+import dev.tidemark.protocol.PeerConnection;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.common.Endpoint;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.metadata.BrokerRegistration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Batches work for other brokers, with one connection and one request in flight for each. Owned by
+ * the data shard.
+ *
+ * @param <T> what is queued
+ */
+final class BrokerQueues<T> implements MetadataListener {
+  private static final long REQUEST_TIMEOUT_MS = 10_000;
+  private static final int MAX_BATCH = 1_000;
+
+  /** Turns a batch into a request, and its response into results. */
+  interface Codec<T> {
+    ApiMessage request(List<T> batch);
+
+    /** {@code response} is null if there was none; the request may have taken effect even so. */
+    void onResponse(List<T> batch, @Nullable ApiMessage response);
+
+    /** Two items with the same key never share a request. */
+    Object key(T item);
+  }
+
+  private final InterBroker peers;
+  private final short version;
+  private final Codec<T> codec;
+  private final Map<Integer, Destination> destinations = new TreeMap<>();
+  private boolean stopped;
+
+  BrokerQueues(InterBroker peers, short version, Codec<T> codec) {
+    this.peers = peers;
+    this.version = version;
+    this.codec = codec;
+    peers.view().addListener(this);
+  }
+
+  void add(int brokerId, T item) {
+    Destination destination = destinations.computeIfAbsent(brokerId, Destination::new);
+    destination.queued.add(item);
+    if (!destination.busy) {
+      destination.busy = true;
+      peers.shard().execute(destination::send); // after the rest of this event's items
+    }
+  }
+
+  /** A request to a fenced broker fails now, not after its timeout: its partitions have moved. */
+  @Override
+  public void onMetadataUpdate(MetadataDelta delta, MetadataImage image) {
+    if (delta.clusterDelta() != null) {
+      peers
+          .shard()
+          .execute(() -> List.copyOf(destinations.values()).forEach(Destination::closeIfOutdated));
+    }
+  }
+
+  void stop() {
+    stopped = true;
+    List.copyOf(destinations.values()).forEach(Destination::closeIfOutdated);
+  }
+
+  private final class Destination implements PeerConnection.Answer {
+    private final int brokerId;
+    private final ArrayDeque<T> queued = new ArrayDeque<>();
+    private List<T> inFlight = List.of();
+    private @Nullable PeerConnection connection;
+    private @Nullable Endpoint connectedTo;
+    private boolean busy;
+
+    Destination(int brokerId) {
+      this.brokerId = brokerId;
+    }
+
+    private @Nullable Endpoint endpoint() {
+      BrokerRegistration broker = peers.view().image().cluster().broker(brokerId);
+      return stopped || broker == null || broker.fenced()
+          ? null
+          : broker.listeners().get(peers.listener());
+    }
+
+    void closeIfOutdated() {
+      PeerConnection old = connection;
+      if (old != null && !Objects.equals(connectedTo, endpoint())) {
+        connection = null;
+        old.failAndClose();
+      }
+    }
+
+    void send() {
+      busy = !queued.isEmpty();
+      if (!busy) {
+        return;
+      }
+      closeIfOutdated();
+      inFlight = takeBatch();
+      Endpoint to = endpoint();
+      if (to == null) {
+        finish(null);
+        return;
+      }
+      if (connection == null) {
+        connectedTo = to;
+        String clientId = "broker-" + peers.nodeId() + "-transactions";
+        connection =
+            new PeerConnection(
+                peers.dialer(), peers.shard().timers(), clientId, to.host(), to.port());
+      }
+      ApiMessage request = codec.request(inFlight);
+      connection.send(ApiKeys.forId(request.apiKey()), version, request, REQUEST_TIMEOUT_MS, this);
+    }
+
+    private List<T> takeBatch() {
+      List<T> batch = new ArrayList<>();
+      Set<Object> keys = new HashSet<>();
+      for (Iterator<T> items = queued.iterator(); items.hasNext() && batch.size() < MAX_BATCH; ) {
+        T item = items.next();
+        if (keys.add(codec.key(item))) {
+          batch.add(item);
+          items.remove();
+        }
+      }
+      return batch;
+    }
+
+    @Override
+    public void onResponse(ApiMessage response) {
+      finish(response);
+    }
+
+    @Override
+    public void onFailed(PeerConnection.Failure failure) {
+      finish(null);
+    }
+
+    private void finish(@Nullable ApiMessage response) {
+      peers.shard().execute(this::send);
+      codec.onResponse(inFlight, response);
+      inFlight = List.of();
+    }
+  }
+}

@@ -1,0 +1,30 @@
+package dev.tidemark.transaction;
+
+import dev.tidemark.env.Clock;
+import dev.tidemark.env.Shard;
+import dev.tidemark.metadata.ClusterFeatures;
+import dev.tidemark.metadata.MetadataView;
+import java.util.function.BooleanSupplier;
+
+/** What all partitions of one broker's transaction coordinator share. */
+record CoordinatorContext(
+    TransactionConfig config,
+    Shard shard,
+    MetadataView view,
+    ProducerIds producerIds,
+    MarkerSender markers,
+    TransactionHeapUsage heap,
+    BooleanSupplier holdsLease) {
+  /** The clock of timeouts and timestamps, which a test may advance. */
+  Clock clock() {
+    return shard.inApplicationTime().clock();
+  }
+
+  boolean writesFlexibleRecords() {
+    return ClusterFeatures.transactionVersion(view.image()) >= 1;
+  }
+
+  boolean bumpsEpochs() {
+    return ClusterFeatures.transactionVersion(view.image()) >= 2;
+  }
+}

@@ -1,0 +1,134 @@
+package dev.tidemark.transaction;
+
+import dev.tidemark.env.Shard;
+import dev.tidemark.log.AppendOrigin;
+import dev.tidemark.log.LogRead;
+import dev.tidemark.log.OffsetOutOfRange;
+import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.RefusedAppend;
+import dev.tidemark.replica.HighWatermarkListener;
+import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.replica.PartitionReplica;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.function.BiConsumer;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One leadership of a partition of {@code __transaction_state}: its reads, appends and commits. */
+final class StateLog implements HighWatermarkListener {
+  private static final Logger LOG = LoggerFactory.getLogger(StateLog.class);
+
+  /** Bytes loaded per event, so that the shard serves others in between. */
+  private static final int LOAD_STEP_BYTES = 256 << 10;
+
+  private static final long LOAD_RETRY_BACKOFF_MS = 5_000;
+
+  private record Waiter(long endOffsetExclusive, Runnable action) {}
+
+  private final PartitionLeader leader;
+  private final Shard shard;
+  private final Runnable whenStopped;
+  private final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
+  private boolean notifying;
+
+  StateLog(PartitionLeader leader, Shard shard, Runnable whenStopped) {
+    this.leader = leader;
+    this.shard = shard;
+    this.whenStopped = whenStopped;
+    leader.addListener(this);
+  }
+
+  boolean isStopped() {
+    return leader.isStopped();
+  }
+
+  int coordinatorEpoch() {
+    return leader.leaderEpoch();
+  }
+
+  /**
+   * Replays the whole log, and runs {@code done} once all of it is committed. Acting earlier could
+   * send markers for a decision that the next failover loses.
+   */
+  void load(BiConsumer<String, @Nullable TransactionRecord> replay, Runnable done) {
+    shard.execute(() -> loadFrom(0, replay, done));
+  }
+
+  private void loadFrom(
+      long offset, BiConsumer<String, @Nullable TransactionRecord> replay, Runnable done) {
+    if (isStopped()) {
+      return;
+    }
+    PartitionLog log = leader.log();
+    try {
+      long start = Math.max(offset, log.logStartOffset());
+      LogRead read = log.read(start, LOAD_STEP_BYTES, true, log.logEndOffset());
+      if (read.isEmpty()) {
+        whenCommitted(done);
+        return;
+      }
+      TransactionLogFormat.read(read.copyAndRelease(Integer.MAX_VALUE), replay);
+      shard.execute(() -> loadFrom(read.nextOffset(), replay, done));
+    } catch (IOException | OffsetOutOfRange | RuntimeException e) {
+      LOG.error(
+          "Cannot load the transactions of {} from offset {}. Retrying; if this replica is damaged, run 'tidemark failover --partition {}'.",
+          log.id(),
+          offset,
+          log.id().folderName(),
+          e);
+      shard.timers().schedule(LOAD_RETRY_BACKOFF_MS, () -> loadFrom(offset, replay, done));
+    }
+  }
+
+  /** Returns {@code NONE}, or the retriable error of an append that took no effect. */
+  Errors append(ByteBuffer batch) {
+    if (isStopped()) {
+      return Errors.NOT_COORDINATOR;
+    }
+    try {
+      leader.append(batch, AppendOrigin.COORDINATOR);
+      return Errors.NONE;
+    } catch (RefusedAppend e) {
+      return e.error() == Errors.NOT_ENOUGH_REPLICAS
+          ? Errors.COORDINATOR_NOT_AVAILABLE
+          : Errors.NOT_COORDINATOR;
+    } catch (IOException e) {
+      return Errors.NOT_COORDINATOR; // the log has failed, which ends this leadership
+    }
+  }
+
+  /**
+   * Runs {@code action} in a later event, once all that is appended now is committed; never if the
+   * leadership ends first. There is no timeout, since an appended record may always commit later.
+   */
+  void whenCommitted(Runnable action) {
+    waiters.add(new Waiter(leader.log().logEndOffset(), action));
+    onHighWatermark(leader);
+  }
+
+  @Override
+  public boolean onHighWatermark(PartitionReplica changed) {
+    if (isStopped()) {
+      shard.execute(whenStopped);
+    } else if (!notifying && isFirstCommitted()) {
+      notifying = true;
+      shard.execute(this::notifyWaiters);
+    }
+    return !isStopped();
+  }
+
+  private boolean isFirstCommitted() {
+    return !waiters.isEmpty() && waiters.element().endOffsetExclusive() <= leader.highWatermark();
+  }
+
+  private void notifyWaiters() {
+    notifying = false;
+    for (int left = waiters.size(); left > 0 && !isStopped() && isFirstCommitted(); left--) {
+      waiters.remove().action().run();
+    }
+  }
+}

@@ -1,0 +1,195 @@
+package dev.tidemark.transaction;
+
+import dev.tidemark.env.Shard;
+import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.replica.PartitionLeader;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTransaction;
+import org.apache.kafka.common.message.DescribeTransactionsResponseData;
+import org.apache.kafka.common.message.EndTxnRequestData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.ListTransactionsRequestData;
+import org.apache.kafka.common.message.ListTransactionsResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The transaction coordinator for the partitions of {@code __transaction_state} that this broker
+ * leads. Owned by the data shard.
+ *
+ * <p>A callback runs once, before the method returns or in a later event. Errors are those of the
+ * newest request versions.
+ */
+public final class TransactionCoordinator {
+  private final CoordinatorContext context;
+  private final StatePartitions partitions;
+
+  /** The result of InitProducerId or EndTxn: the identity to use next, or -1 with an error. */
+  public record Result(Errors error, long producerId, short producerEpoch) {
+    public static Result failed(Errors error) {
+      return new Result(error, ProducerIdentity.NONE, ProducerIdentity.NONE);
+    }
+  }
+
+  /** What the coordinator needs of its broker. */
+  public record Ports(
+      IntFunction<@Nullable PartitionLeader> stateLeaders,
+      BooleanSupplier holdsLease,
+      ProducerIds producerIds,
+      MarkerSender markers) {}
+
+  /** Starts to coordinate, and follows {@code view} from now on. */
+  public TransactionCoordinator(
+      int nodeId, TransactionConfig config, Shard shard, MetadataView view, Ports ports) {
+    this.context =
+        new CoordinatorContext(
+            config,
+            shard,
+            view,
+            ports.producerIds(),
+            ports.markers(),
+            new TransactionHeapUsage(shard.clock(), config.maxHeapBytes()),
+            ports.holdsLease());
+    this.partitions = new StatePartitions(nodeId, context, ports.stateLeaders());
+    view.addListener(partitions);
+    partitions.followLeadership();
+  }
+
+  /** Gives a producer the next epoch of its transactional id, and aborts what is open. */
+  public void initProducerId(InitProducerIdRequestData request, Consumer<Result> done) {
+    int timeoutMs = request.transactionTimeoutMs();
+    if (timeoutMs <= 0 || timeoutMs > context.config().maxTimeoutMs()) {
+      done.accept(Result.failed(Errors.INVALID_TRANSACTION_TIMEOUT));
+      return;
+    }
+    submit(
+        request.transactionalId(),
+        TransactionRules.init(
+            request.producerId(), request.producerEpoch(), timeoutMs, context.bumpsEpochs()),
+        withIdentity(done));
+  }
+
+  /**
+   * Adds partitions to a transaction or, with {@code verifyOnly}, checks that they are in it. If
+   * one of them does not exist, none is added.
+   */
+  public void addPartitions(
+      AddPartitionsToTxnTransaction request,
+      boolean version2,
+      Consumer<Map<TopicPartition, Errors>> done) {
+    List<TopicPartition> asked =
+        TransactionRecord.sorted(
+            request.topics().stream().flatMap(t -> TopicPartitions.of(t.name(), t.partitions())));
+    Predicate<TopicPartition> exists =
+        partition -> TopicPartitions.find(context.view().image(), partition) != null;
+    if (!asked.stream().allMatch(exists)) {
+      done.accept(
+          results(
+              asked, exists, Errors.OPERATION_NOT_ATTEMPTED, Errors.UNKNOWN_TOPIC_OR_PARTITION));
+      return;
+    }
+    long id = request.producerId();
+    short epoch = request.producerEpoch();
+    submit(
+        request.transactionalId(),
+        request.verifyOnly()
+            ? TransactionRules.verify(id, epoch)
+            : TransactionRules.add(id, epoch, asked, version2),
+        (error, record) ->
+            done.accept(
+                results(
+                    asked,
+                    partition -> record == null || record.contains(partition),
+                    error,
+                    Errors.TRANSACTION_ABORTABLE)));
+  }
+
+  private static Map<TopicPartition, Errors> results(
+      List<TopicPartition> asked, Predicate<TopicPartition> test, Errors ifTrue, Errors ifFalse) {
+    Map<TopicPartition, Errors> results = new LinkedHashMap<>();
+    asked.forEach(partition -> results.put(partition, test.test(partition) ? ifTrue : ifFalse));
+    return results;
+  }
+
+  /** Adds a group's partition of {@code __consumer_offsets}, which need not exist yet. */
+  public void addOffsets(
+      AddOffsetsToTxnRequestData request, TopicPartition offsets, Consumer<Errors> done) {
+    submit(
+        request.transactionalId(),
+        TransactionRules.add(
+            request.producerId(), request.producerEpoch(), List.of(offsets), false),
+        (error, record) -> done.accept(error));
+  }
+
+  /** Responds once the decision is committed; the markers follow. */
+  public void endTransaction(EndTxnRequestData request, boolean version2, Consumer<Result> done) {
+    long id = request.producerId();
+    short epoch = request.producerEpoch();
+    submit(
+        request.transactionalId(),
+        version2
+            ? TransactionRules.endAndBump(id, epoch, request.committed())
+            : TransactionRules.end(id, epoch, request.committed()),
+        withIdentity(done));
+  }
+
+  private static Operation.Callback withIdentity(Consumer<Result> done) {
+    return (error, record) -> {
+      ProducerIdentity next = record == null ? null : record.producer().afterMarkers();
+      done.accept(next == null ? Result.failed(error) : new Result(error, next.id(), next.epoch()));
+    };
+  }
+
+  private void submit(String transactionalId, Transition.Rule rule, Operation.Callback callback) {
+    StatePartition partition = partitions.of(transactionalId);
+    Errors error = check(transactionalId, partition);
+    if (partition != null && error == Errors.NONE) {
+      partition.submit(transactionalId, new Operation(rule, callback));
+    } else {
+      callback.onResult(error, null);
+    }
+  }
+
+  private Errors check(String transactionalId, @Nullable StatePartition partition) {
+    context.shard().requireCurrent();
+    if (transactionalId.isEmpty()) {
+      return Errors.INVALID_REQUEST;
+    }
+    return partition == null ? Errors.NOT_COORDINATOR : partition.availability();
+  }
+
+  /** One entry of a DescribeTransactions response. */
+  public DescribeTransactionsResponseData.TransactionState describe(String transactionalId) {
+    StatePartition partition = partitions.of(transactionalId);
+    Errors error = check(transactionalId, partition);
+    TransactionRecord record =
+        partition != null && error == Errors.NONE ? partition.find(transactionalId) : null;
+    return TransactionDescriptions.describe(transactionalId, error, record);
+  }
+
+  /** The ids that pass the request's filters and {@code matchesPattern}. */
+  public ListTransactionsResponseData list(
+      ListTransactionsRequestData request, Predicate<String> matchesPattern) {
+    context.shard().requireCurrent();
+    return TransactionDescriptions.list(
+        partitions.all(), request, matchesPattern, context.clock().wallMs());
+  }
+
+  /** For tests: while held, decided transactions stay in PrepareCommit or PrepareAbort. */
+  public void holdMarkers(boolean hold) {
+    context.markers().hold(hold);
+  }
+
+  /** Stops loading and the periodic checks. Requests fail as the leaders stop. */
+  public void stop() {
+    partitions.stop();
+  }
+}

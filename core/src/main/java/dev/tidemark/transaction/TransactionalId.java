@@ -1,0 +1,216 @@
+package dev.tidemark.transaction;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.env.Timers;
+import dev.tidemark.metadata.Reply;
+import java.util.ArrayDeque;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the requests of one transactional id, one at a time.
+ *
+ * <p>A record stays pending until it commits or the leadership ends, even if its request has timed
+ * out. Memory therefore never disagrees with the log. Requests that arrive meanwhile, or while
+ * markers are written, wait here in order instead of being retried after a backoff.
+ */
+final class TransactionalId {
+  private static final long COMMIT_TIMEOUT_MS = 5_000;
+  private static final long COMPLETION_BACKOFF_MS = 100;
+  private static final int MAX_WAITING = 1_000;
+
+  private final String name;
+  private final StatePartition partition;
+  private @Nullable TransactionRecord record;
+  private @Nullable Operation running;
+  private @Nullable ArrayDeque<Operation> waiting; // most ids are idle
+
+  TransactionalId(String name, StatePartition partition) {
+    this.name = name;
+    this.partition = partition;
+  }
+
+  String name() {
+    return name;
+  }
+
+  /** The state that requests see; null until the first InitProducerId has committed. */
+  @Nullable TransactionRecord record() {
+    return record;
+  }
+
+  void load(TransactionRecord loaded) {
+    record = loaded;
+  }
+
+  boolean isBusy() {
+    return running != null || (record != null && record.isPrepared());
+  }
+
+  void submit(Operation operation) {
+    if (waiting == null && !isBusy()) {
+      run(operation);
+      proceed();
+    } else if (waiting != null && waiting.size() >= MAX_WAITING) {
+      operation.fail(Errors.CONCURRENT_TRANSACTIONS);
+    } else {
+      queue(operation).addLast(operation);
+    }
+  }
+
+  private ArrayDeque<Operation> queue(Operation operation) {
+    ArrayDeque<Operation> queue = waiting == null ? new ArrayDeque<>(2) : waiting;
+    waiting = queue;
+    operation.waitUntil(
+        schedule(
+            context().config().concurrentWaitMs(),
+            () -> {
+              queue.remove(operation);
+              operation.fail(Errors.CONCURRENT_TRANSACTIONS);
+            }));
+    return queue;
+  }
+
+  private void proceed() {
+    while (waiting != null && !isBusy()) {
+      Operation next = waiting.poll();
+      if (next == null) {
+        waiting = null;
+      } else {
+        run(next);
+      }
+    }
+    if (record == null && !isBusy()) {
+      partition.remove(this);
+    }
+  }
+
+  private void run(Operation operation) {
+    // Without the lease, a successor may have ended the transaction that is open here.
+    if (partition.log().isStopped() || !context().holdsLease().getAsBoolean()) {
+      operation.fail(Errors.NOT_COORDINATOR);
+      return;
+    }
+    Transition transition = operation.decide(record, context().clock().wallMs());
+    operation.offerProducerId(ProducerIdentity.NONE);
+    if (transition instanceof Transition.Respond respond) {
+      operation.complete(respond.error(), record);
+    } else if (transition instanceof Transition.Write write) {
+      write(operation, write.next(), () -> operation.complete(Errors.NONE, write.next()));
+    } else if (transition instanceof Transition.AbortFirst first) {
+      write(operation, first.abort(), () -> decideAgain(operation));
+    } else {
+      allocateProducerId(operation);
+    }
+  }
+
+  private void begin(Operation operation) {
+    running = operation;
+    operation.waitUntil(
+        schedule(COMMIT_TIMEOUT_MS, () -> operation.fail(Errors.COORDINATOR_NOT_AVAILABLE)));
+  }
+
+  private void decideAgain(Operation operation) {
+    if (!operation.isDone()) {
+      queue(operation).addFirst(operation);
+    }
+  }
+
+  private void write(Operation operation, TransactionRecord next, Runnable whenCommitted) {
+    Errors error = append(next);
+    if (error != Errors.NONE) {
+      operation.fail(error);
+      return;
+    }
+    begin(operation);
+    partition
+        .log()
+        .whenCommitted(
+            () -> {
+              running = null;
+              record = next;
+              whenCommitted.run();
+              resume();
+            });
+  }
+
+  private Errors append(TransactionRecord next) {
+    boolean flexible = context().writesFlexibleRecords();
+    return partition
+        .log()
+        .append(TransactionLogFormat.batch(name, next, flexible, context().clock().wallMs()));
+  }
+
+  private void allocateProducerId(Operation operation) {
+    begin(operation);
+    context()
+        .producerIds()
+        .next(
+            new Reply<>() {
+              @Override
+              public void succeed(Long id) {
+                operation.offerProducerId(id);
+                context().shard().execute(() -> onAllocated(operation));
+              }
+
+              @Override
+              public void fail(Throwable cause) {
+                operation.fail(Errors.COORDINATOR_LOAD_IN_PROGRESS);
+                context().shard().execute(() -> onAllocated(operation));
+              }
+            });
+  }
+
+  private void onAllocated(Operation operation) {
+    running = null;
+    if (!operation.isDone()) {
+      run(operation);
+    }
+    proceed();
+  }
+
+  /** Acts on a record that has committed, here or under an earlier coordinator. */
+  void resume() {
+    TransactionRecord current = requireNonNull(record);
+    partition.trackTimeout(this, current);
+    if (current.isPrepared()) {
+      context().markers().send(current, partition.log(), () -> complete(current));
+    } else {
+      proceed();
+    }
+  }
+
+  /**
+   * Nothing waits for this record's commit. If it is lost, the next coordinator repeats the
+   * markers, which is harmless: no later transaction can begin without a record that commits after
+   * this one.
+   */
+  private void complete(TransactionRecord prepared) {
+    TransactionRecord completed = prepared.completed(context().clock().wallMs());
+    if (append(completed) == Errors.NONE) {
+      record = completed;
+      proceed();
+    } else if (!partition.log().isStopped()) {
+      schedule(COMPLETION_BACKOFF_MS, () -> complete(prepared));
+    }
+  }
+
+  /** Fails all requests, because this broker is no longer the coordinator. */
+  void resign() {
+    if (running != null) {
+      running.fail(Errors.NOT_COORDINATOR);
+    }
+    while (waiting != null && !waiting.isEmpty()) {
+      waiting.remove().fail(Errors.NOT_COORDINATOR);
+    }
+  }
+
+  private Timers.Timer schedule(long delayMs, Runnable task) {
+    return context().shard().timers().schedule(delayMs, task);
+  }
+
+  private CoordinatorContext context() {
+    return partition.context();
+  }
+}

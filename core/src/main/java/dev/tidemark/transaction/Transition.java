@@ -1,0 +1,33 @@
+package dev.tidemark.transaction;
+
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/** What {@link TransactionRules} make of a request. */
+sealed interface Transition {
+  Transition UNCHANGED = new Respond(Errors.NONE);
+
+  /** Respond without a write. */
+  record Respond(Errors error) implements Transition {}
+
+  /** Write the record, and respond once it is committed. */
+  record Write(TransactionRecord next) implements Transition {}
+
+  /** Abort the open transaction with this record, then decide again. */
+  record AbortFirst(TransactionRecord abort) implements Transition {}
+
+  /** Allocate a producer id, then decide again. */
+  record NeedsProducerId() implements Transition {}
+
+  /** One request. It is never asked while a write or the markers of its id are pending. */
+  @FunctionalInterface
+  interface Rule {
+    /**
+     * Decides on the committed state.
+     *
+     * @param current null if the transactional id is unknown
+     * @param newProducerId -1 until the rule has asked for one
+     */
+    Transition decide(@Nullable TransactionRecord current, long newProducerId, long nowMs);
+  }
+}
