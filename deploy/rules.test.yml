@@ -190,5 +190,6 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: { severity: warning, instance: b1 }
-            exp_annotations: { summary: "b1 repaired damaged records, so its disk may be failing. Run: tidemark verify" }
+            exp_annotations:
+              { summary: "b1 repaired damaged records, so its disk may be failing. Run: tidemark verify" }
       - { alertname: TidemarkReplicaRepaired, eval_time: 80m }
