@@ -14,6 +14,8 @@ final class CompletionCommand implements Runnable {
 
   @Override
   public void run() {
-    System.out.print(AutoComplete.bash("tidemark", spec.root().commandLine()));
+    String script = AutoComplete.bash("tidemark", spec.root().commandLine());
+    // picocli turns off bash's fallback to file names, which --config and --data-dir need.
+    System.out.print(script.replace("compopt +o default", "compopt -o default"));
   }
 }

@@ -198,6 +198,7 @@ class EverydayCommandsIT {
     assertThat(complete(script, "topic can")).containsExactly("cancel-moves");
     assertThat(complete(script, "verify --m")).containsExactly("--max-rate");
     assertThat(complete(script, "doctor --format j")).containsExactly("json");
+    assertThat(script).as("the fallback to file names").doesNotContain("+o default");
   }
 
   private static List<String> complete(String script, String typed) throws Exception {
