@@ -53,6 +53,7 @@
     <junit6.version>6.0.3</junit6.version>
     <junit4.version>4.13.2</junit4.version>
     <spring-boot.version>4.1.0</spring-boot.version>
+    <spring-kafka.version>4.1.0</spring-kafka.version>
     <spring.version>7.0.8</spring.version>
     <assertj.version>3.27.7</assertj.version>
     <h2.version>2.3.232</h2.version>
@@ -137,6 +138,8 @@
           <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
         </exclusions>
       </dependency>
+      <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams</artifactId><version>${kafka.version}</version></dependency>
+      <dependency><groupId>org.springframework.kafka</groupId><artifactId>spring-kafka</artifactId><version>${spring-kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-tools</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>

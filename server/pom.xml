@@ -123,6 +123,17 @@
       <artifactId>commons-validator</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Frameworks whose transactions the process tests run. -->
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-streams</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.kafka</groupId>
+      <artifactId>spring-kafka</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- They validate the OpenAPI document, and real responses against it. -->
     <dependency>
       <groupId>io.swagger.parser.v3</groupId>

@@ -30,6 +30,7 @@ class DifferentialIT {
   private static final Map<String, String> SHARED =
       Map.of(
           "node.id", "1",
+          "transaction.state.log.num.partitions", "1",
           "default.replication.factor", "1",
           "offsets.topic.replication.factor", "1",
           "offsets.topic.num.partitions", "1",

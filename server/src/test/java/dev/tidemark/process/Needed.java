@@ -9,14 +9,14 @@ import org.junit.jupiter.api.Assumptions;
  * line that says so; where {@code TIDEMARK_TESTS_COMPLETE} is set, as in {@code .ci/run}, that is a
  * failure.
  */
-final class Needed {
+public final class Needed {
   private static final boolean COMPLETE =
       Objects.requireNonNullElse(System.getenv("TIDEMARK_TESTS_COMPLETE"), "").equals("1");
 
   private Needed() {}
 
   /** Goes on only if {@code there}. */
-  static void of(boolean there, String what) {
+  public static void of(boolean there, String what) {
     if (there) {
       return;
     }

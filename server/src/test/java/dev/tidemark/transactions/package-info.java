@@ -1,0 +1,2 @@
+/** Transactional applications on real processes. */
+package dev.tidemark.transactions;
