@@ -193,3 +193,15 @@ tests:
             exp_annotations:
               { summary: "b1 repaired damaged records, so its disk may be failing. Run: tidemark verify" }
       - { alertname: TidemarkReplicaRepaired, eval_time: 80m }
+
+  - name: HangingTransaction
+    interval: 1m
+    input_series:
+      - { series: 'kafka_server_replicamanager_partitionswithlatetransactionscount{instance="b1"}', values: 0x9 1x10 }
+    alert_rule_test:
+      - { alertname: TidemarkHangingTransaction, eval_time: 12m }
+      - alertname: TidemarkHangingTransaction
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: b1 }
+            exp_annotations: { summary: "b1 has a transaction that outlasted its timeout. Run: tidemark doctor" }

@@ -99,3 +99,10 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} repaired damaged records, so its disk may be failing. Run: tidemark verify"
+
+      - alert: TidemarkHangingTransaction
+        expr: kafka_server_replicamanager_partitionswithlatetransactionscount > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} has a transaction that outlasted its timeout. Run: tidemark doctor"

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxBytes only the first batch may exceed it
  * @param maxStalenessMs the bound, or {@link #UNBOUNDED}
  * @param confirmByRound whether the leader must confirm its leadership instead of using its lease
+ * @param readCommitted whether to stop at the last stable offset and list aborted transactions
  * @param timeoutMs the longest wait on this broker
  */
 public record ContractRead(
@@ -21,6 +22,7 @@ public record ContractRead(
     long maxStalenessMs,
     @Nullable Position token,
     boolean confirmByRound,
+    boolean readCommitted,
     long timeoutMs) {
   public static final long EARLIEST = -2;
   public static final long LATEST = -1;

@@ -23,6 +23,7 @@ public sealed interface RecordResult {
       int leaderEpoch,
       long logStartOffset,
       long highWatermark,
+      StableRange stable,
       @Nullable Position position,
       long stalenessMs)
       implements RecordResult {}

@@ -229,6 +229,12 @@ public final class ProducerState {
     return Math.min(highWatermark, Math.min(firstKey(open), firstKey(ended)));
   }
 
+  /** Whether the oldest open transaction has had no record since {@code timestampMs}. */
+  public boolean hasTransactionIdleSince(long timestampMs) {
+    ProducerWindow oldest = open.isEmpty() ? null : producers.get(open.firstEntry().getValue());
+    return oldest != null && oldest.lastTimestampMs() < timestampMs;
+  }
+
   private static long firstKey(NavigableMap<Long, Long> transactions) {
     return transactions.isEmpty() ? Long.MAX_VALUE : transactions.firstKey();
   }

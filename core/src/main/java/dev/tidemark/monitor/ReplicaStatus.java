@@ -5,7 +5,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One replica as its own broker sees it. High watermark and log end offset are exclusive.
+ * One replica as its own broker sees it. All offsets but the log start offset are exclusive.
  *
  * @param leaderId -1 while the partition has no leader
  * @param recentElections the partition's elections in the last ten minutes, counted up to 16
@@ -19,6 +19,7 @@ public record ReplicaStatus(
     int leaderId,
     int leaderEpoch,
     long logStartOffset,
+    long lastStableOffset,
     long highWatermark,
     long logEndOffset,
     long sizeBytes,

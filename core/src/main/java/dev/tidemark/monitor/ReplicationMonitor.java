@@ -139,6 +139,7 @@ public final class ReplicationMonitor {
         replica instanceof PartitionFollower follower ? follower.leaderId() : brokerId,
         replica.leaderEpoch(),
         log.logStartOffset(),
+        replica.lastStableOffset(),
         replica.highWatermark(),
         log.logEndOffset(),
         log.sizeInBytes(),

@@ -1,5 +1,6 @@
 package dev.tidemark.node;
 
+import java.util.function.LongSupplier;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.metrics.MetricVisitor;
 import dev.tidemark.metrics.RequestMetrics;
@@ -33,13 +34,16 @@ public final class NodeMetrics {
   private final HostedLogs logs;
   private final ControllerMetrics controller;
   private final ReplicationMonitor replication;
+  private final LongSupplier lateTransactionsBeforeMs;
 
   NodeMetrics(
       Partitions partitions,
       RequestMetrics requests,
       HostedLogs logs,
       ControllerMetrics controller,
-      ReplicationMonitor replication) {
+      ReplicationMonitor replication,
+ LongSupplier lateTransactionsBeforeMs) {
+ this.lateTransactionsBeforeMs = lateTransactionsBeforeMs;
     this.replication = replication;
     this.logs = logs;
     this.controller = controller;
@@ -77,11 +81,13 @@ public final class NodeMetrics {
     private int underReplicated;
     private int underMinIsr;
     private int atMinIsr;
+    private int lateTransactions;
 
-    void add(PartitionReplica role) {
+    void add(PartitionReplica role, long lateBeforeMs) {
       all++;
       if (role instanceof PartitionLeader leader) {
         leaders++;
+        lateTransactions += leader.log().producers().hasTransactionIdleSince(lateBeforeMs) ? 1 : 0;
         underReplicated += leader.isUnderReplicated() ? 1 : 0;
         underMinIsr += leader.isBelowMinimum() ? 1 : 0;
         atMinIsr += leader.isAtMinimum() ? 1 : 0;
@@ -91,7 +97,8 @@ public final class NodeMetrics {
 
   private void visitReplicas(MetricVisitor visitor) {
     ReplicaCounts counts = new ReplicaCounts();
-    partitions.forEach(counts::add);
+    long lateBeforeMs = lateTransactionsBeforeMs.getAsLong();
+ partitions.forEach(role -> counts.add(role, lateBeforeMs));
     int offline = partitions.offline().size();
     int offlineDirs = logs.folders().size() - logs.onlineFolders().size();
     gauge(visitor, "kafka_log_logmanager_offlinelogdirectorycount", offlineDirs);
@@ -100,6 +107,7 @@ public final class NodeMetrics {
     gauge(visitor, "kafka_server_replicamanager_underreplicatedpartitions", counts.underReplicated);
     gauge(visitor, "kafka_server_replicamanager_underminisrpartitioncount", counts.underMinIsr);
     gauge(visitor, "kafka_server_replicamanager_atminisrpartitioncount", counts.atMinIsr);
+    gauge(visitor, "kafka_server_replicamanager_partitionswithlatetransactionscount", counts.lateTransactions);
     gauge(visitor, "kafka_server_replicamanager_offlinereplicacount", offline);
     visitor.counter(
         "tidemark_replica_truncations_below_high_watermark_total",

@@ -26,6 +26,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Wires a broker's transaction coordinator and verifier, and registers their handlers. */
 final class Transactions {
+  /** As in Kafka: the time for a coordinator to abort a transaction that has timed out. */
+  private static final long LATE_MARGIN_MS = 300_000;
+
   private final BrokerConfig config;
   private final InterBroker peers;
   private final ProducerIds producerIds;
@@ -71,6 +74,11 @@ final class Transactions {
 
   TransactionVerifier verifier() {
     return verifier;
+  }
+
+  /** An open transaction whose last record is older than this should have been aborted. */
+  long lateBeforeMs() {
+    return peers.shard().inApplicationTime().clock().wallMs() - config.get(TransactionConfigs.MAX_TIMEOUT_MS) - LATE_MARGIN_MS;
   }
 
   void register(HandlerRegistry registry, ServingLease lease) {

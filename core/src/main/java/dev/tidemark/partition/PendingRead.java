@@ -1,5 +1,8 @@
 package dev.tidemark.partition;
 
+import dev.tidemark.log.AbortedTxn;
+import java.util.List;
+import dev.tidemark.freshness.StableRange;
 import dev.tidemark.freshness.ContractRead;
 import dev.tidemark.freshness.Moment;
 import dev.tidemark.freshness.Position;
@@ -111,17 +114,19 @@ final class PendingRead implements ReadWait.Attempt {
       throws IOException {
     PartitionLog log = replica.log();
     long highWatermark = replica.highWatermark();
+    long lastStableOffset = replica.lastStableOffset();
+    long end = read.readCommitted() ? lastStableOffset : highWatermark;
     long offset =
         read.offset() == ContractRead.EARLIEST
             ? log.logStartOffset()
-            : read.offset() == ContractRead.LATEST ? highWatermark : read.offset();
+            : read.offset() == ContractRead.LATEST ? end : read.offset();
     if (offset > log.logEndOffset()
         && !(replica instanceof PartitionLeader && partitions.mayServe())) {
       return null; // the leader may have it
     }
     LogRead found;
     try {
-      found = log.read(offset, read.maxBytes(), true, highWatermark);
+      found = log.read(offset, read.maxBytes(), true, end);
     } catch (OffsetOutOfRange e) {
       return new Rejected(
           Errors.OFFSET_OUT_OF_RANGE,
@@ -131,8 +136,9 @@ final class PendingRead implements ReadWait.Attempt {
     ByteBuffer batches = found.copyAndRelease(Integer.MAX_VALUE);
     replica.fetched(true, batches.remaining());
     Position last =
-        found.isEmpty() ? Positions.at(replica, highWatermark - 1) : Positions.lastOf(log, batches);
-    long nextOffset = found.isEmpty() ? Math.max(offset, highWatermark) : found.nextOffset();
+        found.isEmpty() ? Positions.at(replica, end - 1) : Positions.lastOf(log, batches);
+    long nextOffset = found.isEmpty() ? Math.max(offset, end) : found.nextOffset();
+    List<AbortedTxn> aborted = read.readCommitted() && !found.isEmpty() ? log.abortedTransactions(offset, nextOffset) : List.of();
     return new Served(
         batches,
         offset,
@@ -140,6 +146,7 @@ final class PendingRead implements ReadWait.Attempt {
         replica.leaderEpoch(),
         log.logStartOffset(),
         highWatermark,
+        new StableRange(lastStableOffset, aborted),
         later(read.token(), last),
         stalenessMs);
   }

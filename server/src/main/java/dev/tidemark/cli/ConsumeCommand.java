@@ -1,5 +1,6 @@
 package dev.tidemark.cli;
 
+import org.apache.kafka.common.IsolationLevel;
 import dev.tidemark.client.TidemarkClient;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
@@ -75,6 +76,12 @@ final class ConsumeCommand implements Callable<Integer> {
   @Nullable Long offset;
 
   @Option(
+      names = "--isolation-level",
+      paramLabel = "LEVEL",
+      description = "read_uncommitted (default), or read_committed to omit open and aborted transactions.")
+  @Nullable IsolationLevel isolation;
+
+  @Option(
       names = "--property",
       paramLabel = "KEY=VALUE",
       description = "A setting of Kafka's consumer; may be repeated.")
@@ -106,6 +113,10 @@ final class ConsumeCommand implements Callable<Integer> {
 
   private int readConsistently() throws CommandFailure {
     consistent.validate();
+    if (isolation == IsolationLevel.READ_COMMITTED) {
+      throw CommandFailure.usage(
+          "--isolation-level read_committed cannot be combined with a consistency level; use the HTTP API, or the topic config tidemark.read.max.staleness.ms");
+    }
     if (group != null) {
       throw CommandFailure.usage(
           "--group cannot be combined with a consistency level; for groups, set the topic config tidemark.read.max.staleness.ms");
@@ -138,6 +149,9 @@ final class ConsumeCommand implements Callable<Integer> {
     Properties settings = bootstrap.clientProperties(properties);
     settings.putIfAbsent(
         "auto.offset.reset", fromBeginning || offset != null ? "earliest" : "latest");
+    if (isolation != null) {
+      settings.put("isolation.level", isolation.toString());
+    }
     settings.putIfAbsent("default.api.timeout.ms", "30000");
     settings.putIfAbsent("allow.auto.create.topics", "false");
     if (group == null) {

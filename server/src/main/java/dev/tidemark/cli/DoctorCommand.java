@@ -1,5 +1,7 @@
 package dev.tidemark.cli;
 
+import dev.tidemark.cli.survey.ClusterCalls;
+import dev.tidemark.cli.survey.HangingTransaction;
 import dev.tidemark.cli.health.Doctor;
 import dev.tidemark.cli.survey.Survey;
 import dev.tidemark.server.contract.Finding;
@@ -35,11 +37,12 @@ final class DoctorCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailure, IOException {
-    Survey survey = Survey.take(bootstrap.calls());
+    ClusterCalls calls = bootstrap.calls();
+    Survey survey = Survey.take(calls);
     List<String> unknown = new ArrayList<>(Doctor.blindSpots(survey));
     List<Finding> everything =
         Doctor.examine(
-            survey, survey.tidemark() ? LostTailCalls.listAll(survey, unknown::add) : Map.of());
+            survey, survey.tidemark() ? LostTailCalls.listAll(survey, unknown::add) : Map.of(), hanging(calls, survey, unknown));
     List<Finding> findings =
         everything.stream()
             .filter(one -> all || failOn == Severity.INFO || one.severity() != Severity.INFO)
@@ -65,5 +68,14 @@ final class DoctorCommand implements Callable<Integer> {
     return findings.stream().anyMatch(one -> one.severity().compareTo(failOn) <= 0)
         ? ExitCodes.FAILURE
         : ExitCodes.OK;
+  }
+
+  private static List<HangingTransaction> hanging(ClusterCalls calls, Survey survey, List<String> unknown) {
+    try {
+      return HangingTransaction.findAll(calls, survey);
+    } catch (IOException e) {
+      unknown.add("Hanging transactions: " + FailureText.of(e) + ".");
+      return List.of();
+    }
   }
 }

@@ -157,7 +157,7 @@ final class ProduceCommand implements Callable<Integer> {
     Topics.requireName(topic);
     if (properties.containsKey("transactional.id")) {
       throw CommandFailure.failed(
-          "transactional.id cannot be used: transactions are not supported yet; leave it out");
+          "transactional.id cannot be used: this command writes no transactions; leave it out");
     }
     for (String text : headerTexts) {
       int at = text.indexOf('=');

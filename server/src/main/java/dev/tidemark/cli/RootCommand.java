@@ -21,6 +21,7 @@ import picocli.CommandLine.Spec;
       ConsumeCommand.class,
       FenceCommand.class,
       GroupCommand.class,
+      TransactionCommand.class,
       ConfigCommand.class,
       LogDirsCommand.class,
       BrokerCommand.class,

@@ -105,7 +105,7 @@ class CommandLineIT {
     failsWith(
         1,
         tidemark("produce", "t", "--property", "transactional.id=x"),
-        "transactions are not supported yet; leave it out");
+        "this command writes no transactions; leave it out");
   }
 
   @Test

@@ -158,7 +158,7 @@ public final class NodeCluster implements AutoCloseable {
   }
 
   /** Runs {@code bin/tidemark} with these words and the cluster's addresses. */
-  Ran run(String... command) throws Exception {
+  public Ran run(String... command) throws Exception {
     List<String> words = new ArrayList<>(List.of(command));
     words.addAll(List.of("--bootstrap-server", bootstrap()));
     return Ran.of(Installation.get().command(Map.of(), words.toArray(String[]::new)), "");

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Runs Apache Kafka's command line tools in this JVM, from their main method to their exit. A JVM
  * for each, as {@link KafkaTool} has, would take most of the time of a test that needs many.
  */
-final class ToolRun {
+public final class ToolRun {
   private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
   private final ByteArrayOutputStream errors = new ByteArrayOutputStream();
   private @Nullable Integer exitCode;
@@ -31,7 +31,7 @@ final class ToolRun {
   }
 
   /** What is printed meanwhile by anything in this JVM counts as the tool's. */
-  static synchronized Ran of(String tool, String... args) throws ReflectiveOperationException {
+  public static synchronized Ran of(String tool, String... args) throws ReflectiveOperationException {
     PrintStream out = System.out;
     PrintStream err = System.err;
     try {

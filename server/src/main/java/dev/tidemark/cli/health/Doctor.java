@@ -1,5 +1,6 @@
 package dev.tidemark.cli.health;
 
+import dev.tidemark.cli.survey.HangingTransaction;
 import dev.tidemark.cli.survey.BrokerReport;
 import dev.tidemark.cli.survey.Survey;
 import dev.tidemark.replica.LostTailEntry;
@@ -18,12 +19,13 @@ public final class Doctor {
   private Doctor() {}
 
   /** Returns the findings, the worst first. {@code lostTails} are keyed by their ids. */
-  public static List<Finding> examine(Survey survey, Map<String, LostTailEntry> lostTails) {
+  public static List<Finding> examine(Survey survey, Map<String, LostTailEntry> lostTails, List<HangingTransaction> hanging) {
     List<Finding> found = new ArrayList<>();
     NodeChecks.run(survey, found);
     checkIsrs(survey, found);
     survey.snapshots().forEach(snapshot -> ReplicationChecks.run(snapshot, found));
     lostTails.forEach((id, tail) -> found.add(lostTail(id, tail)));
+    hanging.forEach(transaction -> found.add(hanging(transaction)));
     survey.contracts().forEach(contract -> found.addAll(contract.warnings()));
     return found.stream().distinct().sorted(Comparator.comparing(Finding::severity)).toList();
   }
@@ -35,7 +37,8 @@ public final class Doctor {
     if (!survey.tidemark()) {
       return List.of(
           "Apache Kafka's admin API does not report " + checks + "; use its JMX metrics.",
-          "Apache Kafka keeps no lost tails.");
+          "Apache Kafka keeps no lost tails.",
+ "Hanging transactions on Apache Kafka; use kafka-transactions.sh find-hanging.");
     }
     List<String> gaps = new ArrayList<>();
     for (Node node : survey.brokers()) {
@@ -74,6 +77,17 @@ public final class Doctor {
                     survey.tidemark()
                         ? "tidemark catch-up --broker " + id
                         : "tidemark broker list")));
+  }
+
+  private static Finding hanging(HangingTransaction transaction) {
+    return new Finding(
+        Severity.CRITICAL,
+        "hanging-transaction",
+        transaction.topicPartition().toString(),
+        "No coordinator will end the transaction of producer %d, so read_committed stops at offset %d."
+            .formatted(transaction.producerId(), transaction.startOffset()),
+        "Abort it.",
+        "tidemark transaction abort-hanging");
   }
 
   private static Finding lostTail(String id, LostTailEntry tail) {

@@ -75,6 +75,7 @@ public final class RecordRoutes {
             "confirm",
             "max-records",
             "max-bytes",
+            "isolation",
             "encoding",
             "timeout-ms"),
         Route.post(RECORDS, this::produce, "acks", "key", "timeout-ms"),
@@ -116,6 +117,7 @@ public final class RecordRoutes {
           json.writeNumberField("leaderEpoch", served.leaderEpoch());
           json.writeNumberField("logStartOffset", served.logStartOffset());
           json.writeNumberField("highWatermark", served.highWatermark());
+ json.writeNumberField("lastStableOffset", served.stable().lastStableOffset());
         });
   }
 

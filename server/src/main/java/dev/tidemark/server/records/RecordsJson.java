@@ -1,5 +1,9 @@
 package dev.tidemark.server.records;
 
+import dev.tidemark.log.AbortedTxn;
+import java.util.ArrayDeque;
+import java.util.stream.Collectors;
+import java.util.Map;
 import static io.netty.handler.codec.http.HttpResponseStatus.UNPROCESSABLE_ENTITY;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -26,8 +30,8 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the records of a served read as JSON, as many as fit the limits. Control batches are
- * skipped.
+ * Writes the records of a served read as JSON, as many as fit the limits. Control batches and
+ * the aborted transactions that the read lists are skipped.
  */
 final class RecordsJson {
   /**
@@ -41,6 +45,7 @@ final class RecordsJson {
   private final JsonGenerator json;
   private final ReadRequest request;
   private final Served served;
+  private final Map<Long, ArrayDeque<AbortedTxn>> abortedByProducer;
   private int records;
   private int headers;
   private long decodedBytes;
@@ -51,6 +56,7 @@ final class RecordsJson {
     this.json = json;
     this.request = request;
     this.served = served;
+    this.abortedByProducer = served.stable().aborted().stream().collect(Collectors.groupingBy(AbortedTxn::producerId, Collectors.toCollection(ArrayDeque::new)));
   }
 
   /** Whether decoding is quick enough for the event loop. */
@@ -98,11 +104,23 @@ final class RecordsJson {
             batch.baseOffset(),
             batch.nextOffset());
       }
-      if (!batch.isControlBatch() && !writeBatch((DefaultRecordBatch) batch, payload)) {
+      if (!batch.isControlBatch() && !isAborted(batch) && !writeBatch((DefaultRecordBatch) batch, payload)) {
         return false;
       }
     }
     return true;
+  }
+
+  /** Batches and each producer's aborted transactions both come in the order of their offsets. */
+  private boolean isAborted(MutableRecordBatch batch) {
+    ArrayDeque<AbortedTxn> aborted = abortedByProducer.get(batch.producerId());
+    if (aborted == null) {
+      return false;
+    }
+    while (!aborted.isEmpty() && aborted.element().lastOffset() < batch.baseOffset()) {
+      aborted.remove();
+    }
+    return !aborted.isEmpty() && aborted.element().firstOffset() <= batch.baseOffset();
   }
 
   private boolean writeBatch(DefaultRecordBatch batch, ByteBuffer payload) throws IOException {

@@ -35,7 +35,7 @@ class SurveyDecisionsTest {
       int id, long highWatermark, long end, LeaderlessLog log, double p99Ms, long freePercent) {
     var replica =
         new ReplicaStatus(
-            "t", 0, log == null ? 1 : -1, 5, 0, highWatermark, end, 0, 0, false, null, log);
+            "t", 0, log == null ? 1 : -1, 5, 0, highWatermark, highWatermark, end, 0, 0, false, null, log);
     var summary =
         new LeaderSummary(
             0, Throughput.ZERO, new CommitLatency(1, p99Ms, p99Ms, 1, 1), List.of(), List.of());
@@ -102,7 +102,7 @@ class SurveyDecisionsTest {
     report(3, 0, 0, null, 1, 0);
     report(4, 0, 0, null, 2_000, 50);
 
-    assertThat(Doctor.examine(survey(1, IDS), Map.of()))
+    assertThat(Doctor.examine(survey(1, IDS), Map.of(), List.of()))
         .filteredOn(one -> one.subject().startsWith("broker"))
         .extracting(Finding::severity, Finding::check, Finding::subject)
         .containsExactly(

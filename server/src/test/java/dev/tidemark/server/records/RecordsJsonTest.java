@@ -1,5 +1,7 @@
 package dev.tidemark.server.records;
 
+import java.util.List;
+import dev.tidemark.freshness.StableRange;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -22,8 +24,8 @@ import org.junit.jupiter.api.Test;
 class RecordsJsonTest {
   private static String decode(ByteBuffer batches) {
     ReadRequest request =
-        new ReadRequest(new ContractRead("t", 0, 0, 1, -1, null, false, 1), "eventual", 10, false);
-    Served served = new Served(batches, 0, 1, 0, 0, 1, null, 0);
+        new ReadRequest(new ContractRead("t", 0, 0, 1, -1, null, false, false, 1), "eventual", 10, false);
+    Served served = new Served(batches, 0, 1, 0, 0, 1, new StableRange(1, List.of()), null, 0);
     return new String(
         HttpReply.json(
                 HttpResponseStatus.OK, json -> new RecordsJson(json, request, served).write())

@@ -146,6 +146,7 @@ public final class SessionClient {
             boundMs,
             token,
             random.chance(15),
+            false,
             TIMEOUT_MS);
     node.onDataShard(
         () -> {

@@ -96,6 +96,7 @@ final class ReadSteps {
             level.equals("linearizable") ? 0 : said.number(NUMBER, -1),
             said.has(RECORD) ? play.contracts().token(said.one(RECORD)) : null,
             said.all(CONFIRM).contains("round"),
+            false,
             ContractClient.TIMEOUT_MS);
     play.contracts().beginRead(play.stage(), play.broker(said.number(BROKER)), read);
   }

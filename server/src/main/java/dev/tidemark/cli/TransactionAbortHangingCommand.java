@@ -1,0 +1,49 @@
+package dev.tidemark.cli;
+
+import org.apache.kafka.clients.admin.Admin;
+import dev.tidemark.cli.survey.ClusterCalls;
+import picocli.CommandLine.Command;
+import dev.tidemark.cli.survey.HangingTransaction;
+import java.io.IOException;
+import java.util.List;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import dev.tidemark.cli.survey.Survey;
+import org.apache.kafka.clients.admin.AbortTransactionSpec;
+
+/** {@code tidemark transaction abort-hanging}. */
+@Command(
+    name = "abort-hanging",
+    description = "Aborts the transactions that are open in a partition but unknown to every coordinator.")
+final class TransactionAbortHangingCommand extends AdminCommand {
+  @Mixin OutputOptions output = new OutputOptions();
+
+  @Option(names = "--dry-run", description = "Only list them.")
+  boolean dryRun;
+
+  @Override
+  void run(Admin admin) throws CommandFailure, InterruptedException {
+    List<HangingTransaction> hanging = find();
+    TextTable table = new TextTable("PARTITION", "START-OFFSET", "PRODUCER-ID", "RESULT");
+    for (HangingTransaction one : hanging) {
+      if (!dryRun) {
+        AbortTransactionSpec abort =
+            new AbortTransactionSpec(one.topicPartition(), one.producerId(), one.producerEpoch(), Math.max(0, one.coordinatorEpoch()));
+        await(admin.abortTransaction(abort).all());
+      }
+      table.add(one.topicPartition(), one.startOffset(), one.producerId(), dryRun ? "hanging" : "aborted");
+    }
+    output.print(hanging, hanging.isEmpty() ? () -> System.out.println("No transaction hangs.") : table::print);
+  }
+
+  private List<HangingTransaction> find() throws CommandFailure {
+    try {
+      ClusterCalls calls = bootstrap.calls();
+      Survey survey = Survey.take(calls);
+      survey.requireSnapshots("transaction abort-hanging");
+      return HangingTransaction.findAll(calls, survey);
+    } catch (IOException e) {
+      throw CommandFailure.failed("cannot tell which transactions hang: " + FailureText.of(e));
+    }
+  }
+}

@@ -1,0 +1,20 @@
+package dev.tidemark.cli;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine;
+
+/** {@code tidemark transaction}. */
+@Command(
+    name = "transaction",
+    description = "Lists transactional ids, and aborts hanging transactions.",
+    subcommands = {TransactionListCommand.class, TransactionAbortHangingCommand.class})
+final class TransactionCommand implements Runnable {
+  @Spec CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public void run() {
+    throw new CommandLine.ParameterException(spec.commandLine(), "one of list, abort-hanging is missing");
+  }
+}
