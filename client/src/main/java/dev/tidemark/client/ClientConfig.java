@@ -19,6 +19,12 @@ final class ClientConfig {
     SINGLE_BATCH
   }
 
+  /**
+   * With this end of a client id, a leader without a lease confirms its role before it states an
+   * end offset, and a follower asks for the high watermark when a fetch has to wait.
+   */
+  private static final String READ_POINTS_SUFFIX = "-read-points";
+
   private static final String WAIT = "tidemark.read.wait.ms";
   private static final String TIMEOUT = "default.api.timeout.ms";
   private static final Set<String> RESERVED =
@@ -85,8 +91,6 @@ final class ClientConfig {
 
   Map<String, Object> admin() {
     Map<String, Object> configs = common("admin");
-    // With this suffix, a leader without a lease confirms its role before it states an end offset.
-    configs.put("client.id", configs.get("client.id") + "-read-points");
     // Kafka's 30 s would spend a whole call on a frozen broker.
     configs.putIfAbsent("request.timeout.ms", 5_000);
     return configs;
@@ -129,7 +133,8 @@ final class ClientConfig {
             + "-"
             + role
             + "-"
-            + CLIENT_SEQUENCE.incrementAndGet());
+            + CLIENT_SEQUENCE.incrementAndGet()
+            + READ_POINTS_SUFFIX);
     configs.putIfAbsent("enable.metrics.push", false);
     return configs;
   }

@@ -89,6 +89,14 @@ public final class ReadGates {
     return wait;
   }
 
+  /** Has a follower ask for its leader's high watermark, instead of waiting out the linger. */
+  public void refreshHighWatermark(PartitionReplica replica) {
+    if (replica instanceof PartitionFollower
+        && replica.highWatermark() < replica.log().logEndOffset()) {
+      of(replica).request(false);
+    }
+  }
+
   /** A follower has reported that it keeps rejecting consumers as too stale. */
   public void avoid(PartitionLeader leader, int followerId) {
     ((LeaderGate) of(leader)).avoid(followerId, shard.clock().monotonicMs());

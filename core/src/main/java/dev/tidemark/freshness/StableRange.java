@@ -2,6 +2,7 @@ package dev.tidemark.freshness;
 
 import dev.tidemark.log.AbortedTxn;
 import java.util.List;
+
 /**
  * What a read knows of transactions.
  *

@@ -124,7 +124,13 @@ final class DataShard {
 
   NodeMetrics metrics(ControllerMetrics controller) {
     HostedLogs logs = requireNonNull(storage, "the broker has not started").logs();
-    return new NodeMetrics(partitions, requestMetrics, logs, controller, handlers.monitor(), handlers.transactions()::lateBeforeMs);
+    return new NodeMetrics(
+        partitions,
+        requestMetrics,
+        logs,
+        controller,
+        handlers.monitor(),
+        handlers.transactions()::lateBeforeMs);
   }
 
   /** How often periodic work has looked at a partition. */

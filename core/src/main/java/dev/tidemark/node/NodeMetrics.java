@@ -1,6 +1,5 @@
 package dev.tidemark.node;
 
-import java.util.function.LongSupplier;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.metrics.MetricVisitor;
 import dev.tidemark.metrics.RequestMetrics;
@@ -13,6 +12,7 @@ import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.replica.Traffic;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,8 +42,8 @@ public final class NodeMetrics {
       HostedLogs logs,
       ControllerMetrics controller,
       ReplicationMonitor replication,
- LongSupplier lateTransactionsBeforeMs) {
- this.lateTransactionsBeforeMs = lateTransactionsBeforeMs;
+      LongSupplier lateTransactionsBeforeMs) {
+    this.lateTransactionsBeforeMs = lateTransactionsBeforeMs;
     this.replication = replication;
     this.logs = logs;
     this.controller = controller;
@@ -98,7 +98,7 @@ public final class NodeMetrics {
   private void visitReplicas(MetricVisitor visitor) {
     ReplicaCounts counts = new ReplicaCounts();
     long lateBeforeMs = lateTransactionsBeforeMs.getAsLong();
- partitions.forEach(role -> counts.add(role, lateBeforeMs));
+    partitions.forEach(role -> counts.add(role, lateBeforeMs));
     int offline = partitions.offline().size();
     int offlineDirs = logs.folders().size() - logs.onlineFolders().size();
     gauge(visitor, "kafka_log_logmanager_offlinelogdirectorycount", offlineDirs);
@@ -107,7 +107,10 @@ public final class NodeMetrics {
     gauge(visitor, "kafka_server_replicamanager_underreplicatedpartitions", counts.underReplicated);
     gauge(visitor, "kafka_server_replicamanager_underminisrpartitioncount", counts.underMinIsr);
     gauge(visitor, "kafka_server_replicamanager_atminisrpartitioncount", counts.atMinIsr);
-    gauge(visitor, "kafka_server_replicamanager_partitionswithlatetransactionscount", counts.lateTransactions);
+    gauge(
+        visitor,
+        "kafka_server_replicamanager_partitionswithlatetransactionscount",
+        counts.lateTransactions);
     gauge(visitor, "kafka_server_replicamanager_offlinereplicacount", offline);
     visitor.counter(
         "tidemark_replica_truncations_below_high_watermark_total",

@@ -78,7 +78,9 @@ final class Transactions {
 
   /** An open transaction whose last record is older than this should have been aborted. */
   long lateBeforeMs() {
-    return peers.shard().inApplicationTime().clock().wallMs() - config.get(TransactionConfigs.MAX_TIMEOUT_MS) - LATE_MARGIN_MS;
+    return peers.shard().inApplicationTime().clock().wallMs()
+        - config.get(TransactionConfigs.MAX_TIMEOUT_MS)
+        - LATE_MARGIN_MS;
   }
 
   void register(HandlerRegistry registry, ServingLease lease) {

@@ -67,6 +67,9 @@ final class ConsumerReads {
     for (FetchAttempt.Part part : first.parts()) {
       if (part.partition() != null) {
         watched.add(part.partition());
+        if (fetch.reader().urgent()) {
+          gates.refreshHighWatermark(part.partition());
+        }
       }
     }
     long missingBytes = (long) fetch.minBytes() - first.bytes();

@@ -1,8 +1,5 @@
 package dev.tidemark.partition;
 
-import dev.tidemark.log.AbortedTxn;
-import java.util.List;
-import dev.tidemark.freshness.StableRange;
 import dev.tidemark.freshness.ContractRead;
 import dev.tidemark.freshness.Moment;
 import dev.tidemark.freshness.Position;
@@ -15,7 +12,9 @@ import dev.tidemark.freshness.RecordResult.Redirect;
 import dev.tidemark.freshness.RecordResult.Rejected;
 import dev.tidemark.freshness.RecordResult.Served;
 import dev.tidemark.freshness.RecordResult.TokenRejected;
+import dev.tidemark.freshness.StableRange;
 import dev.tidemark.freshness.TokenVerdict;
+import dev.tidemark.log.AbortedTxn;
 import dev.tidemark.log.LogRead;
 import dev.tidemark.log.OffsetOutOfRange;
 import dev.tidemark.log.PartitionLog;
@@ -25,6 +24,7 @@ import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.TopicImage;
@@ -138,7 +138,10 @@ final class PendingRead implements ReadWait.Attempt {
     Position last =
         found.isEmpty() ? Positions.at(replica, end - 1) : Positions.lastOf(log, batches);
     long nextOffset = found.isEmpty() ? Math.max(offset, end) : found.nextOffset();
-    List<AbortedTxn> aborted = read.readCommitted() && !found.isEmpty() ? log.abortedTransactions(offset, nextOffset) : List.of();
+    List<AbortedTxn> aborted =
+        read.readCommitted() && !found.isEmpty()
+            ? log.abortedTransactions(offset, nextOffset)
+            : List.of();
     return new Served(
         batches,
         offset,

@@ -68,7 +68,7 @@ class FetchAttemptReleaseTest {
         new FetchAttempt(
             partitions,
             5000,
-            new FetchReader(true, (short) 17, ""),
+            new FetchReader(true, (short) 17, "", false),
             ReplicaSelector.LEADER,
             replica -> Errors.NONE);
     attempt.readAll(List.of(wanted));

@@ -59,7 +59,7 @@ class FetchAttemptTest {
     return new FetchAttempt(
         local.partitions,
         maxBytes,
-        new FetchReader(readCommitted, SESSION_VERSION, ""),
+        new FetchReader(readCommitted, SESSION_VERSION, "", false),
         ReplicaSelector.LEADER,
         replica -> Errors.NONE);
   }

@@ -1,6 +1,5 @@
 package dev.tidemark.cli;
 
-import org.apache.kafka.common.IsolationLevel;
 import dev.tidemark.client.TidemarkClient;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
@@ -16,6 +15,7 @@ import java.util.concurrent.Callable;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
@@ -78,7 +78,8 @@ final class ConsumeCommand implements Callable<Integer> {
   @Option(
       names = "--isolation-level",
       paramLabel = "LEVEL",
-      description = "read_uncommitted (default), or read_committed to omit open and aborted transactions.")
+      description =
+          "read_uncommitted (default), or read_committed to omit open and aborted transactions.")
   @Nullable IsolationLevel isolation;
 
   @Option(

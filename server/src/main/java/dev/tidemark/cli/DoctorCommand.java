@@ -1,8 +1,8 @@
 package dev.tidemark.cli;
 
+import dev.tidemark.cli.health.Doctor;
 import dev.tidemark.cli.survey.ClusterCalls;
 import dev.tidemark.cli.survey.HangingTransaction;
-import dev.tidemark.cli.health.Doctor;
 import dev.tidemark.cli.survey.Survey;
 import dev.tidemark.server.contract.Finding;
 import dev.tidemark.server.contract.Finding.Severity;
@@ -42,7 +42,9 @@ final class DoctorCommand implements Callable<Integer> {
     List<String> unknown = new ArrayList<>(Doctor.blindSpots(survey));
     List<Finding> everything =
         Doctor.examine(
-            survey, survey.tidemark() ? LostTailCalls.listAll(survey, unknown::add) : Map.of(), hanging(calls, survey, unknown));
+            survey,
+            survey.tidemark() ? LostTailCalls.listAll(survey, unknown::add) : Map.of(),
+            hanging(calls, survey, unknown));
     List<Finding> findings =
         everything.stream()
             .filter(one -> all || failOn == Severity.INFO || one.severity() != Severity.INFO)
@@ -70,7 +72,8 @@ final class DoctorCommand implements Callable<Integer> {
         : ExitCodes.OK;
   }
 
-  private static List<HangingTransaction> hanging(ClusterCalls calls, Survey survey, List<String> unknown) {
+  private static List<HangingTransaction> hanging(
+      ClusterCalls calls, Survey survey, List<String> unknown) {
     try {
       return HangingTransaction.findAll(calls, survey);
     } catch (IOException e) {

@@ -1,20 +1,21 @@
 package dev.tidemark.cli;
 
-import org.apache.kafka.clients.admin.Admin;
 import dev.tidemark.cli.survey.ClusterCalls;
-import picocli.CommandLine.Command;
 import dev.tidemark.cli.survey.HangingTransaction;
+import dev.tidemark.cli.survey.Survey;
 import java.io.IOException;
 import java.util.List;
+import org.apache.kafka.clients.admin.AbortTransactionSpec;
+import org.apache.kafka.clients.admin.Admin;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import dev.tidemark.cli.survey.Survey;
-import org.apache.kafka.clients.admin.AbortTransactionSpec;
 
 /** {@code tidemark transaction abort-hanging}. */
 @Command(
     name = "abort-hanging",
-    description = "Aborts the transactions that are open in a partition but unknown to every coordinator.")
+    description =
+        "Aborts the transactions that are open in a partition but unknown to every coordinator.")
 final class TransactionAbortHangingCommand extends AdminCommand {
   @Mixin OutputOptions output = new OutputOptions();
 
@@ -28,12 +29,22 @@ final class TransactionAbortHangingCommand extends AdminCommand {
     for (HangingTransaction one : hanging) {
       if (!dryRun) {
         AbortTransactionSpec abort =
-            new AbortTransactionSpec(one.topicPartition(), one.producerId(), one.producerEpoch(), Math.max(0, one.coordinatorEpoch()));
+            new AbortTransactionSpec(
+                one.topicPartition(),
+                one.producerId(),
+                one.producerEpoch(),
+                Math.max(0, one.coordinatorEpoch()));
         await(admin.abortTransaction(abort).all());
       }
-      table.add(one.topicPartition(), one.startOffset(), one.producerId(), dryRun ? "hanging" : "aborted");
+      table.add(
+          one.topicPartition(),
+          one.startOffset(),
+          one.producerId(),
+          dryRun ? "hanging" : "aborted");
     }
-    output.print(hanging, hanging.isEmpty() ? () -> System.out.println("No transaction hangs.") : table::print);
+    output.print(
+        hanging,
+        hanging.isEmpty() ? () -> System.out.println("No transaction hangs.") : table::print);
   }
 
   private List<HangingTransaction> find() throws CommandFailure {

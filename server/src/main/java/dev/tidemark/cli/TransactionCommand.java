@@ -1,9 +1,9 @@
 package dev.tidemark.cli;
 
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
-import picocli.CommandLine;
 
 /** {@code tidemark transaction}. */
 @Command(
@@ -15,6 +15,7 @@ final class TransactionCommand implements Runnable {
 
   @Override
   public void run() {
-    throw new CommandLine.ParameterException(spec.commandLine(), "one of list, abort-hanging is missing");
+    throw new CommandLine.ParameterException(
+        spec.commandLine(), "one of list, abort-hanging is missing");
   }
 }

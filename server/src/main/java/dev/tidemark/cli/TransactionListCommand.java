@@ -1,14 +1,16 @@
 package dev.tidemark.cli;
 
-import org.apache.kafka.clients.admin.Admin;
-import picocli.CommandLine.Command;
 import java.util.Comparator;
 import java.util.List;
-import picocli.CommandLine.Mixin;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TransactionListing;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /** {@code tidemark transaction list}. */
-@Command(name = "list", description = "Lists the transactional ids, with their producer ids and states.")
+@Command(
+    name = "list",
+    description = "Lists the transactional ids, with their producer ids and states.")
 final class TransactionListCommand extends AdminCommand {
   record Row(String transactionalId, long producerId, String state) {}
 

@@ -31,7 +31,8 @@ public final class ToolRun {
   }
 
   /** What is printed meanwhile by anything in this JVM counts as the tool's. */
-  public static synchronized Ran of(String tool, String... args) throws ReflectiveOperationException {
+  public static synchronized Ran of(String tool, String... args)
+      throws ReflectiveOperationException {
     PrintStream out = System.out;
     PrintStream err = System.err;
     try {

@@ -1,39 +1,40 @@
 package dev.tidemark.transactions;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import java.util.ArrayList;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.tidemark.process.Await;
-import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
-import java.time.Duration;
-import java.nio.file.Files;
 import dev.tidemark.process.Installation;
-import java.util.stream.IntStream;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import java.util.List;
-import java.util.Map;
 import dev.tidemark.process.Needed;
 import dev.tidemark.process.NodeCluster;
 import dev.tidemark.process.NodeUnderTest;
-import org.apache.kafka.clients.admin.OffsetSpec;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.clients.producer.RecordMetadata;
-import java.util.stream.Stream;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.apache.kafka.common.TopicPartition;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
-import static org.assertj.core.api.Assertions.assertThat;
-import org.apache.kafka.clients.admin.NewTopic;
-import java.util.stream.Collector;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
 import java.util.logging.Level;
 import java.util.logging.Logger;
-import java.util.concurrent.Future;
+import java.util.stream.Collector;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /**
  * Kafka Streams, Spring Kafka and librdkafka process one topic in transactions, while the brokers
@@ -45,10 +46,13 @@ class ExactlyOnceIT {
   private static final int KEYS = 10;
   private static final int RECORDS_PER_POLL = 10;
   private static final List<String> OUTPUTS = List.of("streams", "spring", "librdkafka");
-  private static final List<Logger> CLIENT_LOGGERS = List.of(Logger.getLogger("org.apache.kafka"), Logger.getLogger("org.springframework"));
+  private static final List<Logger> CLIENT_LOGGERS =
+      List.of(Logger.getLogger("org.apache.kafka"), Logger.getLogger("org.springframework"));
   private static final Path PYTHON = Path.of("../.ci/tools/python/bin/python").toAbsolutePath();
 
-  /** Input record n is {@code KEY=COUNT}, so that counting and copying must give the same values. */
+  /**
+   * Input record n is {@code KEY=COUNT}, so that counting and copying must give the same values.
+   */
   private final List<String> written = new ArrayList<>();
 
   private final List<Future<RecordMetadata>> acknowledgements = new ArrayList<>();
@@ -81,11 +85,20 @@ class ExactlyOnceIT {
       createTopics();
       String servers = cluster.bootstrap();
       librdkafka =
-          new ProcessBuilder(PYTHON.toString(), "src/test/clients/copy_with_librdkafka.py", servers, "input", "librdkafka")
+          new ProcessBuilder(
+                  PYTHON.toString(),
+                  "src/test/clients/copy_with_librdkafka.py",
+                  servers,
+                  "input",
+                  "librdkafka")
               .redirectErrorStream(true)
               .redirectOutput(librdkafkaLog.toFile())
               .start();
-      try (var input = new KafkaProducer<>(Map.of("bootstrap.servers", servers), new StringSerializer(), new StringSerializer());
+      try (var input =
+              new KafkaProducer<>(
+                  Map.of("bootstrap.servers", servers),
+                  new StringSerializer(),
+                  new StringSerializer());
           var output = committedReader(servers);
           var counting = new CountingStreams(servers, "input", "streams", work);
           var unused = new SpringCopier(servers, "input", "spring")) {
@@ -103,7 +116,9 @@ class ExactlyOnceIT {
   private void createTopics() throws Exception {
     cluster.awaitBrokers();
     List<NewTopic> topics =
-        Stream.concat(Stream.of("input"), OUTPUTS.stream()).map(name -> new NewTopic(name, 3, (short) 3)).toList();
+        Stream.concat(Stream.of("input"), OUTPUTS.stream())
+            .map(name -> new NewTopic(name, 3, (short) 3))
+            .toList();
     cluster.admin().createTopics(topics).all().get();
     OUTPUTS.forEach(topic -> read.put(topic, new ArrayList<>()));
   }
@@ -111,11 +126,22 @@ class ExactlyOnceIT {
   private static KafkaConsumer<String, String> committedReader(String servers) {
     var consumer =
         new KafkaConsumer<>(
-            Map.of("bootstrap.servers", servers, "isolation.level", "read_committed", "auto.offset.reset", "earliest", "max.poll.records", 100_000),
+            Map.of(
+                "bootstrap.servers",
+                servers,
+                "isolation.level",
+                "read_committed",
+                "auto.offset.reset",
+                "earliest",
+                "max.poll.records",
+                100_000),
             new StringDeserializer(),
             new StringDeserializer());
     consumer.assign(
-        OUTPUTS.stream().flatMap(topic -> IntStream.range(0, 3).mapToObj(index -> new TopicPartition(topic, index))).toList());
+        OUTPUTS.stream()
+            .flatMap(
+                topic -> IntStream.range(0, 3).mapToObj(index -> new TopicPartition(topic, index)))
+            .toList());
     return consumer;
   }
 
@@ -184,13 +210,18 @@ class ExactlyOnceIT {
           () -> {
             streams.requireRunning();
             assertThat(librdkafka.isAlive()).as("librdkafka runs").isTrue();
-            reader.poll(Duration.ZERO).forEach(record -> read.get(record.topic()).add(record.value()));
+            reader
+                .poll(Duration.ZERO)
+                .forEach(record -> read.get(record.topic()).add(record.value()));
             return condition.call();
           });
     } catch (AssertionError e) {
       List<Integer> counts = OUTPUTS.stream().map(topic -> read.get(topic).size()).toList();
       throw new AssertionError(
-          "%s%nRead of %s: %s%n%s%s".formatted(e.getMessage(), OUTPUTS, counts, Files.readString(librdkafkaLog), cluster.logs()), e);
+          "%s%nRead of %s: %s%n%s%s"
+              .formatted(
+                  e.getMessage(), OUTPUTS, counts, Files.readString(librdkafkaLog), cluster.logs()),
+          e);
     }
   }
 
@@ -200,16 +231,22 @@ class ExactlyOnceIT {
     }
     await("all results", () -> hasRead(written.size()));
     await("the end of the outputs", this::isAtTheEnd);
-    Collector<String, ?, Map<String, List<String>>> byKey = Collectors.groupingBy(value -> value.substring(0, value.indexOf('=')));
+    Collector<String, ?, Map<String, List<String>>> byKey =
+        Collectors.groupingBy(value -> value.substring(0, value.indexOf('=')));
     read.forEach(
-        (topic, values) -> assertThat(values.stream().collect(byKey)).as(topic).isEqualTo(written.stream().collect(byKey)));
-    System.out.printf("%d records, exactly once in %s, through %d kills%n", written.size(), OUTPUTS, KILLS);
+        (topic, values) ->
+            assertThat(values.stream().collect(byKey))
+                .as(topic)
+                .isEqualTo(written.stream().collect(byKey)));
+    System.out.printf(
+        "%d records, exactly once in %s, through %d kills%n", written.size(), OUTPUTS, KILLS);
   }
 
   /** The high watermarks count, so a transaction that never ends fails the test. */
   private boolean isAtTheEnd() throws Exception {
     Map<TopicPartition, OffsetSpec> latest =
-        reader.assignment().stream().collect(Collectors.toMap(partition -> partition, partition -> OffsetSpec.latest()));
+        reader.assignment().stream()
+            .collect(Collectors.toMap(partition -> partition, partition -> OffsetSpec.latest()));
     return cluster.admin().listOffsets(latest).all().get().entrySet().stream()
         .allMatch(end -> reader.position(end.getKey()) >= end.getValue().offset());
   }

@@ -1,7 +1,7 @@
 package dev.tidemark.transactions;
 
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import java.util.Map;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
@@ -41,10 +41,17 @@ final class SpringCopier implements AutoCloseable {
               }
             });
     Map<String, Object> consumer =
-        Map.of("bootstrap.servers", bootstrap, "auto.offset.reset", "earliest", "isolation.level", "read_committed");
+        Map.of(
+            "bootstrap.servers",
+            bootstrap,
+            "auto.offset.reset",
+            "earliest",
+            "isolation.level",
+            "read_committed");
     container =
         new KafkaMessageListenerContainer<>(
-            new DefaultKafkaConsumerFactory<>(consumer, new StringDeserializer(), new StringDeserializer()),
+            new DefaultKafkaConsumerFactory<>(
+                consumer, new StringDeserializer(), new StringDeserializer()),
             properties);
     container.setAfterRollbackProcessor(
         new DefaultAfterRollbackProcessor<>(new FixedBackOff(0, FixedBackOff.UNLIMITED_ATTEMPTS)));

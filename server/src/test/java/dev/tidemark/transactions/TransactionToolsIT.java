@@ -1,24 +1,23 @@
 package dev.tidemark.transactions;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import dev.tidemark.cli.CommandUnderTest;
-import java.time.Duration;
-import dev.tidemark.server.Http;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import org.apache.kafka.clients.producer.KafkaProducer;
+import dev.tidemark.cli.CommandUnderTest;
+import dev.tidemark.process.NodeCluster;
+import dev.tidemark.process.Ran;
+import dev.tidemark.process.ToolRun;
+import dev.tidemark.server.Http;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import dev.tidemark.process.NodeCluster;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import dev.tidemark.process.Ran;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import dev.tidemark.process.ToolRun;
-import static org.assertj.core.api.Assertions.assertThat;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.RecordsToDelete;
 
 /** What readers and operators see of open, aborted and hanging transactions. */
 @Tag("slow")
@@ -28,7 +27,9 @@ class TransactionToolsIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = NodeCluster.start(1, "tidemark.http.listener=127.0.0.1:0\ntransaction.state.log.num.partitions=2\n");
+    cluster =
+        NodeCluster.start(
+            1, "tidemark.http.listener=127.0.0.1:0\ntransaction.state.log.num.partitions=2\n");
     http = "http://" + cluster.nodes().get(0).httpAddress().orElseThrow();
   }
 
@@ -39,15 +40,21 @@ class TransactionToolsIT {
 
   private static KafkaProducer<String, String> producer(String id) {
     var producer =
-        new KafkaProducer<>(Map.of("bootstrap.servers", cluster.bootstrap(), "transactional.id", id), new StringSerializer(), new StringSerializer());
+        new KafkaProducer<>(
+            Map.of("bootstrap.servers", cluster.bootstrap(), "transactional.id", id),
+            new StringSerializer(),
+            new StringSerializer());
     producer.initTransactions();
     return producer;
   }
 
   /** Begins a transaction with one record, which is an hour old. */
-  private static void begin(KafkaProducer<String, String> producer, String topic, String value) throws Exception {
+  private static void begin(KafkaProducer<String, String> producer, String topic, String value)
+      throws Exception {
     producer.beginTransaction();
-    producer.send(new ProducerRecord<>(topic, 0, System.currentTimeMillis() - 3_600_000, null, value)).get();
+    producer
+        .send(new ProducerRecord<>(topic, 0, System.currentTimeMillis() - 3_600_000, null, value))
+        .get();
   }
 
   private static JsonNode read(String topic, String query) throws Exception {
@@ -72,19 +79,33 @@ class TransactionToolsIT {
       producer.commitTransaction();
       begin(producer, "reads", "open");
 
-      assertThat(read("reads", "").findValuesAsText("value")).containsExactly("aborted", "committed", "open");
+      assertThat(read("reads", "").findValuesAsText("value"))
+          .containsExactly("aborted", "committed", "open");
       JsonNode committed = read("reads", "isolation=read_committed&consistency=linearizable");
       assertThat(committed.findValuesAsText("value")).containsExactly("committed");
       assertThat(committed.get("lastStableOffset").asLong()).isEqualTo(4);
       assertThat(committed.get("highWatermark").asLong()).isEqualTo(5);
-      assertThat(read("reads", "isolation=read_committed&offset=latest").get("nextOffset").asLong()).isEqualTo(4);
-      assertThat(read("reads", "isolation=read_committed&offset=4").get("nextOffset").asLong()).isEqualTo(4);
+      assertThat(read("reads", "isolation=read_committed&offset=latest").get("nextOffset").asLong())
+          .isEqualTo(4);
+      assertThat(read("reads", "isolation=read_committed&offset=4").get("nextOffset").asLong())
+          .isEqualTo(4);
       JsonNode onlyAborted = read("reads", "isolation=read_committed&max-bytes=1");
       assertThat(onlyAborted.get("records")).isEmpty();
       assertThat(onlyAborted.get("nextOffset").asLong()).isEqualTo(1);
-      Ran consumed = cluster.run("consume", "reads", "--from-beginning", "--isolation-level", "read_committed", "--timeout-ms", "2500");
+      Ran consumed =
+          cluster.run(
+              "consume",
+              "reads",
+              "--from-beginning",
+              "--isolation-level",
+              "read_committed",
+              "--timeout-ms",
+              "2500");
       assertThat(consumed.requireSuccess().out().lines()).containsExactly("committed");
-      assertThat(tidemark("consume reads --consistency eventual --isolation-level read_committed").err()).contains("--isolation-level");
+      assertThat(
+              tidemark("consume reads --consistency eventual --isolation-level read_committed")
+                  .err())
+          .contains("--isolation-level");
 
       assertThat(tidemark("transaction list").out()).containsPattern("reads +\\d+ +Ongoing");
       assertThat(tidemark("transaction abort-hanging").out()).contains("No transaction hangs");
@@ -102,14 +123,20 @@ class TransactionToolsIT {
     second.close(Duration.ZERO);
     cluster.admin().deleteTopics(List.of("__transaction_state")).all().get();
 
-    assertThat(tidemark("doctor").out()).containsPattern("hanging-transaction +one-0").contains("tidemark transaction abort-hanging");
+    assertThat(tidemark("doctor").out())
+        .containsPattern("hanging-transaction +one-0")
+        .contains("tidemark transaction abort-hanging");
     assertThat(Http.get(http + "/metrics").body())
         .contains("kafka_server_replicamanager_partitionswithlatetransactionscount 2.0")
         .contains("kafka_cluster_partition_laststableoffsetlag{partition=\"0\",topic=\"one\"} 1.0");
     assertThat(kafkaTransactions("find-hanging --broker-id 1")).contains("one", "two");
 
     kafkaTransactions("abort --topic one --partition 0 --start-offset 0");
-    assertThat(tidemark("transaction abort-hanging --dry-run --format json").json().findValuesAsText("topic")).containsExactly("two");
+    assertThat(
+            tidemark("transaction abort-hanging --dry-run --format json")
+                .json()
+                .findValuesAsText("topic"))
+        .containsExactly("two");
     assertThat(tidemark("transaction abort-hanging").out()).containsPattern("two-0 .* aborted");
 
     for (String topic : List.of("one", "two")) {

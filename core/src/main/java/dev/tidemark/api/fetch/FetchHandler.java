@@ -21,6 +21,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchMetadata;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.requests.RequestHeader;
 
 /** Fetch: reads what is committed, waits for more if the client asked to (KIP-227, KIP-320). */
 public final class FetchHandler implements RequestHandler {
@@ -89,7 +90,7 @@ public final class FetchHandler implements RequestHandler {
           request.answer(response);
         };
     request.whenAbandoned(
-        router.fetch(toFetch(data, request.version(), wanted), respond, request::onHandlerFailure));
+        router.fetch(toFetch(data, request.header(), wanted), respond, request::onHandlerFailure));
   }
 
   private boolean isFromFollower(Request request, FetchRequestData data) {
@@ -99,13 +100,13 @@ public final class FetchHandler implements RequestHandler {
   }
 
   private ConsumerFetch toFetch(
-      FetchRequestData data, short version, List<FetchedPartition> wanted) {
+      FetchRequestData data, RequestHeader header, List<FetchedPartition> wanted) {
     List<PartitionFetch> positions = new ArrayList<>(wanted.size());
     for (FetchedPartition partition : wanted) {
       positions.add(partition.position());
     }
     return new ConsumerFetch(
-        FetchReader.of(data, version),
+        FetchReader.of(data, header.apiVersion(), header.clientId()),
         positions,
         data.minBytes(),
         Math.min(data.maxBytes(), maxBytes),

@@ -1,7 +1,7 @@
 package dev.tidemark.cli.health;
 
-import dev.tidemark.cli.survey.HangingTransaction;
 import dev.tidemark.cli.survey.BrokerReport;
+import dev.tidemark.cli.survey.HangingTransaction;
 import dev.tidemark.cli.survey.Survey;
 import dev.tidemark.replica.LostTailEntry;
 import dev.tidemark.server.contract.Finding;
@@ -19,7 +19,8 @@ public final class Doctor {
   private Doctor() {}
 
   /** Returns the findings, the worst first. {@code lostTails} are keyed by their ids. */
-  public static List<Finding> examine(Survey survey, Map<String, LostTailEntry> lostTails, List<HangingTransaction> hanging) {
+  public static List<Finding> examine(
+      Survey survey, Map<String, LostTailEntry> lostTails, List<HangingTransaction> hanging) {
     List<Finding> found = new ArrayList<>();
     NodeChecks.run(survey, found);
     checkIsrs(survey, found);
@@ -38,7 +39,7 @@ public final class Doctor {
       return List.of(
           "Apache Kafka's admin API does not report " + checks + "; use its JMX metrics.",
           "Apache Kafka keeps no lost tails.",
- "Hanging transactions on Apache Kafka; use kafka-transactions.sh find-hanging.");
+          "Hanging transactions on Apache Kafka; use kafka-transactions.sh find-hanging.");
     }
     List<String> gaps = new ArrayList<>();
     for (Node node : survey.brokers()) {

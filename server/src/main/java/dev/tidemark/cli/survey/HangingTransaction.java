@@ -1,25 +1,25 @@
 package dev.tidemark.cli.survey;
 
-import java.util.ArrayList;
-import org.apache.kafka.common.message.DescribeProducersRequestData;
-import org.apache.kafka.common.message.DescribeProducersResponseData;
-import org.apache.kafka.common.message.DescribeTransactionsRequestData;
-import org.apache.kafka.common.message.DescribeTransactionsResponseData;
-import java.util.HashMap;
-import java.io.IOException;
-import java.util.List;
-import org.apache.kafka.common.message.ListTransactionsRequestData;
-import org.apache.kafka.common.message.ListTransactionsResponseData;
-import java.util.Map;
-import org.apache.kafka.common.Node;
-import dev.tidemark.server.contract.PartitionFacts;
 import dev.tidemark.monitor.ReplicaStatus;
 import dev.tidemark.monitor.ReplicationSnapshot;
-import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.TopicPartition;
+import dev.tidemark.server.contract.PartitionFacts;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeProducersRequestData.TopicRequest;
+import org.apache.kafka.common.message.DescribeProducersResponseData;
 import org.apache.kafka.common.message.DescribeProducersResponseData.ProducerState;
+import org.apache.kafka.common.message.DescribeTransactionsRequestData;
+import org.apache.kafka.common.message.DescribeTransactionsResponseData;
+import org.apache.kafka.common.message.ListTransactionsRequestData;
+import org.apache.kafka.common.message.ListTransactionsResponseData;
 
 /**
  * A transaction that is open in a partition although no coordinator will end it. It holds the last
@@ -32,7 +32,8 @@ public record HangingTransaction(
     long producerId,
     short producerEpoch,
     int coordinatorEpoch) {
-  private static final List<String> UNFINISHED = List.of("Ongoing", "PrepareCommit", "PrepareAbort");
+  private static final List<String> UNFINISHED =
+      List.of("Ongoing", "PrepareCommit", "PrepareAbort");
 
   public TopicPartition topicPartition() {
     return new TopicPartition(topic, partition);
@@ -45,7 +46,8 @@ public record HangingTransaction(
    *
    * @throws IOException if a leader or coordinator does not respond, which leaves the answer open
    */
-  public static List<HangingTransaction> findAll(ClusterCalls calls, Survey survey) throws IOException {
+  public static List<HangingTransaction> findAll(ClusterCalls calls, Survey survey)
+      throws IOException {
     List<HangingTransaction> suspects = open(calls, survey);
     if (suspects.isEmpty()) {
       return suspects;
@@ -68,14 +70,16 @@ public record HangingTransaction(
 
   private static boolean leadsTransactionState(Survey survey, Node broker) {
     return survey.partitions().entrySet().stream()
-        .anyMatch(one -> isTransactionState(one.getKey()) && one.getValue().leader() == broker.id());
+        .anyMatch(
+            one -> isTransactionState(one.getKey()) && one.getValue().leader() == broker.id());
   }
 
   private static boolean isTransactionState(TopicPartition partition) {
     return partition.topic().equals(Topic.TRANSACTION_STATE_TOPIC_NAME);
   }
 
-  private static Map<Integer, Integer> coordinatorEpochs(Map<TopicPartition, PartitionFacts> partitions) throws IOException {
+  private static Map<Integer, Integer> coordinatorEpochs(
+      Map<TopicPartition, PartitionFacts> partitions) throws IOException {
     Map<Integer, Integer> epochs = new HashMap<>();
     for (Map.Entry<TopicPartition, PartitionFacts> one : partitions.entrySet()) {
       if (isTransactionState(one.getKey())) {
@@ -89,25 +93,36 @@ public record HangingTransaction(
   }
 
   /** All open transactions in the partitions whose last stable offset lagged in the survey. */
-  private static List<HangingTransaction> open(ClusterCalls calls, Survey survey) throws IOException {
+  private static List<HangingTransaction> open(ClusterCalls calls, Survey survey)
+      throws IOException {
     List<HangingTransaction> open = new ArrayList<>();
     for (ReplicationSnapshot snapshot : survey.snapshots()) {
       Map<String, TopicRequest> topics = new TreeMap<>();
       for (ReplicaStatus replica : snapshot.replicas()) {
         if (replica.leader() != null && replica.lastStableOffset() < replica.highWatermark()) {
-          topics.computeIfAbsent(replica.topic(), name -> new TopicRequest().setName(name)).partitionIndexes().add(replica.partition());
+          topics
+              .computeIfAbsent(replica.topic(), name -> new TopicRequest().setName(name))
+              .partitionIndexes()
+              .add(replica.partition());
         }
       }
       if (!topics.isEmpty()) {
-        var request = new DescribeProducersRequestData().setTopics(new DescribeProducersRequestData.TopicRequestCollection(topics.values().iterator()));
+        var request =
+            new DescribeProducersRequestData()
+                .setTopics(
+                    new DescribeProducersRequestData.TopicRequestCollection(
+                        topics.values().iterator()));
         Node leader = survey.broker(snapshot.brokerId());
-        addOpen((DescribeProducersResponseData) calls.call(leader, request, ClusterCalls.TIMEOUT_MS), open);
+        addOpen(
+            (DescribeProducersResponseData) calls.call(leader, request, ClusterCalls.TIMEOUT_MS),
+            open);
       }
     }
     return open;
   }
 
-  private static void addOpen(DescribeProducersResponseData response, List<HangingTransaction> open) throws IOException {
+  private static void addOpen(DescribeProducersResponseData response, List<HangingTransaction> open)
+      throws IOException {
     for (var topic : response.topics()) {
       for (var partition : topic.partitions()) {
         ClusterCalls.check("DescribeProducers", partition.errorCode(), partition.errorMessage());
@@ -127,23 +142,30 @@ public record HangingTransaction(
     }
   }
 
-  private static void removeKnown(ClusterCalls calls, Node coordinator, List<HangingTransaction> suspects) throws IOException {
+  private static void removeKnown(
+      ClusterCalls calls, Node coordinator, List<HangingTransaction> suspects) throws IOException {
     var list =
         new ListTransactionsRequestData()
             .setStateFilters(UNFINISHED)
             .setProducerIdFilters(suspects.stream().map(HangingTransaction::producerId).toList());
-    var listed = (ListTransactionsResponseData) calls.call(coordinator, list, ClusterCalls.TIMEOUT_MS);
+    var listed =
+        (ListTransactionsResponseData) calls.call(coordinator, list, ClusterCalls.TIMEOUT_MS);
     ClusterCalls.check("ListTransactions", listed.errorCode(), null);
     var describe =
         new DescribeTransactionsRequestData()
-            .setTransactionalIds(listed.transactionStates().stream().map(one -> one.transactionalId()).toList());
-    var described = (DescribeTransactionsResponseData) calls.call(coordinator, describe, ClusterCalls.TIMEOUT_MS);
+            .setTransactionalIds(
+                listed.transactionStates().stream().map(one -> one.transactionalId()).toList());
+    var described =
+        (DescribeTransactionsResponseData)
+            calls.call(coordinator, describe, ClusterCalls.TIMEOUT_MS);
     for (var known : described.transactionStates()) {
       ClusterCalls.check("DescribeTransactions", known.errorCode(), null);
       suspects.removeIf(
           suspect -> {
             var topic = known.topics().find(suspect.topic());
-            return suspect.producerId() == known.producerId() && topic != null && topic.partitions().contains(suspect.partition());
+            return suspect.producerId() == known.producerId()
+                && topic != null
+                && topic.partitions().contains(suspect.partition());
           });
     }
   }

@@ -28,7 +28,10 @@ public final class ReplicationMetrics {
       scrape.gauge("tidemark_partition_leader_epoch", labels, replica.leaderEpoch());
       if (replica.leader() != null) {
         scrape.gauge("tidemark_partition_recent_elections", labels, replica.recentElections());
-        scrape.gauge("kafka_cluster_partition_laststableoffsetlag", labels, replica.highWatermark() - replica.lastStableOffset());
+        scrape.gauge(
+            "kafka_cluster_partition_laststableoffsetlag",
+            labels,
+            replica.highWatermark() - replica.lastStableOffset());
         addLeader(scrape, labels, replica.leader());
       }
     }

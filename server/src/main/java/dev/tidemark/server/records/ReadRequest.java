@@ -42,7 +42,9 @@ record ReadRequest(ContractRead read, String consistency, int maxRecords, boolea
                 ? Tokens.parse(parameters.text("token"))
                 : null,
             parameters.choice("confirm", "lease", "round").equals("round"),
- parameters.choice("isolation", "read_uncommitted", "read_committed").equals("read_committed"),
+            parameters
+                .choice("isolation", "read_uncommitted", "read_committed")
+                .equals("read_committed"),
             RecordRoutes.timeoutMs(parameters));
     return new ReadRequest(
         read,

@@ -117,7 +117,7 @@ public final class RecordRoutes {
           json.writeNumberField("leaderEpoch", served.leaderEpoch());
           json.writeNumberField("logStartOffset", served.logStartOffset());
           json.writeNumberField("highWatermark", served.highWatermark());
- json.writeNumberField("lastStableOffset", served.stable().lastStableOffset());
+          json.writeNumberField("lastStableOffset", served.stable().lastStableOffset());
         });
   }
 

@@ -1,15 +1,12 @@
 package dev.tidemark.server.records;
 
-import dev.tidemark.log.AbortedTxn;
-import java.util.ArrayDeque;
-import java.util.stream.Collectors;
-import java.util.Map;
 import static io.netty.handler.codec.http.HttpResponseStatus.UNPROCESSABLE_ENTITY;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.tidemark.freshness.Position;
 import dev.tidemark.freshness.RecordResult.Served;
+import dev.tidemark.log.AbortedTxn;
 import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.server.http.HttpError;
 import io.netty.buffer.ByteBufUtil;
@@ -17,7 +14,10 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.TimestampType;
@@ -30,8 +30,8 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the records of a served read as JSON, as many as fit the limits. Control batches and
- * the aborted transactions that the read lists are skipped.
+ * Writes the records of a served read as JSON, as many as fit the limits. Control batches and the
+ * aborted transactions that the read lists are skipped.
  */
 final class RecordsJson {
   /**
@@ -56,7 +56,11 @@ final class RecordsJson {
     this.json = json;
     this.request = request;
     this.served = served;
-    this.abortedByProducer = served.stable().aborted().stream().collect(Collectors.groupingBy(AbortedTxn::producerId, Collectors.toCollection(ArrayDeque::new)));
+    this.abortedByProducer =
+        served.stable().aborted().stream()
+            .collect(
+                Collectors.groupingBy(
+                    AbortedTxn::producerId, Collectors.toCollection(ArrayDeque::new)));
   }
 
   /** Whether decoding is quick enough for the event loop. */
@@ -104,7 +108,9 @@ final class RecordsJson {
             batch.baseOffset(),
             batch.nextOffset());
       }
-      if (!batch.isControlBatch() && !isAborted(batch) && !writeBatch((DefaultRecordBatch) batch, payload)) {
+      if (!batch.isControlBatch()
+          && !isAborted(batch)
+          && !writeBatch((DefaultRecordBatch) batch, payload)) {
         return false;
       }
     }

@@ -35,7 +35,19 @@ class SurveyDecisionsTest {
       int id, long highWatermark, long end, LeaderlessLog log, double p99Ms, long freePercent) {
     var replica =
         new ReplicaStatus(
-            "t", 0, log == null ? 1 : -1, 5, 0, highWatermark, highWatermark, end, 0, 0, false, null, log);
+            "t",
+            0,
+            log == null ? 1 : -1,
+            5,
+            0,
+            highWatermark,
+            highWatermark,
+            end,
+            0,
+            0,
+            false,
+            null,
+            log);
     var summary =
         new LeaderSummary(
             0, Throughput.ZERO, new CommitLatency(1, p99Ms, p99Ms, 1, 1), List.of(), List.of());

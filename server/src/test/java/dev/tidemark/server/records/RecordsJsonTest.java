@@ -1,17 +1,17 @@
 package dev.tidemark.server.records;
 
-import java.util.List;
-import dev.tidemark.freshness.StableRange;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.freshness.ContractRead;
 import dev.tidemark.freshness.RecordResult.Served;
+import dev.tidemark.freshness.StableRange;
 import dev.tidemark.server.http.HttpReply;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
 class RecordsJsonTest {
   private static String decode(ByteBuffer batches) {
     ReadRequest request =
-        new ReadRequest(new ContractRead("t", 0, 0, 1, -1, null, false, false, 1), "eventual", 10, false);
+        new ReadRequest(
+            new ContractRead("t", 0, 0, 1, -1, null, false, false, 1), "eventual", 10, false);
     Served served = new Served(batches, 0, 1, 0, 0, 1, new StableRange(1, List.of()), null, 0);
     return new String(
         HttpReply.json(
