@@ -101,11 +101,12 @@ class ExactlyOnceIT {
                   new StringSerializer());
           var output = committedReader(servers);
           var counting = new CountingStreams(servers, "input", "streams", work);
-          var unused = new SpringCopier(servers, "input", "spring")) {
+          var spring = new SpringCopier(servers, "input", "spring")) {
         writer = input;
         reader = output;
         streams = counting;
         killUnderLoad();
+        assertThat(spring.rollbacks()).isPositive();
         checkResults();
       } finally {
         librdkafka.destroyForcibly().waitFor();

@@ -1,6 +1,7 @@
 package dev.tidemark.transactions;
 
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -18,7 +19,7 @@ import org.springframework.util.backoff.FixedBackOff;
 final class SpringCopier implements AutoCloseable {
   private final DefaultKafkaProducerFactory<String, String> producers;
   private final KafkaMessageListenerContainer<String, String> container;
-  private int transactions;
+  private final AtomicInteger transactions = new AtomicInteger();
 
   SpringCopier(String bootstrap, String source, String target) {
     producers =
@@ -35,7 +36,7 @@ final class SpringCopier implements AutoCloseable {
               for (ConsumerRecord<String, String> record : records) {
                 var unused = template.send(target, record.key(), record.value());
               }
-              if (++transactions % 7 == 0) {
+              if (transactions.incrementAndGet() % 7 == 0) {
                 template.flush();
                 throw new IllegalStateException("a planned rollback");
               }
@@ -56,6 +57,10 @@ final class SpringCopier implements AutoCloseable {
     container.setAfterRollbackProcessor(
         new DefaultAfterRollbackProcessor<>(new FixedBackOff(0, FixedBackOff.UNLIMITED_ATTEMPTS)));
     container.start();
+  }
+
+  int rollbacks() {
+    return transactions.get() / 7;
   }
 
   @Override
