@@ -17,10 +17,11 @@ final class DelaySteps {
           Step.of(
               "restart the controller",
               (play, said) -> {
-                List<Integer> controller = List.of(play.stage().controller());
-                play.stage().kill(controller);
-                play.stage().start(controller);
+                play.stage().kill(controller(play));
+                play.stage().start(controller(play));
               }),
+          Step.of("kill the controller", (play, said) -> play.stage().kill(controller(play))),
+          Step.of("start the controller", (play, said) -> play.stage().start(controller(play))),
           Step.of("slow BROKER by NUMBER ms", DelaySteps::slow),
           Step.of(
               "send NUMBER background writes to BROKER",
@@ -33,6 +34,10 @@ final class DelaySteps {
               (play, said) -> play.backgroundWrites().requireWithin(said.number(NUMBER))));
 
   private DelaySteps() {}
+
+  private static List<Integer> controller(Play play) {
+    return List.of(play.stage().controller());
+  }
 
   private static void stall(Play play, Phrase.Said said, boolean stalled) {
     for (int id : play.brokers(said.numbers(BROKERS))) {

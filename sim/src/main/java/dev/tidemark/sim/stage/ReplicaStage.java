@@ -47,6 +47,7 @@ public final class ReplicaStage {
   private final List<Link> cuts = new ArrayList<>();
   private final Set<Integer> broken = new TreeSet<>();
   private final List<Link> onHold = new ArrayList<>();
+  private @Nullable PartitionRegistration lastOfKilledController;
 
   /** One direction between two nodes. */
   private record Link(int from, int to) {
@@ -113,6 +114,9 @@ public final class ReplicaStage {
 
   /** The processes end at once as by kill -9, and what is on its way from and to them is lost. */
   public void kill(List<Integer> ids) {
+    if (ids.contains(controller())) {
+      lastOfKilledController = partition();
+    }
     ids.forEach(id -> node(id).kill());
     ids.forEach(this::loseHeld);
     settle();
@@ -283,8 +287,11 @@ public final class ReplicaStage {
 
   // --- what is there ---
 
-  /** The partition as the controller has it. */
+  /** The partition as the controller has it, or had it when it was killed. */
   public PartitionRegistration partition() {
+    if (lastOfKilledController != null && !node(controller()).isRunning()) {
+      return lastOfKilledController;
+    }
     NodeInsight insight = node(controller()).insight();
     TopicImage topic = insight == null ? null : insight.applied().topics().getTopic(plan.topic());
     PartitionRegistration partition = topic == null ? null : topic.partitions().get(0);

@@ -35,6 +35,23 @@ class ScenarioRunTest {
   }
 
   @Test
+  void aKilledControllerElectsNoLeaderUntilItStarts() throws IOException {
+    String story =
+        """
+        # t
+            brokers 1, 2, 3
+            topic t on 1, 2, 3
+            kill the controller
+            kill 1
+            wait 20 s
+            expect 2 leads
+        """;
+    assertThat(run(story).failure()).startsWith("story.md:7: expect 2 leads");
+    assertThat(run(story.replace("wait 20 s", "start the controller\n    wait 20 s")).failure())
+        .isNull();
+  }
+
+  @Test
   void whatCannotBeIsAMistakeInTheFile() {
     assertThatThrownBy(() -> run("# t\n    kill 1"))
         .hasMessageContaining("story.md:2: there is no");
