@@ -78,6 +78,9 @@
     <enforcer-plugin.version>3.6.2</enforcer-plugin.version>
     <exec-plugin.version>3.6.3</exec-plugin.version>
     <japicmp-plugin.version>0.25.6</japicmp-plugin.version>
+    <source-plugin.version>3.3.1</source-plugin.version>
+    <javadoc-plugin.version>3.11.2</javadoc-plugin.version>
+    <install-plugin.version>3.1.4</install-plugin.version>
     <resources-plugin.version>3.3.1</resources-plugin.version>
     <spotless-plugin.version>3.8.0</spotless-plugin.version>
     <jacoco-plugin.version>0.8.15</jacoco-plugin.version>
@@ -304,6 +307,45 @@
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
           <version>${exec-plugin.version}</version>
+        </plugin>
+        <!--
+          Sources and Javadoc are built in the install phase, so verify does not pay for them. Plugins of one
+          phase run in the order of the module's pom, so it lists maven-install-plugin after these two.
+        -->
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-source-plugin</artifactId>
+          <version>${source-plugin.version}</version>
+          <executions>
+            <execution>
+              <id>sources</id>
+              <phase>install</phase>
+              <goals><goal>jar-no-fork</goal></goals>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <version>${javadoc-plugin.version}</version>
+          <configuration>
+            <doclint>all,-missing</doclint>
+            <quiet>true</quiet>
+            <detectOfflineLinks>false</detectOfflineLinks>
+            <excludePackageNames>dev.tidemark.testkit.engine,dev.tidemark.testkit.spi</excludePackageNames>
+          </configuration>
+          <executions>
+            <execution>
+              <id>javadoc</id>
+              <phase>install</phase>
+              <goals><goal>jar</goal></goals>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-install-plugin</artifactId>
+          <version>${install-plugin.version}</version>
         </plugin>
       </plugins>
     </pluginManagement>

@@ -189,6 +189,9 @@
                 -->
                 <excludes>
                   <exclude>dev.tidemark.testkit.Tidemark#http()</exclude>
+                  <exclude>dev.tidemark.testkit.Tidemark#combined()</exclude>
+                  <exclude>dev.tidemark.testkit.Tidemark#partitions()</exclude>
+                  <exclude>dev.tidemark.testkit.Tidemark#topicConfigs()</exclude>
                 </excludes>
                 <includeExclusively>true</includeExclusively>
                 <accessModifier>protected</accessModifier>
@@ -225,6 +228,7 @@
               <excludes>
                 <exclude>**/OtherLibrariesIT.java</exclude>
                 <exclude>**/RebalanceIT.java</exclude>
+                <exclude>**/TidemarkClientsIT.java</exclude>
                 <exclude>**/ConcurrentResetIT.java</exclude>
               </excludes>
               <additionalClasspathElements>
@@ -236,7 +240,7 @@
             <id>with-clients-2-and-other-libraries</id>
             <goals><goal>integration-test</goal></goals>
             <configuration>
-              <test>ClientsIT,HistoryIT,PartitionFaultsIT,OtherLibrariesIT</test>
+              <test>ClientsIT,TidemarkClientsIT,HistoryIT,PartitionFaultsIT,OtherLibrariesIT</test>
               <reuseForks>true</reuseForks>
               <systemPropertyVariables>
                 <io.netty.transport.noNative>true</io.netty.transport.noNative>
@@ -253,7 +257,7 @@
             <id>with-clients-4</id>
             <goals><goal>integration-test</goal></goals>
             <configuration>
-              <test>ClientsIT,HistoryIT,PartitionFaultsIT,RebalanceIT</test>
+              <test>ClientsIT,HistoryIT,PartitionFaultsIT,RebalanceIT,TidemarkClientsIT</test>
               <reuseForks>true</reuseForks>
               <additionalClasspathElements>
                 <additionalClasspathElement>${project.build.directory}/libraries/kafka-clients-${kafka.version}.jar</additionalClasspathElement>
@@ -279,6 +283,18 @@
             <goals><goal>verify</goal></goals>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-source-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-javadoc-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-install-plugin</artifactId>
       </plugin>
     </plugins>
   </build>

@@ -107,7 +107,10 @@ public final class ClientRequests {
             filter, kind, known, delayMs, new AtomicInteger(count), new AtomicInteger());
     cluster.run(() -> disruptions.begin(fault));
     return new Fault(
-        describe(fault), fault.times(), () -> cluster.run(() -> disruptions.end(fault)));
+        cluster,
+        describe(fault),
+        fault.times()::get,
+        () -> cluster.run(() -> disruptions.end(fault)));
   }
 
   private static String describe(RequestFault fault) {

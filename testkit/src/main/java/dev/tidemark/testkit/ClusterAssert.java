@@ -15,9 +15,10 @@ public final class ClusterAssert {
   }
 
   /**
-   * Each of these values can be read from the topic exactly once, whatever else is in it. With the
-   * values of all records that were acknowledged: nothing was lost, and nothing written twice. An
-   * empty collection asserts that the topic has no records.
+   * Each of these values can be read from the topic exactly once by a {@code read_committed}
+   * consumer, whatever else is in it. With the values of all records that were acknowledged:
+   * nothing was lost, and nothing written twice. An empty collection asserts that the topic has no
+   * records.
    */
   public ClusterAssert hasEachOnce(String topic, Collection<String> values) {
 

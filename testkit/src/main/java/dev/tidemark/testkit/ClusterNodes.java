@@ -3,29 +3,25 @@ package dev.tidemark.testkit;
 import dev.tidemark.testkit.spi.Engine;
 import dev.tidemark.testkit.spi.EngineNode;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The nodes of a cluster. One broker alone is its own controller; beside several, controllers are
- * nodes of their own.
+ * nodes of their own unless the roles are combined.
  */
 final class ClusterNodes {
-  private static final int FIRST_CONTROLLER = 101;
   private static final int GIVE_UP_SECONDS = 60;
 
   /** Far less than any time-out between nodes, so that those who can answer do so in time. */
@@ -35,120 +31,61 @@ final class ClusterNodes {
   static final String CLIENTS = "PLAINTEXT";
 
   private final Engine engine;
-  private final Path root;
+  private final ClusterLayout layout;
   private final boolean deletesRoot;
-  private final String clusterId;
-  private final Map<String, String> settings;
-  private final List<Member> controllers = new ArrayList<>();
-  private final Map<Integer, Member> brokers = new TreeMap<>();
+  private final List<Member> controllers;
+  private final Map<Integer, Member> brokers = new ConcurrentSkipListMap<>();
 
-  ClusterNodes(
-      Engine engine,
-      Path root,
-      boolean deletesRoot,
-      String clusterId,
-      Map<String, String> settings) {
+  /** The client id that last initialized each transactional id. Written by the brokers. */
+  private final Map<String, String> transactionalClients = new ConcurrentHashMap<>();
+
+  ClusterNodes(Engine engine, ClusterLayout layout, boolean deletesRoot) {
     this.engine = engine;
-    this.root = root;
+    this.layout = layout;
     this.deletesRoot = deletesRoot;
-    this.clusterId = clusterId;
-    this.settings = settings;
+    this.controllers = layout.controllers();
   }
 
-  void start(int count, int voters, int port, List<String> racks, List<String> listeners)
-      throws IOException, InterruptedException {
-    boolean alone = count == 1 && voters == 1;
-    if (!alone) {
-      addControllers(voters);
-      startAll(controllers);
+  void start() throws IOException, InterruptedException {
+    startAll(controllers);
+    for (int id = 1; id <= layout.plan().brokers(); id++) {
+      brokers.put(id, layout.broker(id));
     }
-    Map<String, String> more = alone ? Map.of("process.roles", "broker,controller") : ofBrokers();
-    for (int id = 1; id <= count; id++) {
-      int own = port == 0 ? 0 : port + id - 1;
-      Map<String, String> all = settingsOf(id, more);
-      if (!racks.isEmpty()) {
-        all.put("broker.rack", racks.get((id - 1) % racks.size()));
-      }
-      Member broker = new Member(id, CLIENTS, own, all, clusterId, "");
-      List<Integer> ports = freePorts(listeners.size());
-      for (int i = 0; i < ports.size(); i++) {
-        broker.addListener(listeners.get(i), ports.get(i));
-      }
-      brokers.put(id, broker);
-    }
-    startAll(List.copyOf(brokers.values()));
+    startAll(brokers());
   }
 
-  private Map<String, String> ofBrokers() {
-    return Map.of(
-        "process.roles",
-        "broker",
-        "controller.listener.names",
-        CONTROLLER,
-        "controller.quorum.bootstrap.servers",
-        controllers.stream().map(Member::address).collect(Collectors.joining(",")));
+  /** Starts a broker with the next id. */
+  Member addBroker() throws IOException, InterruptedException {
+    if (layout.plan().isAlone()) {
+      throw new IllegalStateException(
+          "a cluster of one node cannot grow; start it with brokers(2) or voters(3)");
+    }
+    Member added = layout.broker(brokers.size() + 1);
+    start(List.of(added));
+    brokers.put(added.id(), added);
+    return added;
   }
 
-  /** They know each other by their ports, so these are drawn before. */
-  private void addControllers(int count) throws IOException {
-    List<Integer> ports = freePorts(count);
-    List<String> voters = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      voters.add(
-          "%d@127.0.0.1:%d:%s".formatted(FIRST_CONTROLLER + i, ports.get(i), engine.newId()));
-    }
-    Map<String, String> more =
-        Map.of(
-            "process.roles",
-            "controller",
-            "controller.listener.names",
-            CONTROLLER,
-            "controller.quorum.bootstrap.servers",
-            ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(",")));
-    for (int i = 0; i < count; i++) {
-      int id = FIRST_CONTROLLER + i;
-      controllers.add(
-          new Member(
-              id,
-              CONTROLLER,
-              ports.get(i),
-              settingsOf(id, more),
-              clusterId,
-              String.join(",", voters)));
+  /** Undoes {@link #addBroker}. */
+  void removeAddedBrokers() throws IOException, InterruptedException {
+    for (int id = brokers.size(); id > layout.plan().brokers(); id--) {
+      broker(id).kill();
+      brokers.remove(id);
+      any().unregisterBroker(id);
+      engine.delete(folder(id));
     }
   }
 
-  /** All are held until the last one is found, so that no two are the same. */
-  private static List<Integer> freePorts(int count) throws IOException {
-    List<ServerSocket> sockets = new ArrayList<>();
-    try {
-      for (int i = 0; i < count; i++) {
-        sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-      }
-      return sockets.stream().map(ServerSocket::getLocalPort).toList();
-    } finally {
-      for (ServerSocket socket : sockets) {
-        socket.close();
-      }
-    }
-  }
-
-  private Map<String, String> settingsOf(int id, Map<String, String> more) {
-    Map<String, String> all = new LinkedHashMap<>();
-    all.put("offsets.topic.num.partitions", "5");
-    all.put("group.initial.rebalance.delay.ms", "0");
-    // A follower may hear of a new partition before its leader does, and would then wait a second.
-    all.put("replica.fetch.backoff.ms", "10");
-    all.putAll(settings);
-    all.putAll(more);
-    all.put("log.dirs", folder(id).toString());
-    return all;
+  Map<String, String> transactionalClients() {
+    return transactionalClients;
   }
 
   /** At the same time, for most of a start is waiting. */
   private void startAll(List<Member> members) throws IOException, InterruptedException {
-    if (members.size() == 1) {
-      members.get(0).start(engine);
+    if (members.size() <= 1) {
+      for (Member member : members) {
+        member.start(engine, transactionalClients::put);
+      }
       return;
     }
     ExecutorService threads = Executors.newFixedThreadPool(members.size());
@@ -158,7 +95,7 @@ final class ClusterNodes {
         starts.add(
             threads.submit(
                 () -> {
-                  member.start(engine);
+                  member.start(engine, transactionalClients::put);
                   return null;
                 }));
       }
@@ -204,21 +141,49 @@ final class ClusterNodes {
     throw new IllegalStateException("no broker runs; start or wake one first");
   }
 
-  void start(Member broker) throws IOException, InterruptedException {
-    broker.start(engine);
+  /** A broker or a controller. */
+  Member member(int id) {
+    return all().stream()
+        .filter(member -> member.id() == id)
+        .findAny()
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "there is no broker %d; the cluster has %s, and the controllers %s"
+                        .formatted(id, brokers.keySet(), ids(controllers()))));
   }
 
-  /** Starts the brokers that do not run, and returns them. */
-  List<Member> startEnded() throws IOException, InterruptedException {
-    List<Member> ended = brokers.values().stream().filter(broker -> !broker.runs()).toList();
-    if (!ended.isEmpty()) {
-      startAll(ended);
+  static List<Integer> ids(List<Member> members) {
+    return members.stream().map(Member::id).toList();
+  }
+
+  /** Refuses a start that would wait for a quorum in vain. */
+  void start(List<Member> members) throws IOException, InterruptedException {
+    List<Member> missing =
+        controllers().stream()
+            .filter(one -> one.awake() == null && !members.contains(one))
+            .toList();
+    if (2 * missing.size() > controllers().size() && members.stream().anyMatch(Member::isBroker)) {
+      throw new IllegalStateException(
+          ("a broker cannot start without a majority of controllers, and %s are down or frozen;"
+                  + " wake them, or name them in the same start(...)")
+              .formatted(ids(missing)));
     }
+    startAll(members);
+  }
+
+  /** Starts the nodes that do not run, and returns them. */
+  List<Member> startEnded() throws IOException, InterruptedException {
+    List<Member> ended = all().stream().filter(member -> !member.runs()).toList();
+    startAll(ended);
     return ended;
   }
 
+  /** The voters, whether they are brokers too or not. */
   List<Member> controllers() {
-    return List.copyOf(controllers);
+    return controllers.isEmpty()
+        ? brokers().subList(0, layout.plan().voters())
+        : List.copyOf(controllers);
   }
 
   List<Member> all() {
@@ -256,6 +221,11 @@ final class ClusterNodes {
    * broker would wait for the disk that has its replicas.
    */
   void loseDisk(Member broker) throws IOException, InterruptedException {
+    if (broker.controllerPort() != 0) {
+      throw new IllegalArgumentException(
+          "%s is a voter, which needs an operator to replace its disk; use losePower(%d)"
+              .formatted(broker.name(), broker.id()));
+    }
     Path identity = folder(broker.id()).resolve("meta.properties");
     broker.kill();
     byte[] name = Files.readAllBytes(identity);
@@ -265,7 +235,7 @@ final class ClusterNodes {
   }
 
   private Path folder(int id) {
-    return root.resolve("node-" + id);
+    return layout.folder(id);
   }
 
   /**
@@ -278,10 +248,14 @@ final class ClusterNodes {
       controllers.forEach(Member::crash);
     }
     List<Step> steps = new ArrayList<>();
+    if (!deletesRoot) { // a broker needs the quorum to leave, and the voters may be brokers
+      all().forEach(Member::wake);
+      brokers.values().forEach(broker -> steps.add(broker::leave));
+    }
     brokers.values().forEach(broker -> steps.add(deletesRoot ? broker::kill : broker::stop));
     controllers.forEach(node -> steps.add(deletesRoot ? node::kill : node::stop));
     if (deletesRoot) {
-      steps.add(() -> engine.delete(root));
+      steps.add(() -> engine.delete(layout.root()));
     }
     runAll(steps);
   }

@@ -1,11 +1,12 @@
 package dev.tidemark.testkit;
 
 import java.time.Duration;
+import java.time.Instant;
 
 /**
- * The time that applications live by: sessions of consumer groups, the age of records, how long
- * producers are remembered. The control plane and the lag of replicas move only by their own
- * methods, and the clients of the test always go by the real clock.
+ * The time that applications live by: sessions of consumer groups, the age of records, transaction
+ * timeouts, how long producers are remembered. The control plane and the lag of replicas move only
+ * by their own methods, and the clients of the test always go by the real clock.
  */
 public final class ClusterTime {
   private static final Duration MAX_CONTROL = Duration.ofMinutes(10);
@@ -17,9 +18,18 @@ public final class ClusterTime {
   }
 
   /**
+   * The brokers' time. Segments roll by record timestamps, so give it to records that are to count
+   * as new after {@link #advance}.
+   */
+  public Instant now() {
+    return Instant.now().plusMillis(cluster.aheadMs());
+  }
+
+  /**
    * Puts it forward on all brokers, as if nobody had said anything meanwhile; returns when what has
    * fallen due is done: members that were silent for longer than their session are out of their
-   * groups, segments past their retention are deleted.
+   * groups, segments past their retention are deleted. Compaction and the abort of timed-out
+   * transactions only begin; await them.
    */
   public void advance(Duration by) {
     cluster.advanceTime(forward(by));

@@ -133,14 +133,43 @@ final class ClusterView {
     return ofEach(EngineNode::traffic);
   }
 
+  /** The running controller that leads in the highest epoch; -1 while none leads. */
+  int activeController() throws IOException {
+    List<Member> voters = nodes.controllers();
+    int active = PartitionState.NOBODY;
+    int newestEpoch = -1;
+    for (Member voter : voters) {
+      EngineNode node = voter.awake();
+      if (node != null) {
+        int epoch = voters.size() == 1 ? 0 : node.quorumEpoch(voter.id(), voter.controllerPort());
+        if (epoch > newestEpoch) {
+          newestEpoch = epoch;
+          active = voter.id();
+        }
+      }
+    }
+    return active;
+  }
+
   /** The broker that coordinates a group; null while none does. */
-  @Nullable EngineNode coordinator(String groupId) throws IOException, InterruptedException {
+  @Nullable EngineNode coordinator(String groupId) throws IOException {
+    int id = coordinatorId(groupId);
+    return id == PartitionState.NOBODY ? null : nodes.broker(id).awake();
+  }
+
+  /** Like {@link #coordinatorId}, but creates the offsets topic if no group has done so. */
+  int findCoordinator(String groupId) throws IOException {
+    nodes.any().findCoordinator(groupId, false);
+    return coordinatorId(groupId);
+  }
+
+  private int coordinatorId(String groupId) throws IOException {
     for (Member broker : nodes.brokers()) {
       EngineNode node = broker.awake();
       if (node != null && node.group(groupId) != null) {
-        return node;
+        return broker.id();
       }
     }
-    return null;
+    return PartitionState.NOBODY;
   }
 }

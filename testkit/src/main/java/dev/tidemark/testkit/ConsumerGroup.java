@@ -32,7 +32,23 @@ public final class ConsumerGroup {
    * @throws AssertionError when it is not in time; it tells the last state
    */
   public GroupState await(Predicate<GroupState> condition) {
-    return Patience.await(this::state, condition, "group " + groupId);
+    return cluster.waitFor(this::state, condition, "group " + groupId);
+  }
+
+  /** Waits until a running broker coordinates the group; returns its id. */
+  public int coordinator() {
+    return cluster.waitFor(
+        () -> cluster.call(() -> view.findCoordinator(groupId)),
+        id -> id != PartitionState.NOBODY,
+        "the coordinator of group " + groupId);
+  }
+
+  /** The group's committed offset, or -1. Offsets of an unfinished transaction do not count. */
+  public long committedOffset(String topic, int partition) {
+    PartitionState unused = cluster.state(topic, partition); // rejects an unknown partition
+    cluster.transactions().awaitMarkers();
+    int coordinator = coordinator();
+    return cluster.call(() -> cluster.node(coordinator).committedOffset(groupId, topic, partition));
   }
 
   /**

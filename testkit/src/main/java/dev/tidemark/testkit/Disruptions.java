@@ -8,6 +8,8 @@ import dev.tidemark.testkit.spi.RequestFault;
 import dev.tidemark.testkit.spi.WithContent;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,6 +28,10 @@ final class Disruptions {
   private final Map<Integer, Map<Integer, LinkState>> links = new TreeMap<>();
   private final Map<Integer, LinkState> clients = new TreeMap<>();
   private final Map<Integer, Long> toldMs = new TreeMap<>();
+
+  /** Each hold of markers, with the brokers that have not restarted since it began. */
+  private final Map<Object, Set<Integer>> markerHolds = new HashMap<>();
+
   private long aheadMs;
 
   Disruptions(ClusterNodes nodes) {
@@ -65,6 +71,28 @@ final class Disruptions {
     tellFaults();
   }
 
+  void holdMarkers(Object hold) throws IOException, InterruptedException {
+    markerHolds.put(hold, new HashSet<>(ClusterNodes.ids(nodes.brokers())));
+    tellFaults();
+  }
+
+  void releaseMarkers(Object hold) throws IOException, InterruptedException {
+    markerHolds.remove(hold);
+    tellFaults();
+  }
+
+  boolean isActive(Object markerHold) {
+    return markerHolds.containsKey(markerHold);
+  }
+
+  boolean holdsMarkers(int broker) {
+    return markerHolds.values().stream().anyMatch(brokers -> brokers.contains(broker));
+  }
+
+  long aheadMs() {
+    return aheadMs;
+  }
+
   void endHistories() throws IOException, InterruptedException {
     histories.clear();
     tellFaults();
@@ -75,6 +103,7 @@ final class Disruptions {
       EngineNode node = broker.awake();
       if (node != null) {
         node.intercept(interception());
+        node.holdMarkers(holdsMarkers(broker.id()));
       }
     }
   }
@@ -88,16 +117,28 @@ final class Disruptions {
 
   /** How well {@code one} and {@code other} hear each other, whoever calls. */
   void link(Member one, Member other, LinkState state) throws IOException, InterruptedException {
-    calls(one, other, state);
-    calls(other, one, state);
+    calls(one, other.port(), state);
+    calls(other, one.port(), state);
+    controllerLink(one, other, state);
   }
 
-  private void calls(Member from, Member to, LinkState state)
+  /** The same for their controller listeners only. */
+  void controllerLink(Member one, Member other, LinkState state)
       throws IOException, InterruptedException {
-    links.computeIfAbsent(from.id(), id -> new TreeMap<>()).put(to.port(), state);
+    if (other.controllerPort() != 0) {
+      calls(one, other.controllerPort(), state);
+    }
+    if (one.controllerPort() != 0) {
+      calls(other, one.controllerPort(), state);
+    }
+  }
+
+  private void calls(Member from, int port, LinkState state)
+      throws IOException, InterruptedException {
+    links.computeIfAbsent(from.id(), id -> new TreeMap<>()).put(port, state);
     EngineNode node = from.awake();
     if (node != null) {
-      node.links(Set.of(to.port()), state);
+      node.links(Set.of(port), state);
     }
   }
 
@@ -137,25 +178,30 @@ final class Disruptions {
     }
   }
 
-  /** A broker has started, and knows of nothing. */
+  /** A node has started, and knows of nothing. */
   void tellAnew(Member broker) throws IOException, InterruptedException {
     toldMs.remove(broker.id());
+    // It may have sent markers while it started, so a renewed hold would be a race.
+    markerHolds.values().forEach(brokers -> brokers.remove(broker.id()));
     tell(broker);
   }
 
-  /** A broker may have missed something. */
+  /** A node may have missed something. */
   void tell(Member broker) throws IOException, InterruptedException {
     EngineNode node = broker.awake();
     if (node == null) {
       return;
     }
-    node.intercept(interception());
     for (Map.Entry<Integer, LinkState> link :
         links.getOrDefault(broker.id(), Map.of()).entrySet()) {
       node.links(Set.of(link.getKey()), link.getValue());
     }
-    node.clientLinks(clients.getOrDefault(broker.id(), LinkState.SOUND));
-    tellTime(broker);
+    if (broker.isBroker()) {
+      node.intercept(interception());
+      node.holdMarkers(holdsMarkers(broker.id()));
+      node.clientLinks(clients.getOrDefault(broker.id(), LinkState.SOUND));
+      tellTime(broker);
+    }
   }
 
   /** Ends all but histories and the time that has passed. */
@@ -166,6 +212,7 @@ final class Disruptions {
     }
     faults.clear();
     holds.clear();
+    markerHolds.clear();
     tellFaults();
     for (Member node : nodes.all()) {
       EngineNode running = node.node();

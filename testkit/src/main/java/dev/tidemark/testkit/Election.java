@@ -44,7 +44,7 @@ final class Election {
               .formatted(state.leader(), topic, partition));
     }
     int unused =
-        Patience.await(
+        cluster.waitFor(
             () -> cluster.call(() -> view.electedLeader(topic, partition)),
             leader -> leader == PartitionState.NOBODY,
             "the elected leader of " + topic + "-" + partition);

@@ -1,17 +1,19 @@
 package dev.tidemark.testkit;
 
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
 
 /**
  * Something that happens to requests of clients, or to replication, until it is ended. It tells how
  * often it has happened, so that a test can show that what it is about took place.
  */
 public final class Fault implements AutoCloseable {
+  private final TidemarkCluster cluster;
   private final String what;
-  private final AtomicInteger times;
+  private final IntSupplier times;
   private final Runnable end;
 
-  Fault(String what, AtomicInteger times, Runnable end) {
+  Fault(TidemarkCluster cluster, String what, IntSupplier times, Runnable end) {
+    this.cluster = cluster;
     this.what = what;
     this.times = times;
     this.end = end;
@@ -19,7 +21,7 @@ public final class Fault implements AutoCloseable {
 
   /** How many requests it has happened to so far. */
   public int times() {
-    return times.get();
+    return times.getAsInt();
   }
 
   /**
@@ -29,7 +31,7 @@ public final class Fault implements AutoCloseable {
    */
   public Fault await(int times) {
     int unused =
-        Patience.await(this::times, seen -> seen >= times, "how often it happened that " + this);
+        cluster.waitFor(this::times, seen -> seen >= times, "how often it happened that " + this);
     return this;
   }
 

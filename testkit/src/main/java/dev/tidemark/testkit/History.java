@@ -2,6 +2,7 @@ package dev.tidemark.testkit;
 
 import dev.tidemark.testkit.spi.WithContent;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -65,14 +66,15 @@ public final class History implements AutoCloseable {
   /**
    * Those that were acknowledged and cannot be read at their offsets, whether an election,
    * retention or compaction took them. Waits until their partitions have leaders that have
-   * committed what they hold.
+   * committed what they hold. A write of an open or {@linkplain #aborted aborted} transaction is
+   * not gone.
    */
   public List<Write> gone() {
     List<Write> gone = new ArrayList<>();
     byPartition()
         .forEach(
             (partition, told) -> {
-              Map<Long, RecordContent> found = readable(partition);
+              Map<Long, RecordContent> found = byOffset(log(partition).records());
               told.stream()
                   .filter(write -> !contentOf(write).equals(found.get(write.offset())))
                   .forEach(gone::add);
@@ -82,14 +84,18 @@ public final class History implements AutoCloseable {
 
   /**
    * Those that were acknowledged and whose key and value can also be read at an offset of their
-   * partition that no acknowledgement here names. Waits as {@link #gone} does.
+   * partition that no acknowledgement here names. Aborted records do not count. Waits as {@link
+   * #gone} does.
    */
   public List<Write> repeated() {
     List<Write> repeated = new ArrayList<>();
     byPartition()
         .forEach(
             (partition, told) -> {
-              Map<Long, RecordContent> found = readable(partition);
+              LeaderLog log = log(partition);
+              Map<Long, RecordContent> aborted = byOffset(log.aborted());
+              Map<Long, RecordContent> found = byOffset(log.records());
+              found.keySet().removeAll(aborted.keySet());
               told.forEach(write -> found.remove(write.offset(), contentOf(write)));
               // An application's retry may carry other headers, such as a new trace id.
               Set<RecordContent> others =
@@ -97,10 +103,28 @@ public final class History implements AutoCloseable {
                       .map(RecordContent::withoutHeaders)
                       .collect(Collectors.toSet());
               told.stream()
+                  .filter(write -> !contentOf(write).equals(aborted.get(write.offset())))
                   .filter(write -> others.contains(contentOf(write).withoutHeaders()))
                   .forEach(repeated::add);
             });
     return List.copyOf(repeated);
+  }
+
+  /**
+   * Those that were acknowledged and whose transaction was aborted: they are in the log, but {@code
+   * read_committed} consumers skip them. Waits as {@link #gone} does.
+   */
+  public List<Write> aborted() {
+    List<Write> aborted = new ArrayList<>();
+    byPartition()
+        .forEach(
+            (partition, told) -> {
+              Map<Long, RecordContent> found = byOffset(log(partition).aborted());
+              told.stream()
+                  .filter(write -> contentOf(write).equals(found.get(write.offset())))
+                  .forEach(aborted::add);
+            });
+    return List.copyOf(aborted);
   }
 
   private Map<Partition, List<Write>> byPartition() {
@@ -113,10 +137,16 @@ public final class History implements AutoCloseable {
   }
 
   /** A new leader has records that it does not yet know to be committed; they are not gone. */
-  private Map<Long, RecordContent> readable(Partition partition) {
-    PartitionState state =
+  private LeaderLog log(Partition partition) {
+    PartitionState unused =
         cluster.await(partition.topic, partition.index, PartitionState::isCommitted);
-    return cluster.contents(partition.topic, partition.index, state.leader());
+    return cluster.leaderLog(partition.topic, partition.index);
+  }
+
+  private static Map<Long, RecordContent> byOffset(List<WithContent<StoredRecord>> records) {
+    Map<Long, RecordContent> contents = new HashMap<>();
+    records.forEach(one -> contents.put(one.record().offset(), one.content()));
+    return contents;
   }
 
   /**

@@ -1,21 +1,28 @@
 package dev.tidemark.testkit;
 
+import java.lang.reflect.Parameter;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AdminClient;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.errors.SerializationException;
+import org.apache.kafka.common.serialization.Serde;
+import org.apache.kafka.common.serialization.Serdes;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionContext.Store;
 
 /**
- * The clients that a test got as parameters, closed when it ends. The only class here that needs
- * kafka-clients: those of the test, whatever their version.
+ * The clients that a test got as parameters, closed when it ends. Only this class and {@link
+ * TidemarkClients} need kafka-clients: those of the test, whatever their version.
  */
 @SuppressWarnings("deprecation") // what replaces it is not in the older JUnit 5
 final class InjectedClients implements Store.CloseableResource, AutoCloseable {
@@ -28,35 +35,63 @@ final class InjectedClients implements Store.CloseableResource, AutoCloseable {
     return store.getOrComputeIfAbsent(owner, key -> new InjectedClients(), InjectedClients.class);
   }
 
-  /** A client of that interface. */
-  synchronized Object open(Class<?> type, String servers) {
-    if (type == Admin.class) {
-      Admin admin = Admin.create(Map.of("bootstrap.servers", servers));
+  /** A client of the parameter's type. */
+  synchronized Object open(Parameter parameter, TidemarkCluster cluster) {
+    if (Admin.class.isAssignableFrom(parameter.getType())) {
+      Admin admin = AdminClient.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
       closes.push(() -> admin.close(CLOSE_TIMEOUT));
       return admin;
     }
-    if (type == Producer.class) {
-      Producer<String, String> producer =
+    Serde<?> key = serde(parameter, 0);
+    Serde<?> value = serde(parameter, 1);
+    if (Producer.class.isAssignableFrom(parameter.getType())) {
+      Producer<?, ?> producer =
           new KafkaProducer<>(
-              Map.of("bootstrap.servers", servers, "acks", "all"),
-              new StringSerializer(),
-              new StringSerializer());
+              TidemarkClients.producerProps(cluster), key.serializer(), value.serializer());
       closes.push(() -> producer.close(CLOSE_TIMEOUT));
       return producer;
     }
-    KafkaConsumer<String, String> consumer =
-        new KafkaConsumer<>(
-            Map.of(
-                "bootstrap.servers",
-                servers,
-                "group.id",
-                "test-" + UUID.randomUUID(),
-                "auto.offset.reset",
-                "earliest"),
-            new StringDeserializer(),
-            new StringDeserializer());
+    Map<String, Object> config =
+        TidemarkClients.consumerProps(cluster, "test-" + UUID.randomUUID());
+    KafkaConsumer<?, ?> consumer =
+        new KafkaConsumer<>(config, key.deserializer(), value.deserializer());
     closes.push(consumer::close);
     return consumer;
+  }
+
+  /** Strings, unless the type argument rules them out. */
+  private static Serde<?> serde(Parameter parameter, int index) {
+    Type type =
+        parameter.getParameterizedType() instanceof ParameterizedType generic
+            ? generic.getActualTypeArguments()[index]
+            : Object.class;
+    if (type instanceof ParameterizedType generic) {
+      type = generic.getRawType();
+    }
+    if (!(type instanceof Class<?> named) || named.isAssignableFrom(String.class)) {
+      return Serdes.String();
+    }
+    try {
+      return Serdes.serdeFrom(named);
+    } catch (IllegalArgumentException noBuiltInSerde) {
+      return onlyNulls(named);
+    }
+  }
+
+  /** Fails on use, not on injection, because any key type works for records without keys. */
+  private static Serde<Object> onlyNulls(Class<?> type) {
+    UnaryOperator<@Nullable Object> requireNull =
+        data -> {
+          if (data != null) {
+            throw new SerializationException(
+                "Kafka has no serde for %s; create this client yourself, with TidemarkClients.producerProps or consumerProps"
+                    .formatted(type.getName()));
+          }
+          return null;
+        };
+    return Serdes.serdeFrom(
+        (topic, data) -> (byte[]) requireNull.apply(data),
+        (topic, bytes) -> requireNull.apply(bytes));
   }
 
   @Override

@@ -5,6 +5,7 @@ import dev.tidemark.testkit.spi.EngineNode;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A node of a cluster, whether it runs or not. It keeps the port of its first start. */
@@ -56,6 +57,20 @@ final class Member {
     return HOST + ":" + port;
   }
 
+  boolean isBroker() {
+    return !listener.equals(ClusterNodes.CONTROLLER);
+  }
+
+  /** For messages. */
+  String name() {
+    return (isBroker() ? "broker " : "controller ") + id;
+  }
+
+  /** Where other nodes call its controller; 0 if none does. */
+  int controllerPort() {
+    return isBroker() ? furtherListeners.getOrDefault(ClusterNodes.CONTROLLER, 0) : port;
+  }
+
   /** Before the first start. */
   void addListener(String name, int itsPort) {
     furtherListeners.put(name, itsPort);
@@ -95,7 +110,8 @@ final class Member {
     return running == null || running.isFrozen() ? null : running;
   }
 
-  void start(Engine engine) throws IOException, InterruptedException {
+  /** Its server.properties. */
+  Map<String, String> properties() {
     Map<String, String> all = new LinkedHashMap<>(settings);
     all.put("node.id", String.valueOf(id));
     StringBuilder listeners = new StringBuilder(listener + "://" + address());
@@ -110,7 +126,12 @@ final class Member {
       all.computeIfPresent(
           HTTP_LISTENER, (key, address) -> address.replaceFirst(":0$", ":" + httpPort));
     }
-    EngineNode started = engine.start(all, clusterId, voters);
+    return all;
+  }
+
+  void start(Engine engine, BiConsumer<String, String> onInitProducer)
+      throws IOException, InterruptedException {
+    EngineNode started = engine.start(properties(), clusterId, voters, onInitProducer);
     node = started;
     port = started.port();
     httpPort = started.httpPort();
@@ -125,6 +146,12 @@ final class Member {
   void crash() {
     if (node != null) {
       node.crash();
+    }
+  }
+
+  void leave() throws IOException, InterruptedException {
+    if (node != null) {
+      node.leave();
     }
   }
 

@@ -1,6 +1,6 @@
 package dev.tidemark.testkit;
 
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -8,20 +8,25 @@ import java.util.function.Supplier;
 
 /** How the testkit waits: it asks again and again, and in the end tells what it saw last. */
 final class Patience {
-  private static final int SECONDS = 30;
+  static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
+
   private static final long PAUSE_NS = 1_000_000;
 
   private Patience() {}
 
   /** Returns the first answer that meets the condition; {@code what} names it in the failure. */
   static <T> T await(Supplier<T> question, Predicate<T> condition, String what) {
-    return await(question, condition, what, seen -> "last saw " + seen);
+    return await(DEFAULT_TIMEOUT, question, condition, what, seen -> "last saw " + seen);
   }
 
   /** The same; {@code explain} turns the last answer into the reason for a timeout. */
   static <T> T await(
-      Supplier<T> question, Predicate<T> condition, String what, Function<T, String> explain) {
-    long giveUpNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
+      Duration timeout,
+      Supplier<T> question,
+      Predicate<T> condition,
+      String what,
+      Function<T, String> explain) {
+    long giveUpNs = System.nanoTime() + timeout.toNanos();
     while (true) {
       T seen = question.get();
       if (condition.test(seen)) {
@@ -29,8 +34,13 @@ final class Patience {
       }
       if (System.nanoTime() - giveUpNs > 0) {
         throw new AssertionError(
-            "Timed out after %d s waiting for %s: %s"
-                .formatted(SECONDS, what, explain.apply(seen)));
+            "Timed out after %s waiting for %s: %s"
+                .formatted(
+                    timeout.toMillisPart() == 0
+                        ? timeout.toSeconds() + " s"
+                        : timeout.toMillis() + " ms",
+                    what,
+                    explain.apply(seen)));
       }
       LockSupport.parkNanos(PAUSE_NS);
     }

@@ -58,6 +58,7 @@ public final class ReplicationHolds {
 
   private Fault begin(ReplicationHold hold, String what) {
     cluster.run(() -> disruptions.begin(hold));
-    return new Fault(what, hold.times(), () -> cluster.run(() -> disruptions.end(hold)));
+    return new Fault(
+        cluster, what, hold.times()::get, () -> cluster.run(() -> disruptions.end(hold)));
   }
 }

@@ -15,9 +15,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * <ul>
  *   <li>{@link TidemarkCluster},
  *   <li>{@code @Bootstrap String}, the address for clients,
- *   <li>{@code Admin}, {@code Producer<String, String>} and {@code Consumer<String, String>} of the
- *       kafka-clients that the test has, closed after the test. The producer has acks=all; the
- *       consumer has a group of its own and begins with the oldest records.
+ *   <li>{@code Admin}, {@code Producer<K, V>} and {@code Consumer<K, V>} of the kafka-clients that
+ *       the test has, or {@code AdminClient}, {@code KafkaProducer} and {@code KafkaConsumer},
+ *       closed after the test. Kafka's built-in serdes are chosen by K and V. The producer has
+ *       acks=all; the consumer has a group of its own and begins with the oldest records.
  * </ul>
  */
 @Documented
@@ -32,8 +33,17 @@ public @interface Tidemark {
   /** How many controllers vote: 1, 3 or 5. */
   int voters() default 1;
 
-  /** Topics with one partition and a replica on each broker, at most three. */
+  /** Whether the voters are brokers too; see {@link TidemarkClusterBuilder#combined}. */
+  boolean combined() default false;
+
+  /** Topics with a replica on each broker, at most three. */
   String[] topics() default {};
+
+  /** How many partitions each of the {@link #topics} has. */
+  int partitions() default 1;
+
+  /** Configs of each of the {@link #topics}: {@code "cleanup.policy=compact"}. */
+  String[] topicConfigs() default {};
 
   /** Keys of server.properties with their values: {@code "num.partitions=3"}. */
   String[] settings() default {};

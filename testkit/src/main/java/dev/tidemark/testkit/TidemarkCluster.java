@@ -5,13 +5,16 @@ import dev.tidemark.testkit.spi.RequestFault;
 import dev.tidemark.testkit.spi.WithContent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * A Tidemark cluster inside a JVM test: the brokers that are shipped, on free ports of the loopback
@@ -24,13 +27,16 @@ import java.util.stream.Collectors;
  * }
  * }</pre>
  *
- * <p>Any thread may use it. What waits gives up after 30 seconds and says what it saw last.
+ * <p>Any thread may use it. What waits gives up after the {@link #timeout} and says what it saw
+ * last.
  */
 public final class TidemarkCluster implements AutoCloseable {
   private final ClusterNodes nodes;
   private final List<NewTopic> topicsOfStart;
   private final ClusterView view;
   private final Disruptions disruptions;
+  private final NodeLifecycle lifecycle;
+  private volatile Duration timeout = Patience.DEFAULT_TIMEOUT;
   private boolean closed;
 
   TidemarkCluster(ClusterNodes nodes, List<NewTopic> topicsOfStart) {
@@ -38,6 +44,7 @@ public final class TidemarkCluster implements AutoCloseable {
     this.topicsOfStart = topicsOfStart;
     this.view = new ClusterView(nodes);
     this.disruptions = new Disruptions(nodes);
+    this.lifecycle = new NodeLifecycle(nodes, disruptions);
   }
 
   /** A cluster of one broker, unless more is said. */
@@ -67,34 +74,22 @@ public final class TidemarkCluster implements AutoCloseable {
 
   /**
    * Makes the cluster as it was after its start, so that the next test finds nothing of the last
-   * one: what was held goes on, brokers that had ended run again; topics, groups and lost tails are
-   * gone, and the topics of the start are there anew. The brokers' {@link #time} is the real time
-   * again. Settings that were changed meanwhile stay so. Clients of before should be closed: a
-   * consumer that still polls may bring its group back.
+   * one: what was held goes on, nodes that had ended run again; added brokers, topics, groups,
+   * transactions and lost tails are gone, and the topics of the start are there anew. The brokers'
+   * {@link #time} is the real time again. Settings that were changed meanwhile stay so. Clients of
+   * before should be closed: a consumer that still polls may bring its group back.
    */
   public void reset() {
-    run(
-        () -> {
-          disruptions.heal();
-          disruptions.endHistories();
-          for (Member started : nodes.startEnded()) {
-            disruptions.tellAnew(started);
-          }
-          Set<String> topics = nodes.any().topics(); // groups are in one of Kafka's own
-          if (!topics.isEmpty()) {
-            nodes.any().deleteTopics(topics);
-          }
-        });
-    for (Member broker : nodes.brokers()) {
-      Set<String> unused =
-          Patience.await(
-              () -> call(() -> node(broker.id()).topics()),
-              Set::isEmpty,
-              "the topics of broker " + broker.id());
-      run(() -> node(broker.id()).dropLostTails());
-    }
-    run(disruptions::resetTime);
+    new ClusterReset(this, nodes, disruptions, lifecycle).run();
     createTopicsOfStart();
+  }
+
+  /** Sets how long each wait of this cluster takes at most; 30 seconds by default. */
+  public void timeout(Duration limit) {
+    if (limit.isNegative() || limit.isZero()) {
+      throw new IllegalArgumentException("a timeout must be positive, not " + limit);
+    }
+    timeout = limit;
   }
 
   void createTopicsOfStart() {
@@ -140,7 +135,7 @@ public final class TidemarkCluster implements AutoCloseable {
    * @throws AssertionError when it is not in time; it tells the last state
    */
   public PartitionState await(String topic, int partition, Predicate<PartitionState> condition) {
-    return Patience.await(
+    return waitFor(
             () -> call(() -> view.partition(topic, partition)),
             state -> state.filter(condition).isPresent(),
             topic + "-" + partition,
@@ -167,7 +162,7 @@ public final class TidemarkCluster implements AutoCloseable {
    */
   public LostTail awaitLostTail(String topic, int partition) {
     List<LostTail> found =
-        Patience.await(
+        waitFor(
             () ->
                 lostTails().stream()
                     .filter(LostTail::exact)
@@ -178,7 +173,10 @@ public final class TidemarkCluster implements AutoCloseable {
     return found.get(found.size() - 1);
   }
 
-  /** All records in the log of the replica on a broker, committed or not. */
+  /**
+   * All records in the log of the replica on a broker, committed or not, aborted or not; no
+   * markers.
+   */
   public List<StoredRecord> records(String topic, int partition, int broker) {
     return read(topic, partition, broker).stream().map(WithContent::record).toList();
   }
@@ -196,13 +194,49 @@ public final class TidemarkCluster implements AutoCloseable {
     return call(() -> view.records(node(broker), topic, partition, end));
   }
 
-  /** What consumers may read. */
-  List<StoredRecord> committedRecords(String topic, int partition) {
-    PartitionState state = await(topic, partition, PartitionState::hasLeader);
-    long end = state.replica(state.leader()).highWatermark();
-    return call(() -> view.records(node(state.leader()), topic, partition, end)).stream()
-        .map(WithContent::record)
-        .toList();
+  /**
+   * What a {@code read_committed} consumer can read: replicated records before the oldest open
+   * transaction, without aborted ones. Waits for the markers of decided transactions unless they
+   * are held.
+   */
+  public List<StoredRecord> committedRecords(String topic, int partition) {
+    return leaderLog(topic, partition).readCommitted().stream().map(WithContent::record).toList();
+  }
+
+  /** Waits until the {@link #committedRecords} meet a condition, and returns them. */
+  public List<StoredRecord> awaitRecords(
+      String topic, int partition, Predicate<List<StoredRecord>> condition) {
+    return waitFor(
+        () -> committedRecords(topic, partition),
+        condition,
+        "the records of " + topic + "-" + partition);
+  }
+
+  LeaderLog leaderLog(String topic, int partition) {
+    return LeaderLog.read(this, view, topic, partition);
+  }
+
+  /** The ids of the voting controllers, whether they run or not. */
+  public List<Integer> controllers() {
+    return ClusterNodes.ids(nodes.controllers());
+  }
+
+  /**
+   * Waits until a running controller leads the metadata quorum; returns its id. Like a broker's, it
+   * can be given to {@link #kill}, {@link #stop}, {@link #start}, {@link #losePower}, {@link
+   * #freeze}, {@link #wake} and {@link #link}.
+   */
+  public int activeController() {
+    return waitFor(
+        () -> call(view::activeController),
+        id -> id != PartitionState.NOBODY,
+        "an active controller",
+        none -> "a majority of " + controllers() + " must run and reach each other");
+  }
+
+  /** Inspects transactions, fences their producers and holds their markers. */
+  public Transactions transactions() {
+    return new Transactions(this, nodes, view, disruptions);
   }
 
   int partitionCount(String topic) {
@@ -234,35 +268,27 @@ public final class TidemarkCluster implements AutoCloseable {
    * handed over and nothing synced; what was written stays.
    */
   public void kill(int broker) {
-    run(
-        () -> {
-          Member victim = running(broker);
-          victim.kill();
-          for (Member other : nodes.brokers()) {
-            EngineNode node = other.awake();
-            if (node != null) {
-              node.dropHeldFrom(victim.port());
-            }
-          }
-        });
+    run(() -> lifecycle.kill(broker));
   }
 
   /** Stops a broker in order: others lead what it led before it goes. */
   public void stop(int broker) {
-    run(() -> running(broker).stop());
+    run(() -> lifecycle.running(broker).stop());
   }
 
   /** Starts a broker that was stopped or killed, on the same port with the same data. */
   public void start(int broker) {
-    run(
-        () -> {
-          Member member = nodes.broker(broker);
-          if (member.runs()) {
-            throw new IllegalStateException("broker " + broker + " runs already");
-          }
-          nodes.start(member);
-          disruptions.tellAnew(member);
-        });
+    run(() -> lifecycle.start(IntStream.of(broker)));
+  }
+
+  /** Starts nodes at the same time, as {@code combined()} ones need when no quorum is left. */
+  public void start(int node, int... others) {
+    run(() -> lifecycle.start(IntStream.concat(IntStream.of(node), IntStream.of(others))));
+  }
+
+  /** Starts one more broker, without replicas, and returns its id. {@link #reset} removes it. */
+  public int addBroker() {
+    return call(lifecycle::addBroker);
   }
 
   /**
@@ -271,7 +297,7 @@ public final class TidemarkCluster implements AutoCloseable {
    * flush.messages=1} of a topic syncs them before they are acknowledged.
    */
   public void losePower(int broker) {
-    run(() -> nodes.losePower(running(broker)));
+    run(() -> nodes.losePower(lifecycle.running(broker)));
   }
 
   /**
@@ -279,7 +305,7 @@ public final class TidemarkCluster implements AutoCloseable {
    * it back with an empty disk.
    */
   public void loseDisk(int broker) {
-    run(() -> nodes.loseDisk(running(broker)));
+    run(() -> nodes.loseDisk(lifecycle.running(broker)));
   }
 
   /**
@@ -288,19 +314,12 @@ public final class TidemarkCluster implements AutoCloseable {
    * cluster takes it for dead after {@code broker.session.timeout.ms} (9 s).
    */
   public void freeze(int broker) {
-    run(() -> node(broker).freeze());
+    run(() -> lifecycle.awake(broker).freeze());
   }
 
   /** Ends {@link #freeze}: it goes on as if no time had passed, until it hears otherwise. */
   public void wake(int broker) {
-    run(
-        () -> {
-          EngineNode node = running(broker).node();
-          if (node != null) {
-            node.wake();
-            disruptions.tell(running(broker));
-          }
-        });
+    run(() -> lifecycle.wake(broker));
   }
 
   /**
@@ -325,7 +344,7 @@ public final class TidemarkCluster implements AutoCloseable {
    */
   public void step(int follower) {
     boolean unused =
-        Patience.await(
+        waitFor(
             () -> call(() -> node(follower).stepReplication()),
             stepped -> stepped,
             "an answer to held broker " + follower);
@@ -364,10 +383,13 @@ public final class TidemarkCluster implements AutoCloseable {
   }
 
   /**
-   * Refuses all that producers of this {@code client.id} send with PRODUCER_FENCED, as if a
-   * successor had taken their place, until the fault is closed.
+   * Fences the producers of this {@code client.id}, as if a successor had taken their place. The
+   * Produce requests of that client id fail with PRODUCER_FENCED until the fault is closed. A
+   * transactional producer also loses its epoch and its open transaction for good, as with {@link
+   * Transactions#fence}.
    */
   public Fault fenceProducer(String clientId) {
+    transactions().fenceClient(clientId);
     return requests("PRODUCE").of(clientId).refuseNext(Integer.MAX_VALUE, "PRODUCER_FENCED");
   }
 
@@ -376,10 +398,10 @@ public final class TidemarkCluster implements AutoCloseable {
     return new ReplicationHolds(this, disruptions);
   }
 
-  /** The network between two brokers. */
+  /** The network between two nodes, brokers or controllers. */
   public Link link(int broker, int other) {
-    Member one = nodes.broker(broker);
-    Member another = nodes.broker(other);
+    Member one = nodes.member(broker);
+    Member another = nodes.member(other);
     if (one == another) {
       throw new IllegalArgumentException("a broker has no link to itself; name two");
     }
@@ -387,19 +409,21 @@ public final class TidemarkCluster implements AutoCloseable {
   }
 
   /**
-   * The network between a broker and all controllers. Cut off from them it may not lead for longer
-   * than {@code broker.session.timeout.ms} (9 s), and others are elected.
+   * The network between a node and all other controllers. Cut off from them a broker may not lead
+   * for longer than {@code broker.session.timeout.ms} (9 s), and others are elected.
    */
   public Link linkToControllers(int broker) {
-    Member member = nodes.broker(broker);
-    if (nodes.controllers().isEmpty()) {
-      throw new IllegalStateException("the one broker is its own controller; start several");
+    Member member = nodes.member(broker);
+    List<Member> others = nodes.controllers().stream().filter(one -> one != member).toList();
+    if (others.isEmpty()) {
+      throw new IllegalStateException(
+          member.name() + " is its own controller, and the only one; start several");
     }
     return new Link(
         this,
         state -> {
-          for (Member controller : nodes.controllers()) {
-            disruptions.link(member, controller, state);
+          for (Member controller : others) {
+            disruptions.controllerLink(member, controller, state);
           }
         });
   }
@@ -456,25 +480,21 @@ public final class TidemarkCluster implements AutoCloseable {
         });
   }
 
-  EngineNode node(int broker) {
-    EngineNode node = running(broker).node();
-    if (node == null) {
-      throw new IllegalStateException("broker " + broker + " has just ended");
-    }
-    if (node.isFrozen()) {
-      throw new IllegalStateException(
-          "broker %d is frozen; wake(%d) wakes it".formatted(broker, broker));
-    }
-    return node;
+  long aheadMs() {
+    return call(disruptions::aheadMs);
   }
 
-  private Member running(int broker) {
-    Member member = nodes.broker(broker);
-    if (!member.runs()) {
-      throw new IllegalStateException(
-          "broker %d does not run; start(%d) starts it".formatted(broker, broker));
-    }
-    return member;
+  EngineNode node(int broker) {
+    return lifecycle.awake(nodes.broker(broker).id());
+  }
+
+  <T> T waitFor(Supplier<T> question, Predicate<T> condition, String what) {
+    return waitFor(question, condition, what, seen -> "last saw " + seen);
+  }
+
+  <T> T waitFor(
+      Supplier<T> question, Predicate<T> condition, String what, Function<T, String> explain) {
+    return Patience.await(timeout, question, condition, what, explain);
   }
 
   /** Ends the cluster and waits for it: no thread, port or temporary file is left. */

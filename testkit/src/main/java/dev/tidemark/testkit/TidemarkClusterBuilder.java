@@ -45,6 +45,7 @@ public final class TidemarkClusterBuilder {
   private final List<NewTopic> topics = new ArrayList<>();
   private int brokers = 1;
   private int voters = 1;
+  private boolean combined;
   private int port;
   private boolean inMemory;
   private @Nullable Path folder;
@@ -65,7 +66,7 @@ public final class TidemarkClusterBuilder {
 
   /**
    * How many controllers vote on the metadata: 1, 3 or 5; one is the default. In a cluster of
-   * several brokers they are nodes of their own, so that brokers can be killed and others elected.
+   * several brokers they are nodes of their own with ids from 101, unless {@link #combined}.
    */
   public TidemarkClusterBuilder voters(int count) {
     if (!VOTERS.contains(count)) {
@@ -73,6 +74,15 @@ public final class TidemarkClusterBuilder {
           "%d voting controllers are not possible; give 1, 3 or 5".formatted(count));
     }
     voters = count;
+    return this;
+  }
+
+  /**
+   * Makes the first {@link #voters} brokers the controllers ({@code
+   * process.roles=broker,controller}), so that a fault of such a node hits both roles.
+   */
+  public TidemarkClusterBuilder combined() {
+    combined = true;
     return this;
   }
 
@@ -140,7 +150,10 @@ public final class TidemarkClusterBuilder {
     return setting(Member.HTTP_LISTENER, "127.0.0.1:0");
   }
 
-  /** Sets a key of server.properties on every broker and controller. */
+  /**
+   * Sets a key of server.properties on every broker and controller. {@link #start} rejects an
+   * invalid value, and reports an unknown key on standard error.
+   */
   public TidemarkClusterBuilder setting(String key, String value) {
     if (TAKEN.contains(key)) {
       throw new IllegalArgumentException(
@@ -175,17 +188,31 @@ public final class TidemarkClusterBuilder {
    * @throws UncheckedIOException when the machine refuses a port or a folder
    */
   public TidemarkCluster start() {
+    if (combined && voters > brokers) {
+      throw new IllegalArgumentException(
+          "%d voters do not fit on %d brokers; add brokers, or leave combined() out"
+              .formatted(voters, brokers));
+    }
     Engine engine = EngineLoader.engine();
     try {
       requireFreePorts();
       Path kept = folder;
       Path root = kept == null ? temporaryFolder() : kept;
       requireUnused(root);
+      var plan =
+          new ClusterLayout.Plan(
+              brokers, voters, combined, port, racks, listeners, Map.copyOf(settings));
       ClusterNodes nodes =
-          new ClusterNodes(engine, root, kept == null, engine.newId(), Map.copyOf(settings));
+          new ClusterNodes(engine, new ClusterLayout(plan, root, engine), kept == null);
       TidemarkCluster cluster = new TidemarkCluster(nodes, topicsOfStart());
       try {
-        nodes.start(brokers, voters, port, racks, listeners);
+        nodes.start();
+        if (!settings
+            .isEmpty()) { // many tests have no logger, and would never see the broker's warning
+          engine
+              .unknownKeys(nodes.broker(1).properties())
+              .forEach(warning -> System.err.println("Tidemark: " + warning));
+        }
         // With the default of 2, both of two brokers would have to be up for each write.
         String minIsr = settings.getOrDefault("min.insync.replicas", brokers == 2 ? "1" : "");
         if (!minIsr.isEmpty()) {

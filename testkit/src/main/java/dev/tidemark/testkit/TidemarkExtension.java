@@ -1,7 +1,9 @@
 package dev.tidemark.testkit;
 
 import java.lang.reflect.AnnotatedElement;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -24,6 +26,9 @@ final class TidemarkExtension implements ParameterResolver, BeforeAllCallback, B
   private static final List<String> CLIENTS =
       List.of(
           "org.apache.kafka.clients.admin.Admin",
+          "org.apache.kafka.clients.admin.AdminClient",
+          "org.apache.kafka.clients.producer.KafkaProducer",
+          "org.apache.kafka.clients.consumer.KafkaConsumer",
           "org.apache.kafka.clients.producer.Producer",
           "org.apache.kafka.clients.consumer.Consumer");
 
@@ -34,6 +39,9 @@ final class TidemarkExtension implements ParameterResolver, BeforeAllCallback, B
       boolean http,
       int brokers,
       int voters,
+      boolean combined,
+      int partitions,
+      List<String> topicConfigs,
       List<String> racks,
       List<String> topics,
       List<String> settings) {}
@@ -94,7 +102,7 @@ final class TidemarkExtension implements ParameterResolver, BeforeAllCallback, B
     return type == String.class
         ? cluster.bootstrapServers()
         : InjectedClients.of(context.getStore(CLUSTERS), context.getUniqueId())
-            .open(type, cluster.bootstrapServers());
+            .open(parameter.getParameter(), cluster);
   }
 
   private static TidemarkCluster cluster(ExtensionContext context) {
@@ -129,6 +137,9 @@ final class TidemarkExtension implements ParameterResolver, BeforeAllCallback, B
             asked.http(),
             asked.brokers(),
             asked.voters(),
+            asked.combined(),
+            asked.partitions(),
+            List.of(asked.topicConfigs()),
             List.of(asked.racks()),
             List.of(asked.topics()),
             List.of(asked.settings()));
@@ -152,16 +163,26 @@ final class TidemarkExtension implements ParameterResolver, BeforeAllCallback, B
     if (wanted.inMemory) {
       builder.inMemory();
     }
-    for (String setting : wanted.settings) {
+    if (wanted.combined) {
+      builder.combined();
+    }
+    parse(wanted.settings, "settings").forEach(builder::setting);
+    Map<String, String> configs = parse(wanted.topicConfigs, "topicConfigs");
+    wanted.topics.forEach(topic -> builder.topic(topic, wanted.partitions, 0, configs));
+    return new Running(builder.start());
+  }
+
+  private static Map<String, String> parse(List<String> settings, String element) {
+    Map<String, String> parsed = new LinkedHashMap<>();
+    for (String setting : settings) {
       int equals = setting.indexOf('=');
       if (equals < 1) {
         throw new IllegalArgumentException(
-            "'%s' in @Tidemark(settings) is no setting; write \"key=value\"".formatted(setting));
+            "'%s' in @Tidemark(%s) is no setting; write \"key=value\"".formatted(setting, element));
       }
-      builder.setting(setting.substring(0, equals).strip(), setting.substring(equals + 1).strip());
+      parsed.put(setting.substring(0, equals).strip(), setting.substring(equals + 1).strip());
     }
-    wanted.topics.forEach(topic -> builder.topic(topic, 1));
-    return new Running(builder.start());
+    return parsed;
   }
 
   /** JUnit closes it with the store that has it. */

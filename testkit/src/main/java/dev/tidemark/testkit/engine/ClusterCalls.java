@@ -15,18 +15,25 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResult;
+import org.apache.kafka.common.message.DescribeQuorumResponseData;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse;
+import org.apache.kafka.common.message.UnregisterBrokerRequestData;
+import org.apache.kafka.common.message.UnregisterBrokerResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeQuorumRequest;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.jspecify.annotations.Nullable;
 
 /** Asks a cluster as clients do. Kafka's own client would take longer to begin than to ask. */
@@ -102,6 +109,31 @@ final class ClusterCalls {
     for (AlterConfigsResourceResponse result : response.responses()) {
       require(key + "=" + value + " is refused", result.errorCode(), result.errorMessage());
     }
+  }
+
+  void unregisterBroker(int id) throws IOException {
+    var request = new UnregisterBrokerRequestData().setBrokerId(id);
+    var response =
+        (UnregisterBrokerResponseData) ask(ApiKeys.UNREGISTER_BROKER, (short) 0, request);
+    require(
+        "broker " + id + " cannot be unregistered", response.errorCode(), response.errorMessage());
+  }
+
+  void findCoordinator(String key, CoordinatorType type) throws IOException {
+    var request = new FindCoordinatorRequestData().setKey(key).setKeyType(type.id());
+    ApiMessage unused = ask(ApiKeys.FIND_COORDINATOR, (short) 3, request);
+  }
+
+  /** The epoch in which that controller leads the metadata quorum; -1 if it does not. */
+  int quorumEpoch(int nodeId) throws IOException {
+    var request = DescribeQuorumRequest.singletonRequest(Topic.CLUSTER_METADATA_TOPIC_PARTITION);
+    var response = (DescribeQuorumResponseData) ask(ApiKeys.DESCRIBE_QUORUM, (short) 1, request);
+    return response.topics().stream()
+        .flatMap(topic -> topic.partitions().stream())
+        .filter(quorum -> quorum.errorCode() == Errors.NONE.code() && quorum.leaderId() == nodeId)
+        .mapToInt(DescribeQuorumResponseData.PartitionData::leaderEpoch)
+        .findAny()
+        .orElse(-1);
   }
 
   static void require(String what, short code, @Nullable String why) {

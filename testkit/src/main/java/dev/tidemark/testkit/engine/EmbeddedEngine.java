@@ -1,5 +1,7 @@
 package dev.tidemark.testkit.engine;
 
+import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.config.InvalidConfigException;
 import dev.tidemark.logdir.LogDirectories;
 import dev.tidemark.server.BrokerProcess;
 import dev.tidemark.server.FileDirectory;
@@ -10,9 +12,11 @@ import dev.tidemark.testkit.spi.EngineNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /** The shipped broker in this process. */
@@ -29,7 +33,11 @@ public final class EmbeddedEngine implements Engine {
    * starts them, so that is the engine's meanwhile.
    */
   @Override
-  public EngineNode start(Map<String, String> settings, String clusterId, String voters)
+  public EngineNode start(
+      Map<String, String> settings,
+      String clusterId,
+      String voters,
+      BiConsumer<String, String> onInitProducer)
       throws IOException, InterruptedException {
     FormatOptions format =
         new FormatOptions(
@@ -40,12 +48,29 @@ public final class EmbeddedEngine implements Engine {
         new NodeSurroundings(
             Integer.parseInt(settings.getOrDefault("node.id", "0")),
             controllerPorts(settings),
-            disk(Path.of(settings.get("log.dirs"))));
+            disk(Path.of(settings.get("log.dirs"))),
+            onInitProducer);
     Thread caller = Thread.currentThread();
     ClassLoader before = caller.getContextClassLoader();
     caller.setContextClassLoader(EmbeddedEngine.class.getClassLoader());
     try {
       return new EmbeddedNode(BrokerProcess.start(settings, format, around), around);
+    } catch (InvalidConfigException e) { // a class that tests cannot name
+      throw new IllegalArgumentException(e.getMessage(), e);
+    } finally {
+      caller.setContextClassLoader(before);
+    }
+  }
+
+  @Override
+  public List<String> unknownKeys(Map<String, String> settings) {
+    Thread caller = Thread.currentThread();
+    ClassLoader before = caller.getContextClassLoader();
+    caller.setContextClassLoader(EmbeddedEngine.class.getClassLoader());
+    try {
+      return BrokerConfig.parse(settings).warnings().stream()
+          .filter(warning -> warning.startsWith("Unknown key"))
+          .toList();
     } finally {
       caller.setContextClassLoader(before);
     }

@@ -14,6 +14,7 @@ import dev.tidemark.testkit.spi.EngineNode;
 import dev.tidemark.testkit.spi.Interception;
 import dev.tidemark.testkit.spi.KnownPartition;
 import dev.tidemark.testkit.spi.LinkState;
+import dev.tidemark.testkit.spi.TransactionIndex;
 import dev.tidemark.testkit.spi.WithContent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +52,11 @@ final class EmbeddedNode implements EngineNode {
   @Override
   public int httpPort() {
     return process.httpPort();
+  }
+
+  @Override
+  public void leave() throws IOException, InterruptedException {
+    process.leave();
   }
 
   @Override
@@ -168,6 +175,16 @@ final class EmbeddedNode implements EngineNode {
               TopicNames names = TopicNames.knownTo(insight);
               around.dataLinks().news().set(all.holds(), names);
               around.served().intercept(all, names);
+              return true;
+            });
+  }
+
+  @Override
+  public void holdMarkers(boolean holds) throws IOException, InterruptedException {
+    boolean unused =
+        process.ask(
+            insight -> {
+              insight.transactions().holdMarkers(holds);
               return true;
             });
   }
@@ -326,6 +343,39 @@ final class EmbeddedNode implements EngineNode {
     return new GroupCalls(calls()).describe(groupId);
   }
 
+  @Override
+  public long committedOffset(String groupId, String topic, int partition) throws IOException {
+    return new GroupCalls(calls()).committedOffset(groupId, topic, partition);
+  }
+
+  @Override
+  public int quorumEpoch(int nodeId, int controllerPort) throws IOException {
+    return new ClusterCalls(controllerPort).quorumEpoch(nodeId);
+  }
+
+  @Override
+  public @Nullable TransactionIndex transactionIndex(String topic, int partition)
+      throws IOException, InterruptedException {
+    return process
+        .ask(
+            insight ->
+                Optional.ofNullable(insight.replica(topic, partition))
+                    .map(
+                        replica ->
+                            StoredRecords.transactions(replica.log(), replica.highWatermark())))
+        .orElse(null);
+  }
+
+  @Override
+  public @Nullable String transactionState(String transactionalId) throws IOException {
+    return new TransactionCalls(calls()).state(transactionalId);
+  }
+
+  @Override
+  public @Nullable Set<String> preparedTransactions() throws IOException {
+    return new TransactionCalls(calls()).prepared();
+  }
+
   // ---- what the cluster is asked for over it
 
   private ClusterCalls calls() {
@@ -372,5 +422,21 @@ final class EmbeddedNode implements EngineNode {
   @Override
   public void elect(String topic, int partition, boolean unclean) throws IOException {
     new ElectionCalls(calls()).elect(topic, partition, unclean);
+  }
+
+  @Override
+  public void findCoordinator(String key, boolean transactional) throws IOException {
+    calls()
+        .findCoordinator(key, transactional ? CoordinatorType.TRANSACTION : CoordinatorType.GROUP);
+  }
+
+  @Override
+  public String initProducerId(String transactionalId) throws IOException {
+    return new TransactionCalls(calls()).initProducerId(transactionalId).name();
+  }
+
+  @Override
+  public void unregisterBroker(int id) throws IOException {
+    calls().unregisterBroker(id);
   }
 }

@@ -14,6 +14,7 @@ import java.util.Set;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -105,6 +106,7 @@ final class Exchange {
   NamedPartitions read(InboundFrame frame, NamedPartitions fetched) {
     boolean isRecorded = api == ApiKeys.PRODUCE && served.recordsWrites();
     if (api != ApiKeys.FETCH
+        && api != ApiKeys.INIT_PRODUCER_ID
         && !isRecorded
         && served.faults().stream().noneMatch(one -> one.filter().api().equals(api.name()))) {
       return fetched;
@@ -116,6 +118,10 @@ final class Exchange {
       return fetched; // the node finds the same, and says so
     }
     request = received;
+    if (received.body().data() instanceof InitProducerIdRequestData init
+        && init.transactionalId() != null) {
+      served.onInitProducer(init.transactionalId(), clientId);
+    }
     if (received.body().data() instanceof FetchRequestData fetch) {
       partitions = fetched.followedBy(fetch);
       return partitions;

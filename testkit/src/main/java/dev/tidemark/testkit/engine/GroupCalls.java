@@ -15,6 +15,8 @@ import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupResponseData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -95,6 +97,20 @@ final class GroupCalls {
         : ConsumerProtocol.deserializeAssignment(ByteBuffer.wrap(assignment)).partitions().stream()
             .map(Object::toString)
             .toList();
+  }
+
+  long committedOffset(String groupId, String topic, int partition) throws IOException {
+    var wanted =
+        new OffsetFetchRequestData.OffsetFetchRequestTopic()
+            .setName(topic)
+            .setPartitionIndexes(List.of(partition));
+    var request = new OffsetFetchRequestData().setGroupId(groupId).setTopics(List.of(wanted));
+    var response = (OffsetFetchResponseData) calls.ask(ApiKeys.OFFSET_FETCH, (short) 7, request);
+    String refused = "the offsets of group " + groupId + " cannot be read";
+    ClusterCalls.require(refused, response.errorCode(), null);
+    var found = response.topics().get(0).partitions().get(0);
+    ClusterCalls.require(refused, found.errorCode(), null);
+    return found.committedOffset();
   }
 
   /** A member comes and goes before it is given anything. */

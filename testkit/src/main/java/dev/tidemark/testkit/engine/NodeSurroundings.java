@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** What stands between a node and its network, its clock and its disks while a test has it. */
@@ -19,6 +20,7 @@ final class NodeSurroundings implements Embedding {
   private final int nodeId;
   private final Set<Integer> controllerPorts;
   private final UnsyncedDisk disk;
+  private final BiConsumer<String, String> onInitProducer;
   private final List<Shard> shards = new ArrayList<>();
   private final List<MovableTime> ownTimes = new ArrayList<>();
   private @Nullable OutgoingLinks dataLinks;
@@ -27,7 +29,12 @@ final class NodeSurroundings implements Embedding {
   private @Nullable MovableTime time;
   private @Nullable MovableTime replicaTime;
 
-  NodeSurroundings(int nodeId, Set<Integer> controllerPorts, UnsyncedDisk disk) {
+  NodeSurroundings(
+      int nodeId,
+      Set<Integer> controllerPorts,
+      UnsyncedDisk disk,
+      BiConsumer<String, String> onInitProducer) {
+    this.onInitProducer = onInitProducer;
     this.nodeId = nodeId;
     this.disk = disk;
     this.controllerPorts = controllerPorts;
@@ -53,7 +60,7 @@ final class NodeSurroundings implements Embedding {
   public Shard dataShard(Shard shard) {
     shards.add(shard);
     dataLinks = new OutgoingLinks(shard, controllerPorts);
-    served = new ServedRequests(nodeId, shard);
+    served = new ServedRequests(nodeId, shard, onInitProducer);
     MovableTime applications = new MovableTime(shard);
     MovableTime replicas = new MovableTime(shard);
     time = applications;

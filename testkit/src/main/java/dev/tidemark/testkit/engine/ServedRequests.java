@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /**
  * The requests that others send to this node: it counts them, and faults change what becomes of
@@ -22,6 +23,7 @@ import java.util.Set;
 final class ServedRequests {
   private final int brokerId;
   private final Shard shard;
+  private final BiConsumer<String, String> onInitProducer;
   private final Set<ServedConnection> connections = new LinkedHashSet<>();
   private final Map<Asker, long[]> counts = new LinkedHashMap<>();
   private Interception interception = Interception.NONE;
@@ -30,7 +32,8 @@ final class ServedRequests {
 
   private record Asker(String api, String clientId) {}
 
-  ServedRequests(int brokerId, Shard shard) {
+  ServedRequests(int brokerId, Shard shard, BiConsumer<String, String> onInitProducer) {
+    this.onInitProducer = onInitProducer;
     this.brokerId = brokerId;
     this.shard = shard;
   }
@@ -66,6 +69,10 @@ final class ServedRequests {
 
   TopicNames topicNames() {
     return topicNames;
+  }
+
+  void onInitProducer(String transactionalId, String clientId) {
+    onInitProducer.accept(transactionalId, clientId);
   }
 
   boolean recordsWrites() {

@@ -6,8 +6,10 @@ import dev.tidemark.log.OffsetOutOfRange;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.testkit.RecordContent;
 import dev.tidemark.testkit.StoredRecord;
+import dev.tidemark.testkit.spi.TransactionIndex;
 import dev.tidemark.testkit.spi.WithContent;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -46,6 +48,22 @@ final class StoredRecords {
       from = read.nextOffset(); // batches may be of control records alone
     }
     return found;
+  }
+
+  static TransactionIndex transactions(PartitionLog log, long highWatermark) {
+    try {
+      return new TransactionIndex(
+          log.lastStableOffset(highWatermark),
+          highWatermark,
+          log.abortedTransactions(log.logStartOffset(), log.logEndOffset()).stream()
+              .map(
+                  one ->
+                      new TransactionIndex.Aborted(
+                          one.producerId(), one.firstOffset(), one.lastOffset()))
+              .toList());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   static void add(List<WithContent<StoredRecord>> found, MemoryRecords records, long from) {

@@ -2,7 +2,9 @@ package dev.tidemark.testkit.spi;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 
 /** Starts nodes. Any thread may use it. */
 public interface Engine {
@@ -19,9 +21,18 @@ public interface Engine {
    * @param clusterId the cluster of an empty data folder
    * @param voters who votes first, {@code ID@HOST:PORT:DIRECTORY_ID,...}; empty: the lone
    *     controller
+   * @param onInitProducer hears the transactional id and client id of each transactional producer
+   *     that starts, on the broker's thread
    */
-  EngineNode start(Map<String, String> settings, String clusterId, String voters)
+  EngineNode start(
+      Map<String, String> settings,
+      String clusterId,
+      String voters,
+      BiConsumer<String, String> onInitProducer)
       throws IOException, InterruptedException;
+
+  /** One warning for each key that neither Tidemark nor Kafka has. */
+  List<String> unknownKeys(Map<String, String> settings);
 
   /** What a node that has ended had not synced in its data folder is gone. */
   void losePower(Path folder) throws IOException;

@@ -18,6 +18,9 @@ public interface EngineNode {
   /** The port of its HTTP listener; 0 without one. */
   int httpPort();
 
+  /** The first part of {@link #stop}: hands leaderships over while its controller still runs. */
+  void leave() throws IOException, InterruptedException;
+
   /** Stops in order and waits for it. */
   void stop() throws IOException, InterruptedException;
 
@@ -62,6 +65,9 @@ public interface EngineNode {
   /** All that happens to requests from now on; what none holds any more is answered. */
   void intercept(Interception all) throws IOException, InterruptedException;
 
+  /** While held, its transaction coordinator sends no markers. */
+  void holdMarkers(boolean holds) throws IOException, InterruptedException;
+
   /** Puts the clock of applications forward, and does what has fallen due. */
   void advanceTime(long ms) throws IOException, InterruptedException;
 
@@ -102,6 +108,22 @@ public interface EngineNode {
   /** A group; null when this node does not coordinate it. */
   @Nullable GroupState group(String groupId) throws IOException;
 
+  /** A group's committed offset, from its coordinator; -1 if there is none. */
+  long committedOffset(String groupId, String topic, int partition) throws IOException;
+
+  /** The epoch in which its controller leads the metadata quorum; -1 if it does not. */
+  int quorumEpoch(int nodeId, int controllerPort) throws IOException;
+
+  /** Which records of its replica a {@code read_committed} consumer skips; null without one. */
+  @Nullable TransactionIndex transactionIndex(String topic, int partition)
+      throws IOException, InterruptedException;
+
+  /** Kafka's name of a transaction's state; null unless this node is its loaded coordinator. */
+  @Nullable String transactionState(String transactionalId) throws IOException;
+
+  /** Its transactional ids in PrepareCommit or PrepareAbort; null while it loads some. */
+  @Nullable Set<String> preparedTransactions() throws IOException;
+
   // ---- what the cluster is asked for over it
 
   /** Has the cluster create a topic. */
@@ -131,4 +153,13 @@ public interface EngineNode {
 
   /** Has the preferred leader elected, or any replica that is left. */
   void elect(String topic, int partition, boolean unclean) throws IOException;
+
+  /** Sends FindCoordinator, which creates the coordinators' topic on first use. */
+  void findCoordinator(String key, boolean transactional) throws IOException;
+
+  /** Sends InitProducerId as a successor would; returns the name of the response's error. */
+  String initProducerId(String transactionalId) throws IOException;
+
+  /** Removes the registration of a broker that has ended. */
+  void unregisterBroker(int id) throws IOException;
 }

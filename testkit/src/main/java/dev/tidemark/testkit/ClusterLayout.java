@@ -1,0 +1,145 @@
+package dev.tidemark.testkit;
+
+import dev.tidemark.testkit.spi.Engine;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Gives each node of a cluster its id, roles, ports and settings. */
+final class ClusterLayout {
+  private static final int FIRST_CONTROLLER = 101;
+
+  /**
+   * What the builder was told.
+   *
+   * @param combined whether the first brokers are the voters
+   * @param port of broker 1; 0 for free ports
+   */
+  record Plan(
+      int brokers,
+      int voters,
+      boolean combined,
+      int port,
+      List<String> racks,
+      List<String> listeners,
+      Map<String, String> settings) {
+    /** One node that is the whole cluster, without a controller listener. */
+    boolean isAlone() {
+      return brokers == 1 && voters == 1;
+    }
+  }
+
+  private final Plan plan;
+  private final Path root;
+  private final String clusterId;
+
+  /** Voters know each other by their ports, so these are drawn before any node starts. */
+  private final List<Integer> voterPorts;
+
+  private final String initialVoters;
+
+  ClusterLayout(Plan plan, Path root, Engine engine) throws IOException {
+    this.plan = plan;
+    this.root = root;
+    this.clusterId = engine.newId();
+    this.voterPorts = freePorts(plan.isAlone() ? 0 : plan.voters);
+    List<String> voters = new ArrayList<>();
+    for (int i = 0; i < voterPorts.size(); i++) {
+      int id = (plan.combined ? 1 : FIRST_CONTROLLER) + i;
+      voters.add("%d@127.0.0.1:%d:%s".formatted(id, voterPorts.get(i), engine.newId()));
+    }
+    this.initialVoters = String.join(",", voters);
+  }
+
+  Plan plan() {
+    return plan;
+  }
+
+  Path root() {
+    return root;
+  }
+
+  Path folder(int id) {
+    return root.resolve("node-" + id);
+  }
+
+  /** The nodes that are only controllers. */
+  List<Member> controllers() {
+    List<Member> controllers = new ArrayList<>();
+    for (int i = 0; !plan.combined && i < voterPorts.size(); i++) {
+      int id = FIRST_CONTROLLER + i;
+      controllers.add(
+          new Member(
+              id,
+              ClusterNodes.CONTROLLER,
+              voterPorts.get(i),
+              settings(id, "controller"),
+              clusterId,
+              initialVoters));
+    }
+    return controllers;
+  }
+
+  Member broker(int id) throws IOException {
+    boolean votes = plan.combined && id <= voterPorts.size();
+    Map<String, String> settings =
+        settings(id, votes || plan.isAlone() ? "broker,controller" : "broker");
+    if (!plan.racks.isEmpty()) {
+      settings.put("broker.rack", plan.racks.get((id - 1) % plan.racks.size()));
+    }
+    int port = plan.port == 0 ? 0 : plan.port + id - 1;
+    Member broker =
+        new Member(id, ClusterNodes.CLIENTS, port, settings, clusterId, votes ? initialVoters : "");
+    List<Integer> ports = freePorts(plan.listeners.size());
+    for (int i = 0; i < ports.size(); i++) {
+      broker.addListener(plan.listeners.get(i), ports.get(i));
+    }
+    if (votes) {
+      broker.addListener(ClusterNodes.CONTROLLER, voterPorts.get(id - 1));
+    }
+    return broker;
+  }
+
+  private Map<String, String> settings(int id, String roles) {
+    Map<String, String> all = new LinkedHashMap<>();
+    all.put("offsets.topic.num.partitions", "5");
+    all.put("group.initial.rebalance.delay.ms", "0");
+    // A follower may hear of a new partition before its leader does, and would then wait a second.
+    all.put("replica.fetch.backoff.ms", "10");
+    all.put("transaction.state.log.num.partitions", "3");
+    all.put("transaction.state.log.replication.factor", String.valueOf(Math.min(plan.brokers, 3)));
+    all.put("transaction.state.log.min.isr", plan.brokers < 3 ? "1" : "2");
+    all.put("transaction.abort.timed.out.transaction.cleanup.interval.ms", "200");
+    all.putAll(plan.settings);
+    all.put("process.roles", roles);
+    if (!plan.isAlone()) {
+      all.put("controller.listener.names", ClusterNodes.CONTROLLER);
+      all.put(
+          "controller.quorum.bootstrap.servers",
+          voterPorts.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(",")));
+    }
+    all.put("log.dirs", folder(id).toString());
+    return all;
+  }
+
+  /** All are held until the last one is found, so that no two are the same. */
+  private static List<Integer> freePorts(int count) throws IOException {
+    List<ServerSocket> sockets = new ArrayList<>();
+    try {
+      for (int i = 0; i < count; i++) {
+        sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+      }
+      return sockets.stream().map(ServerSocket::getLocalPort).toList();
+    } finally {
+      for (ServerSocket socket : sockets) {
+        socket.close();
+      }
+    }
+  }
+}

@@ -1,0 +1,79 @@
+package dev.tidemark.testkit;
+
+import dev.tidemark.testkit.spi.EngineNode;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** Starts, kills and wakes nodes, and keeps the test's faults in step. Needs the cluster's lock. */
+final class NodeLifecycle {
+  private final ClusterNodes nodes;
+  private final Disruptions disruptions;
+
+  NodeLifecycle(ClusterNodes nodes, Disruptions disruptions) {
+    this.nodes = nodes;
+    this.disruptions = disruptions;
+  }
+
+  Member running(int id) {
+    Member member = nodes.member(id);
+    if (!member.runs()) {
+      throw new IllegalStateException(
+          "%s does not run; start(%d) starts it".formatted(member.name(), id));
+    }
+    return member;
+  }
+
+  EngineNode awake(int id) {
+    Member member = running(id);
+    EngineNode node = member.awake();
+    if (node == null) {
+      throw new IllegalStateException(
+          "%s is frozen; wake(%d) wakes it".formatted(member.name(), id));
+    }
+    return node;
+  }
+
+  void kill(int id) throws IOException, InterruptedException {
+    Member victim = running(id);
+    victim.kill();
+    for (Member other : nodes.brokers()) {
+      EngineNode node = other.awake();
+      if (node != null) {
+        node.dropHeldFrom(victim.port());
+      }
+    }
+  }
+
+  void start(IntStream ids) throws IOException, InterruptedException {
+    List<Member> members = ids.distinct().mapToObj(nodes::member).toList();
+    for (Member member : members) {
+      if (member.runs()) {
+        throw new IllegalStateException(member.name() + " runs already");
+      }
+    }
+    nodes.start(members);
+    tellAnew(members);
+  }
+
+  void startEnded() throws IOException, InterruptedException {
+    tellAnew(nodes.startEnded());
+  }
+
+  int addBroker() throws IOException, InterruptedException {
+    Member added = nodes.addBroker();
+    disruptions.tellAnew(added);
+    return added.id();
+  }
+
+  private void tellAnew(List<Member> started) throws IOException, InterruptedException {
+    for (Member member : started) {
+      disruptions.tellAnew(member);
+    }
+  }
+
+  void wake(int id) throws IOException, InterruptedException {
+    running(id).wake();
+    disruptions.tell(running(id));
+  }
+}

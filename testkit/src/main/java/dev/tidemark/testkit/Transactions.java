@@ -1,0 +1,226 @@
+package dev.tidemark.testkit;
+
+import dev.tidemark.testkit.spi.EngineNode;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Inspects transactions and interferes with them. Any thread may use it.
+ *
+ * <pre>{@code
+ * try (Fault held = cluster.transactions().holdMarkers()) {
+ *   producer.commitTransaction(); // decided, but no partition knows
+ *   cluster.kill(cluster.transactions().coordinator("shop"));
+ * }
+ * cluster.transactions().await("shop", "CompleteCommit");
+ * }</pre>
+ */
+public final class Transactions {
+  private static final String STATE_TOPIC = "__transaction_state";
+  private static final List<String> STATES =
+      List.of(
+          "Empty",
+          "Ongoing",
+          "PrepareCommit",
+          "PrepareAbort",
+          "CompleteCommit",
+          "CompleteAbort",
+          "Dead");
+
+  private final TidemarkCluster cluster;
+  private final ClusterNodes nodes;
+  private final ClusterView view;
+  private final Disruptions disruptions;
+
+  private record Coordinated(int broker, String state) {}
+
+  Transactions(
+      TidemarkCluster cluster, ClusterNodes nodes, ClusterView view, Disruptions disruptions) {
+    this.cluster = cluster;
+    this.nodes = nodes;
+    this.view = view;
+    this.disruptions = disruptions;
+  }
+
+  /** Waits until a running broker coordinates a transactional id; returns the broker's id. */
+  public int coordinator(String transactionalId) {
+    return awaitCoordinator(transactionalId).broker;
+  }
+
+  /**
+   * Kafka's name of the id's state: {@code Empty}, {@code Ongoing}, {@code PrepareCommit}, {@code
+   * PrepareAbort}, {@code CompleteCommit}, {@code CompleteAbort}, or {@code Dead} for an unknown
+   * id. Waits for a coordinator.
+   */
+  public String state(String transactionalId) {
+    return awaitCoordinator(transactionalId).state;
+  }
+
+  /**
+   * Waits until the id is in that {@link #state}.
+   *
+   * @throws AssertionError on timeout, with the last state
+   */
+  public void await(String transactionalId, String state) {
+    if (!STATES.contains(state)) {
+      throw new IllegalArgumentException(
+          "'%s' is not a transaction state; use one of %s".formatted(state, STATES));
+    }
+    String unused =
+        cluster.waitFor(
+            () -> state(transactionalId), state::equals, transactionalId + " to be " + state);
+  }
+
+  private Coordinated awaitCoordinator(String id) {
+    if (id.isEmpty()) {
+      throw new IllegalArgumentException("the transactional id is empty; give the producer's");
+    }
+    return cluster
+        .waitFor(
+            () -> cluster.call(() -> find(id)),
+            Optional::isPresent,
+            "the transaction coordinator of " + id,
+            none -> "no running broker leads its partition of " + STATE_TOPIC)
+        .orElseThrow();
+  }
+
+  private Optional<Coordinated> find(String id) throws IOException, InterruptedException {
+    int partitions = view.partitionCount(STATE_TOPIC);
+    if (partitions == 0) {
+      nodes.any().findCoordinator(id, true);
+      return Optional.empty();
+    }
+    // Kafka's mapping. Asking every broker instead could find a deposed coordinator.
+    int partition = id.hashCode() == Integer.MIN_VALUE ? 0 : Math.abs(id.hashCode() % partitions);
+    int leader = leader(partition);
+    String state =
+        leader == PartitionState.NOBODY ? null : cluster.node(leader).transactionState(id);
+    return state == null ? Optional.empty() : Optional.of(new Coordinated(leader, state));
+  }
+
+  private int leader(int partition) throws IOException, InterruptedException {
+    return view.partition(STATE_TOPIC, partition)
+        .map(PartitionState::leader)
+        .orElse(PartitionState.NOBODY);
+  }
+
+  /**
+   * Does what a successor's {@code initTransactions()} does: aborts the open transaction and bumps
+   * the epoch, so the brokers reject the current producer for good. Markers must not be held.
+   *
+   * @throws IllegalArgumentException if no producer has initialized the id
+   */
+  public void fence(String transactionalId) {
+    if (state(transactionalId).equals("Dead")) {
+      throw new IllegalArgumentException(
+          "transactional id %s is unknown; call initTransactions() first"
+              .formatted(transactionalId));
+    }
+    String unused =
+        cluster.waitFor(
+            () -> {
+              int coordinator = coordinator(transactionalId);
+              return cluster.call(() -> cluster.node(coordinator).initProducerId(transactionalId));
+            },
+            "NONE"::equals,
+            "a new producer epoch of " + transactionalId);
+  }
+
+  /** Fences the transactional ids that this client was the last to initialize. */
+  void fenceClient(String clientId) {
+    nodes
+        .transactionalClients()
+        .forEach(
+            (id, client) -> {
+              if (client.equals(clientId) && !state(id).equals("Dead")) {
+                fence(id);
+              }
+            });
+  }
+
+  /**
+   * Keeps coordinators from sending markers until the fault is closed. Commits and aborts return,
+   * but stay in PrepareCommit or PrepareAbort: {@code read_committed} consumers stop at their first
+   * record, and the producer's next transaction waits. A broker that takes over as coordinator is
+   * held too; one that restarts is not. {@link Fault#times} counts the held transactions.
+   */
+  public Fault holdMarkers() {
+    MarkerHold hold = new MarkerHold();
+    cluster.run(() -> disruptions.holdMarkers(hold));
+    return new Fault(cluster, "a transaction's markers are held", hold::count, hold::release);
+  }
+
+  private final class MarkerHold {
+    /** An id has at most one held transaction, since its next one cannot begin. */
+    private final Set<String> seen = new HashSet<>();
+
+    int count() {
+      return cluster.call(
+          () -> {
+            for (Member broker : nodes.brokers()) {
+              EngineNode node = broker.awake();
+              if (node != null
+                  && disruptions.isActive(this)
+                  && disruptions.holdsMarkers(broker.id())) {
+                Optional.ofNullable(node.preparedTransactions()).ifPresent(seen::addAll);
+              }
+            }
+            return seen.size();
+          });
+    }
+
+    void release() {
+      int unused = count(); // afterwards nothing shows what was held
+      cluster.run(() -> disruptions.releaseMarkers(this));
+    }
+  }
+
+  /**
+   * A commit returns before its markers are written. This waits for those of all transactions
+   * decided so far, unless they are held, so that an assertion after a commit does not race.
+   */
+  void awaitMarkers() {
+    Set<String> pending = new TreeSet<>(awaitPrepared());
+    Set<String> unused =
+        cluster.waitFor(
+            () -> {
+              pending.retainAll(awaitPrepared());
+              return pending;
+            },
+            Set::isEmpty,
+            "transaction markers",
+            ids -> "they are missing for " + ids);
+  }
+
+  private Set<String> awaitPrepared() {
+    return cluster
+        .waitFor(
+            () -> cluster.call(this::preparedAndNotHeld),
+            Optional::isPresent,
+            "the transaction coordinators",
+            none -> "a partition of " + STATE_TOPIC + " has no leader or is loading")
+        .orElseThrow();
+  }
+
+  /** Empty while a coordinator is missing. */
+  private Optional<Set<String>> preparedAndNotHeld() throws IOException, InterruptedException {
+    Set<String> all = new HashSet<>();
+    int partitions = view.partitionCount(STATE_TOPIC);
+    for (int partition = 0; partition < partitions; partition++) {
+      int leader = leader(partition);
+      Set<String> ids =
+          leader == PartitionState.NOBODY ? null : cluster.node(leader).preparedTransactions();
+      if (ids == null) {
+        return Optional.empty();
+      }
+      if (!disruptions.holdsMarkers(leader)) {
+        all.addAll(ids);
+      }
+    }
+    return Optional.of(all);
+  }
+}
