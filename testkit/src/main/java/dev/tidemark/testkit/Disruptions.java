@@ -8,8 +8,6 @@ import dev.tidemark.testkit.spi.RequestFault;
 import dev.tidemark.testkit.spi.WithContent;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,10 +26,7 @@ final class Disruptions {
   private final Map<Integer, Map<Integer, LinkState>> links = new TreeMap<>();
   private final Map<Integer, LinkState> clients = new TreeMap<>();
   private final Map<Integer, Long> toldMs = new TreeMap<>();
-
-  /** Each hold of markers, with the brokers that have not restarted since it began. */
-  private final Map<Object, Set<Integer>> markerHolds = new HashMap<>();
-
+  private final List<MarkerHold> markerHolds = new ArrayList<>();
   private long aheadMs;
 
   Disruptions(ClusterNodes nodes) {
@@ -71,22 +66,26 @@ final class Disruptions {
     tellFaults();
   }
 
-  void holdMarkers(Object hold) throws IOException, InterruptedException {
-    markerHolds.put(hold, new HashSet<>(ClusterNodes.ids(nodes.brokers())));
+  void holdMarkers(MarkerHold hold) throws IOException, InterruptedException {
+    hold.begin(nodes.brokers());
+    markerHolds.add(hold);
     tellFaults();
   }
 
-  void releaseMarkers(Object hold) throws IOException, InterruptedException {
+  void releaseMarkers(MarkerHold hold) throws IOException, InterruptedException {
+    hold.end();
     markerHolds.remove(hold);
     tellFaults();
   }
 
-  boolean isActive(Object markerHold) {
-    return markerHolds.containsKey(markerHold);
+  void countHeldMarkers() throws IOException {
+    for (MarkerHold hold : markerHolds) {
+      int unused = hold.count();
+    }
   }
 
-  boolean holdsMarkers(int broker) {
-    return markerHolds.values().stream().anyMatch(brokers -> brokers.contains(broker));
+  boolean holdsMarkers(Member broker) {
+    return markerHolds.stream().anyMatch(hold -> hold.holds(broker));
   }
 
   long aheadMs() {
@@ -103,7 +102,7 @@ final class Disruptions {
       EngineNode node = broker.awake();
       if (node != null) {
         node.intercept(interception());
-        node.holdMarkers(holdsMarkers(broker.id()));
+        node.holdMarkers(holdsMarkers(broker));
       }
     }
   }
@@ -182,7 +181,7 @@ final class Disruptions {
   void tellAnew(Member broker) throws IOException, InterruptedException {
     toldMs.remove(broker.id());
     // It may have sent markers while it started, so a renewed hold would be a race.
-    markerHolds.values().forEach(brokers -> brokers.remove(broker.id()));
+    markerHolds.forEach(hold -> hold.endOn(broker));
     tell(broker);
   }
 
@@ -198,7 +197,7 @@ final class Disruptions {
     }
     if (broker.isBroker()) {
       node.intercept(interception());
-      node.holdMarkers(holdsMarkers(broker.id()));
+      node.holdMarkers(holdsMarkers(broker));
       node.clientLinks(clients.getOrDefault(broker.id(), LinkState.SOUND));
       tellTime(broker);
     }
@@ -212,6 +211,9 @@ final class Disruptions {
     }
     faults.clear();
     holds.clear();
+    for (MarkerHold hold : markerHolds) {
+      hold.end();
+    }
     markerHolds.clear();
     tellFaults();
     for (Member node : nodes.all()) {

@@ -15,13 +15,19 @@ final class NodeLifecycle {
     this.disruptions = disruptions;
   }
 
-  Member running(int id) {
+  private Member running(int id) {
     Member member = nodes.member(id);
     if (!member.runs()) {
       throw new IllegalStateException(
           "%s does not run; start(%d) starts it".formatted(member.name(), id));
     }
     return member;
+  }
+
+  /** A running node that is about to end. */
+  Member ending(int id) throws IOException {
+    disruptions.countHeldMarkers();
+    return running(id);
   }
 
   EngineNode awake(int id) {
@@ -35,7 +41,7 @@ final class NodeLifecycle {
   }
 
   void kill(int id) throws IOException, InterruptedException {
-    Member victim = running(id);
+    Member victim = ending(id);
     victim.kill();
     for (Member other : nodes.brokers()) {
       EngineNode node = other.awake();

@@ -273,7 +273,7 @@ public final class TidemarkCluster implements AutoCloseable {
 
   /** Stops a broker in order: others lead what it led before it goes. */
   public void stop(int broker) {
-    run(() -> lifecycle.running(broker).stop());
+    run(() -> lifecycle.ending(broker).stop());
   }
 
   /** Starts a broker that was stopped or killed, on the same port with the same data. */
@@ -297,7 +297,7 @@ public final class TidemarkCluster implements AutoCloseable {
    * flush.messages=1} of a topic syncs them before they are acknowledged.
    */
   public void losePower(int broker) {
-    run(() -> nodes.losePower(lifecycle.running(broker)));
+    run(() -> nodes.losePower(lifecycle.ending(broker)));
   }
 
   /**
@@ -305,7 +305,7 @@ public final class TidemarkCluster implements AutoCloseable {
    * it back with an empty disk.
    */
   public void loseDisk(int broker) {
-    run(() -> nodes.loseDisk(lifecycle.running(broker)));
+    run(() -> nodes.loseDisk(lifecycle.ending(broker)));
   }
 
   /**

@@ -1,6 +1,5 @@
 package dev.tidemark.testkit;
 
-import dev.tidemark.testkit.spi.EngineNode;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -151,32 +150,11 @@ public final class Transactions {
   public Fault holdMarkers() {
     MarkerHold hold = new MarkerHold();
     cluster.run(() -> disruptions.holdMarkers(hold));
-    return new Fault(cluster, "a transaction's markers are held", hold::count, hold::release);
-  }
-
-  private final class MarkerHold {
-    /** An id has at most one held transaction, since its next one cannot begin. */
-    private final Set<String> seen = new HashSet<>();
-
-    int count() {
-      return cluster.call(
-          () -> {
-            for (Member broker : nodes.brokers()) {
-              EngineNode node = broker.awake();
-              if (node != null
-                  && disruptions.isActive(this)
-                  && disruptions.holdsMarkers(broker.id())) {
-                Optional.ofNullable(node.preparedTransactions()).ifPresent(seen::addAll);
-              }
-            }
-            return seen.size();
-          });
-    }
-
-    void release() {
-      int unused = count(); // afterwards nothing shows what was held
-      cluster.run(() -> disruptions.releaseMarkers(this));
-    }
+    return new Fault(
+        cluster,
+        "a transaction's markers are held",
+        () -> cluster.call(hold::count),
+        () -> cluster.run(() -> disruptions.releaseMarkers(hold)));
   }
 
   /**
@@ -217,7 +195,7 @@ public final class Transactions {
       if (ids == null) {
         return Optional.empty();
       }
-      if (!disruptions.holdsMarkers(leader)) {
+      if (!disruptions.holdsMarkers(nodes.broker(leader))) {
         all.addAll(ids);
       }
     }

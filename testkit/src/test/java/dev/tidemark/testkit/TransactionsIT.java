@@ -124,10 +124,10 @@ class TransactionsIT {
     begin(decided, "held");
     Fault held = transactions.holdMarkers();
     decided.commitTransaction();
-    held.await(1);
 
     cluster.reset();
 
+    assertThat(held.times()).isEqualTo(1);
     assertThat(transactions.state("open")).isEqualTo("Dead");
     assertThat(transactions.state("held")).isEqualTo("Dead");
     var next = producer("held", "next");
