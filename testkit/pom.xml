@@ -308,7 +308,8 @@
       <id>jdk-too-old</id>
       <activation>
         <jdk>(,17)</jdk>
-        <property><name>!tidemark.toolchain</name></property>
+        <!-- Not a negated name: Gradle activates every such profile and ignores the JDK. -->
+        <property><name>tidemark.toolchain</name><value>!true</value></property>
       </activation>
       <dependencies>
         <dependency>

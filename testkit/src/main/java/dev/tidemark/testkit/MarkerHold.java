@@ -1,0 +1,46 @@
+package dev.tidemark.testkit;
+
+import dev.tidemark.testkit.spi.EngineNode;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** One {@link Transactions#holdMarkers}. Needs the cluster's lock. */
+final class MarkerHold {
+  private final Set<Member> brokers = new HashSet<>();
+
+  /** An id has at most one held transaction, since its next one cannot begin. */
+  private final Set<String> heldIds = new HashSet<>();
+
+  void begin(List<Member> all) {
+    brokers.addAll(all);
+  }
+
+  boolean holds(Member broker) {
+    return brokers.contains(broker);
+  }
+
+  void endOn(Member broker) {
+    brokers.remove(broker);
+  }
+
+  void end() throws IOException {
+    int unused = count();
+    brokers.clear();
+  }
+
+  /**
+   * The transactions held so far. Only a running coordinator shows them, so count before it ends.
+   */
+  int count() throws IOException {
+    for (Member broker : brokers) {
+      EngineNode node = broker.awake();
+      Set<String> prepared = node == null ? null : node.preparedTransactions();
+      if (prepared != null) {
+        heldIds.addAll(prepared);
+      }
+    }
+    return heldIds.size();
+  }
+}
