@@ -2,7 +2,7 @@
 # Measures transactions on three processes, on Apache Kafka and then on Tidemark, and the heap of 100,000
 # transactional ids on Tidemark.
 #
-#   bench/transactions.sh [SECONDS]    of each measurement, and of the warm-up before it (default 10)
+#   bench/transactions.sh [SECONDS]    of each measurement (default 10); Kafka warms up twelve times as long
 #
 # Run `mvn -B package -DskipTests` first. The environment is that of tidemark.sh and peer/kafka.sh. Needs Linux.
 # Exit 0: the targets are met; 1: one is missed; 2: usage.
@@ -19,12 +19,12 @@ classpath=$("$here/peer/kafka.sh" classpath)
 javac -proc:none -cp "$classpath" -d "$classes" "$here"/transactions/*.java
 trap '"$here/tidemark.sh" clean; "$here/peer/kafka.sh" clean' EXIT
 
-measure() { # SYSTEM CONTROL_SCRIPT
+measure() { # SYSTEM CONTROL_SCRIPT WARM_UP_SECONDS
   "$2" format combined3
   "$2" start combined3
   java -Xms512m -Xmx512m -XX:+UseSerialGC -cp "$classes:$classpath" \
-    TransactionBench "$1" "$("$2" bootstrap)" "$("$2" pids)" "$seconds" "$classes/kafka.properties"
+    TransactionBench "$1" "$("$2" bootstrap)" "$("$2" pids)" "$seconds" "$classes/kafka.properties" "$3"
   "$2" clean
 }
-measure kafka "$here/peer/kafka.sh"
-measure tidemark "$here/tidemark.sh"
+measure kafka "$here/peer/kafka.sh" $((12 * seconds))
+measure tidemark "$here/tidemark.sh" $((2 * seconds))

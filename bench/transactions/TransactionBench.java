@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -13,6 +14,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -27,7 +29,8 @@ final class TransactionBench {
   private static final int VALUE_BYTES = 100;
   private static final int MANY_PRODUCERS = 8;
   private static final int IDS = 100_000;
-  private static final int IDS_PER_CALL = 2_000;
+  private static final int IDS_PER_CALL = 25;
+  private static final int ADMIN_CLIENTS = 8;
 
   private final boolean isKafka;
   private final String servers;
@@ -48,11 +51,11 @@ final class TransactionBench {
     seconds = Integer.parseInt(args[3]);
   }
 
-  /** Arguments: kafka or tidemark, servers, pids, seconds, and the file for Kafka's figures. */
+  /** Arguments: kafka or tidemark, servers, pids, seconds, Kafka's figures (a file), warm-up. */
   public static void main(String[] args) {
     try {
       TransactionBench bench = new TransactionBench(args);
-      bench.run(Path.of(args[4]));
+      bench.run(Path.of(args[4]), Integer.parseInt(args[5]));
       System.exit(bench.missed ? 1 : 0);
     } catch (Exception e) {
       e.printStackTrace();
@@ -60,7 +63,7 @@ final class TransactionBench {
     }
   }
 
-  private void run(Path figures) throws Exception {
+  private void run(Path figures, int warmUpSeconds) throws Exception {
     if (!isKafka) {
       try (Reader in = Files.newBufferedReader(figures)) {
         kafkaFigures.load(in);
@@ -78,7 +81,7 @@ final class TransactionBench {
           new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer()));
       producers.get(i).initTransactions();
     }
-    // Many producers come first, because they warm the brokers up sooner.
+    load(MANY_PRODUCERS, 1, warmUpSeconds);
     for (int count : List.of(MANY_PRODUCERS, 1)) {
       measure(count, 1);
       measure(count, 1_000);
@@ -93,10 +96,10 @@ final class TransactionBench {
   }
 
   private void measure(int count, int records) throws Exception {
-    load(count, records);
+    load(count, records, seconds / 2);
     long cpuNs = cpuNs();
     long startNs = System.nanoTime();
-    List<Long> commitsNs = load(count, records);
+    List<Long> commitsNs = load(count, records, seconds);
     double rate = commitsNs.size() * 1e9 / (System.nanoTime() - startNs);
     double cpuUs = (cpuNs() - cpuNs) / 1e3 / commitsNs.size();
     commitsNs.sort(null);
@@ -109,8 +112,8 @@ final class TransactionBench {
   }
 
   /** Returns how long each commit took, with the flush of its records. */
-  private List<Long> load(int count, int records) throws Exception {
-    long endNs = System.nanoTime() + seconds * 1_000_000_000L;
+  private List<Long> load(int count, int records, int forSeconds) throws Exception {
+    long endNs = System.nanoTime() + forSeconds * 1_000_000_000L;
     List<Callable<List<Long>>> loops = new ArrayList<>();
     producers.subList(0, count).forEach(one -> loops.add(() -> loop(one, records, endNs)));
     List<Long> commitsNs = new ArrayList<>();
@@ -164,10 +167,10 @@ final class TransactionBench {
 
   private void measureIds(Admin admin) throws Exception {
     long before = liveHeapBytes();
-    for (int first = 0; first < IDS; first += IDS_PER_CALL) {
-      List<String> ids =
-          IntStream.range(first, first + IDS_PER_CALL).mapToObj(i -> "application-" + i).toList();
-      admin.fenceProducers(ids).all().get(); // one InitProducerId for each
+    AtomicInteger next = new AtomicInteger();
+    Callable<Void> register = () -> registerIds(next);
+    for (Future<Void> client : threads.invokeAll(Collections.nCopies(ADMIN_CLIENTS, register))) {
+      client.get();
     }
     int listed = admin.listTransactions().all().get().size() - MANY_PRODUCERS;
     missed |= listed != IDS;
@@ -177,6 +180,18 @@ final class TransactionBench {
         listed,
         (liveHeapBytes() - before) / 1e6,
         listed == IDS ? "PASS" : "FAIL");
+  }
+
+  /** An admin client sends one InitProducerId per id, and one at a time to each broker. */
+  private Void registerIds(AtomicInteger next) throws Exception {
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
+      for (int first; (first = next.getAndAdd(IDS_PER_CALL)) < IDS; ) {
+        List<String> ids =
+            IntStream.range(first, first + IDS_PER_CALL).mapToObj(i -> "application-" + i).toList();
+        admin.fenceProducers(ids).all().get();
+      }
+    }
+    return null;
   }
 
   private long liveHeapBytes() throws Exception {

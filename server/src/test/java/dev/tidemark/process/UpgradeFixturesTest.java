@@ -8,6 +8,7 @@ import dev.tidemark.server.BrokerProcess;
 import dev.tidemark.server.Embedding;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,8 +22,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +64,7 @@ class UpgradeFixturesTest {
       assertThat(ClusterContents.read(bootstrap, admin)).containsExactlyElementsOf(expected);
     }
     assertWritesContinue(bootstrap, expected);
+    assertTransactionsWork(bootstrap);
     try (Stream<Path> entries = Files.walk(root, 2)) {
       assertThat(entries.map(Path::toString))
           .as("replicas that were set aside and copied again")
@@ -82,6 +88,36 @@ class UpgradeFixturesTest {
             .as(line.group())
             .isEqualTo(Long.parseLong(line.group(3)));
       }
+    }
+  }
+
+  private static void assertTransactionsWork(String bootstrap) {
+    TopicPartition partition = new TopicPartition("transactional", 0);
+    try (var producer =
+            new KafkaProducer<>(
+                Map.of("bootstrap.servers", bootstrap, "transactional.id", "new"),
+                new StringSerializer(),
+                new StringSerializer());
+        var consumer =
+            new KafkaConsumer<>(
+                Map.of(
+                    "bootstrap.servers",
+                    bootstrap,
+                    "isolation.level",
+                    "read_committed",
+                    "fetch.max.wait.ms",
+                    10),
+                new StringDeserializer(),
+                new StringDeserializer())) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      var unused = producer.send(new ProducerRecord<>(partition.topic(), 0, "key", "committed"));
+      producer.commitTransaction();
+      consumer.assign(List.of(partition));
+      consumer.seek(partition, 0);
+      assertThat(consumer.poll(Duration.ofSeconds(60)))
+          .extracting(ConsumerRecord::value)
+          .containsExactly("committed");
     }
   }
 
