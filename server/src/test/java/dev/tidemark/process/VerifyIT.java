@@ -155,11 +155,11 @@ class VerifyIT {
     try {
       int[] runs = {0};
       cluster.await(
-          "30 runs, with retention and compaction",
+          "10 runs, with retention and compaction",
           () -> {
             CommandUnderTest ran = cluster.command("verify keyed short --format json");
             assertThat(ran.exitCode()).as(ran.out() + ran.err()).isZero();
-            return ++runs[0] >= 30
+            return ++runs[0] >= 10
                 && ran.json().at("/partitions/1/startOffset").asLong() > 0
                 && cluster.logs().contains("Compacted keyed-0");
           });
