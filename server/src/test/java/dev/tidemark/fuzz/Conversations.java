@@ -44,12 +44,24 @@ final class Conversations {
 
   /** Has the beginning of one of them, and gives the frames that would follow. */
   List<byte[]> begin(FuzzPeer peer) throws IOException {
-    return switch (random.nextInt(4)) {
+    return switch (random.nextInt(5)) {
       case 0 -> classicMember(peer);
       case 1 -> consumerMember(peer);
       case 2 -> producer(peer);
+      case 3 -> transaction(peer);
       default -> fetchSession(peer);
     };
+  }
+
+  private List<byte[]> transaction(FuzzPeer peer) throws IOException {
+    short version = 5;
+    String id = "talk-" + random.nextInt(GROUPS);
+    var init = new InitProducerIdRequestData().setTransactionalId(id).setTransactionTimeoutMs(1000);
+    var producer =
+        new InitProducerIdResponseData(
+            answer(peer.ask(frame(ApiKeys.INIT_PRODUCER_ID, version, init)), 1), version);
+    return TransactionFrames.of(
+        id, producer.producerId(), producer.producerEpoch(), random.nextBoolean());
   }
 
   private List<byte[]> classicMember(FuzzPeer peer) throws IOException {

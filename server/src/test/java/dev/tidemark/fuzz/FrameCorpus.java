@@ -121,6 +121,7 @@ final class FrameCorpus {
       for (String protocol : List.of("classic", "consumer")) {
         consume(bootstrap, protocol);
       }
+      admin.fenceProducers(List.of("fuzz")).all().get();
       ask(admin);
     }
   }

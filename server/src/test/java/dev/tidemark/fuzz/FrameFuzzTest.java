@@ -55,6 +55,7 @@ class FrameFuzzTest {
         List<byte[]> corpus = new ArrayList<>(proxy.frames());
         corpus.addAll(SampleRequests.ofAllVersions("fuzz-a", topicId));
         corpus.addAll(FrameCorpus.ofVoterChanges());
+        corpus.addAll(TransactionFrames.of("fuzz", 0, (short) 0, true));
         corpus.addAll(ScriptFrames.all(topicId.toString()));
         assertThat(FrameCorpus.apisOf(corpus))
             .as("APIs with real content to spoil")
