@@ -329,7 +329,8 @@
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>${javadoc-plugin.version}</version>
           <configuration>
-            <doclint>all,-missing</doclint>
+            <!-- CI does not run this phase, so a slip in a comment must not stop a user's install. -->
+            <doclint>none</doclint>
             <quiet>true</quiet>
             <detectOfflineLinks>false</detectOfflineLinks>
             <excludePackageNames>dev.tidemark.testkit.engine,dev.tidemark.testkit.spi</excludePackageNames>

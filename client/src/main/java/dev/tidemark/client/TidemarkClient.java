@@ -68,7 +68,8 @@ public final class TidemarkClient implements AutoCloseable {
    * Writes a record to an existing topic and waits for its token.
    *
    * @throws PositionException if the record was acknowledged, but is not found after a failover
-   * @throws KafkaException for other failures, after which the record may or may not be in the log
+   * @throws org.apache.kafka.common.KafkaException for other failures, after which the record may
+   *     or may not be in the log
    */
   public Token write(ProducerRecord<byte[], byte[]> record) {
     return writer.write(record, config.acks());
