@@ -96,8 +96,10 @@
     <tidemark.faults.runs>3</tidemark.faults.runs>
     <tidemark.faults.seconds>30</tidemark.faults.seconds>
     <tidemark.test.timeout>10 m</tidemark.test.timeout>
-    <!-- JVMs that share the test classes of sim: virtual time does not mind a neighbour. -->
-    <tidemark.sim.forks>1</tidemark.sim.forks>
+    <!-- Short test JVMs spend more on the optimizing compiler than it saves them. -->
+    <tidemark.test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</tidemark.test.jvm>
+    <!-- JVMs that share the test classes of core and sim: virtual time does not mind a neighbour. -->
+    <tidemark.virtual.forks>2</tidemark.virtual.forks>
   </properties>
 
   <dependencyManagement>
@@ -260,7 +262,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire-plugin.version}</version>
           <configuration>
-            <argLine>@{argLine} -Xmx1g ${surefire.extra}</argLine>
+            <argLine>@{argLine} -Xmx1g ${tidemark.test.jvm} ${surefire.extra}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <groups>${tidemark.includedTags}</groups>
             <excludedGroups>${tidemark.excludedTags}</excludedGroups>
@@ -425,7 +427,7 @@
         <tidemark.faults.runs>20</tidemark.faults.runs>
         <tidemark.faults.seconds>60</tidemark.faults.seconds>
         <tidemark.test.timeout>120 m</tidemark.test.timeout>
-        <tidemark.sim.forks>2</tidemark.sim.forks>
+        <tidemark.test.jvm>-XX:+UseSerialGC</tidemark.test.jvm>
       </properties>
     </profile>
   </profiles>

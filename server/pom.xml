@@ -186,7 +186,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <argLine>-Xmx1g</argLine>
+          <argLine>-Xmx1g ${tidemark.test.jvm}</argLine>
           <groups>${tidemark.includedTags}</groups>
           <excludedGroups>${tidemark.excludedTags}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>

@@ -37,7 +37,7 @@
         <configuration>
           <!-- As bin/tidemark sim runs: with more inlining the compiler takes as long as the simulations. -->
           <argLine>@{argLine} -Xms512m -Xmx1g -XX:+UseSerialGC -XX:InlineSmallCode=500 -XX:FreqInlineSize=70 -XX:MaxInlineLevel=5 ${surefire.extra}</argLine>
-          <forkCount>${tidemark.sim.forks}</forkCount>
+          <forkCount>${tidemark.virtual.forks}</forkCount>
         </configuration>
       </plugin>
     </plugins>

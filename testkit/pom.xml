@@ -209,7 +209,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <argLine>-Xmx512m</argLine>
+          <argLine>-Xmx512m ${tidemark.test.jvm}</argLine>
           <!-- Some count what a closed cluster leaves behind, and others keep one for their whole JVM. -->
           <reuseForks>false</reuseForks>
           <trimStackTrace>false</trimStackTrace>
