@@ -1,5 +1,6 @@
 package dev.tidemark.log;
 
+import dev.tidemark.env.Probe;
 import dev.tidemark.protocol.BatchHeader;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,7 @@ public final class TransactionChecks {
     if (guard == null
         || !guard.generation().equals(producers.generation())
         || (window != null && window.lastMarkerOffset() >= guard.logEndOffset())) {
+      Probe.TXN_VERIFICATION_OUTDATED.reached();
       throw new RefusedAppend(
           Errors.NOT_ENOUGH_REPLICAS,
           "The transaction of producer %d may have ended in %s while it was verified. Retry."
@@ -58,6 +60,7 @@ public final class TransactionChecks {
       throws RefusedAppend {
     ProducerWindow window = log.producers().find(producerId);
     if (window != null && window.isOpenIn(epoch) && epoch != Short.MAX_VALUE) {
+      Probe.TXN_MARKER_TOO_LATE.reached();
       throw new RefusedAppend(
           Errors.INVALID_PRODUCER_EPOCH,
           "The marker of producer %d for %s belongs to an earlier transaction."

@@ -2,6 +2,7 @@ package dev.tidemark.partition;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.tidemark.env.Probe;
 import dev.tidemark.log.AppendOrigin;
 import dev.tidemark.log.AppendResult;
 import dev.tidemark.log.RefusedAppend;
@@ -48,6 +49,7 @@ final class MarkerAppend {
       done.accept(Errors.KAFKA_STORAGE_ERROR);
       return;
     }
+    Probe.TXN_MARKER_APPENDED.reached();
     leader.whenCommitted(appended.lastOffset() + 1, done::accept);
   }
 }

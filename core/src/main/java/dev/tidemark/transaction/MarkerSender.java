@@ -1,5 +1,6 @@
 package dev.tidemark.transaction;
 
+import dev.tidemark.env.Probe;
 import dev.tidemark.protocol.MarkerFields;
 import dev.tidemark.protocol.TransactionMarker;
 import java.util.ArrayList;
@@ -133,6 +134,7 @@ public final class MarkerSender {
             prepared.producer().epoch());
         countDown();
       } else {
+        Probe.TXN_MARKER_RETRIED.reached();
         long nextMs = Math.min(MAX_BACKOFF_MS, 2 * attempt.backoffMs());
         peers.shard().timers().schedule(attempt.backoffMs(), () -> route(partition, nextMs));
       }

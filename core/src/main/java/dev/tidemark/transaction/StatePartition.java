@@ -2,6 +2,7 @@ package dev.tidemark.transaction;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.tidemark.env.Probe;
 import dev.tidemark.replica.PartitionLeader;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -67,6 +68,9 @@ final class StatePartition {
 
   private void onLoaded() {
     loaded = true;
+    if (ids.values().stream().anyMatch(TransactionalId::isBusy)) {
+      Probe.TXN_DECISION_INHERITED.reached();
+    }
     List.copyOf(ids.values()).forEach(TransactionalId::resume);
   }
 
@@ -125,6 +129,7 @@ final class StatePartition {
     for (Map.Entry<TransactionalId, Long> open : List.copyOf(deadlinesMs.entrySet())) {
       TransactionalId id = open.getKey();
       if (open.getValue() < nowMs) {
+        Probe.TXN_TIMES_OUT.reached();
         TransactionRecord record = requireNonNull(id.record());
         id.submit(
             new Operation(

@@ -2,6 +2,7 @@ package dev.tidemark.transaction;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.tidemark.env.Probe;
 import dev.tidemark.env.Timers;
 import dev.tidemark.metadata.Reply;
 import java.util.ArrayDeque;
@@ -99,6 +100,7 @@ final class TransactionalId {
     } else if (transition instanceof Transition.Write write) {
       write(operation, write.next(), () -> operation.complete(Errors.NONE, write.next()));
     } else if (transition instanceof Transition.AbortFirst first) {
+      Probe.TXN_ABORTED_BY_INIT.reached();
       write(operation, first.abort(), () -> decideAgain(operation));
     } else {
       allocateProducerId(operation);
@@ -123,6 +125,8 @@ final class TransactionalId {
       operation.fail(error);
       return;
     }
+    Probe step = next.isOngoing() ? Probe.TXN_PARTITIONS_APPENDED : Probe.TXN_INIT_APPENDED;
+    (next.isPrepared() ? Probe.TXN_DECISION_APPENDED : step).reached();
     begin(operation);
     partition
         .log()
@@ -175,6 +179,7 @@ final class TransactionalId {
     TransactionRecord current = requireNonNull(record);
     partition.trackTimeout(this, current);
     if (current.isPrepared()) {
+      Probe.TXN_DECISION_COMMITTED.reached();
       context().markers().send(current, partition.log(), () -> complete(current));
     } else {
       proceed();
@@ -189,6 +194,7 @@ final class TransactionalId {
   private void complete(TransactionRecord prepared) {
     TransactionRecord completed = prepared.completed(context().clock().wallMs());
     if (append(completed) == Errors.NONE) {
+      Probe.TXN_COMPLETED.reached();
       record = completed;
       proceed();
     } else if (!partition.log().isStopped()) {

@@ -82,10 +82,43 @@ public enum Probe {
   ANSWER_WITHOUT_LEASE,
 
   /** The metadata log of a node is cut. */
-  QUORUM_TRUNCATES;
+  QUORUM_TRUNCATES,
+  /** A coordinator has appended a new epoch for a transactional id. */
+  TXN_INIT_APPENDED,
+  /** A coordinator has appended a transaction's new partitions. */
+  TXN_PARTITIONS_APPENDED,
+  /** A coordinator has appended the decision to commit or abort. */
+  TXN_DECISION_APPENDED,
+  /** The decision is replicated, and its markers are sent. */
+  TXN_DECISION_COMMITTED,
+  /** A leader has appended a marker. */
+  TXN_MARKER_APPENDED,
+  /** A marker failed, and is sent again. */
+  TXN_MARKER_RETRIED,
+  /** All markers are replicated, and the coordinator has appended that. */
+  TXN_COMPLETED,
+  /** A new coordinator finds a decided transaction that is not complete. */
+  TXN_DECISION_INHERITED,
+  /** A transaction has exceeded its timeout. */
+  TXN_TIMES_OUT,
+  /** InitProducerId aborts an open transaction. */
+  TXN_ABORTED_BY_INIT,
+  /** A leader has the coordinator's verdict on a first write. */
+  TXN_VERIFIED,
+  /** A marker came between a verification and its append. */
+  TXN_VERIFICATION_OUTDATED,
+  /** A WriteTxnMarkers request comes after a later one of its sender. */
+  TXN_MARKER_OVERTAKEN,
+  /** A marker of version 2 meets its producer's next transaction. */
+  TXN_MARKER_TOO_LATE;
 
   @SuppressWarnings("ImmutableEnumChecker") // counting is what it is for
   private long count;
+
+  /** Whether only a transaction reaches it. */
+  public boolean isOfTransactions() {
+    return name().startsWith("TXN_");
+  }
 
   /** This branch is run. */
   public void reached() {

@@ -3,12 +3,15 @@ package dev.tidemark.sim;
 import dev.tidemark.sim.check.Availability;
 import dev.tidemark.sim.check.ClusterChecks;
 import dev.tidemark.sim.check.GroupHistory;
+import dev.tidemark.sim.check.Invariant;
 import dev.tidemark.sim.check.PartitionHistory;
 import dev.tidemark.sim.check.ReplicaLog;
 import dev.tidemark.sim.check.StoredRecord;
+import dev.tidemark.sim.check.TransactionHistory;
 import dev.tidemark.sim.check.Violations;
 import dev.tidemark.sim.fault.FaultMix;
 import dev.tidemark.sim.fault.LastingFault;
+import dev.tidemark.sim.load.TransactionWorkload;
 import dev.tidemark.sim.load.Workload;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -117,6 +120,18 @@ final class Convergence {
     } else if (reached(
         () -> "the reader at the end of " + name, () -> load.reader().position(partition) >= end)) {
       var unused = history.verify(records, checks.lost(topic, partition));
+    }
+  }
+
+  /** Every transaction ends, and then the logs hold exactly what was committed. */
+  void verify(TransactionWorkload clients, TransactionHistory history) {
+    Supplier<String> hanging = () -> Invariant.HANGING_TRANSACTION.word() + " " + checks.unstable();
+    if (reached(() -> "a commit of each producer; " + hanging.get(), clients::isWritten)
+        && reached(hanging, () -> checks.unstable().isEmpty())
+        && reached(
+            () -> "the read_committed consumers; " + hanging.get(),
+            () -> clients.isRead() && history.isInputConsumed() && checks.unstable().isEmpty())) {
+      history.verify();
     }
   }
 

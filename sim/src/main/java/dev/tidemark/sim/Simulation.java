@@ -8,10 +8,12 @@ import dev.tidemark.sim.check.ClusterChecks;
 import dev.tidemark.sim.check.GroupHistory;
 import dev.tidemark.sim.check.PartitionHistory;
 import dev.tidemark.sim.check.ToldHighWatermarks;
+import dev.tidemark.sim.check.TransactionHistory;
 import dev.tidemark.sim.check.Violations;
 import dev.tidemark.sim.fault.FaultKind;
 import dev.tidemark.sim.fault.FaultMix;
 import dev.tidemark.sim.fault.FaultShape;
+import dev.tidemark.sim.load.TransactionWorkload;
 import dev.tidemark.sim.load.Workload;
 import dev.tidemark.virtual.Scheduler;
 import dev.tidemark.virtual.SeededRandomness;
@@ -40,7 +42,7 @@ public final class Simulation {
   private static final String TOPIC = "tides";
   private static final int REPLICAS = 3;
   private static final int PERCENT_LOOSE = 25;
-  private static final int PERCENT_QUORUM = 35;
+  static final int PERCENT_QUORUM = 35;
   private static final int PERCENT_BOUNDED = 20;
   private static final long MS_PER_S = 1_000;
   private static final long NS_PER_MS = 1_000_000;
@@ -55,6 +57,8 @@ public final class Simulation {
   private final ClusterChecks checks;
   private final GroupHistory group;
   private final Surroundings surroundings;
+  private final @Nullable TransactionSetup transactionSetup;
+  private final TransactionHistory transactions;
   private @Nullable FaultMix mix;
 
   /**
@@ -80,6 +84,7 @@ public final class Simulation {
    * @param faultNumbers of all faults, also of those that were left out
    * @param virtualMs how long it took in virtual time
    * @param commits how often members of a group could commit their offsets
+   * @param transactions how many committed; 0 in a run without them
    * @param anomalies what clients saw that they must not see, in Jepsen's terms; empty if all held
    * @param hash of all that happened
    */
@@ -92,6 +97,7 @@ public final class Simulation {
       int acknowledged,
       int answers,
       int commits,
+      int transactions,
       Map<Anomaly, Integer> anomalies,
       long virtualMs,
       long events,
@@ -114,7 +120,11 @@ public final class Simulation {
         Surroundings.draw(
             cluster.randomness("surroundings"),
             plan.faults.keySet().equals(Set.of(FaultKind.POWER_LOSS_ALL)));
-    this.checks = new ClusterChecks(violations);
+    this.transactionSetup = TransactionSetup.draw(cluster.randomness("transactions"));
+    this.transactions =
+        new TransactionHistory(
+            violations, transactionSetup != null && transactionSetup.compacted());
+    this.checks = new ClusterChecks(violations, transactions);
     this.group = new GroupHistory(violations);
     for (int i = 0; i < plan.layout.partitions(); i++) {
       histories.add(new PartitionHistory(i, violations::add));
@@ -144,6 +154,7 @@ public final class Simulation {
         histories.stream().mapToInt(PartitionHistory::acknowledged).sum(),
         histories.stream().mapToInt(PartitionHistory::answers).sum(),
         group.commits(),
+        transactions.commits(),
         anomalies(),
         scheduler.nowNs() / NS_PER_MS,
         scheduler.trace().events(),
@@ -170,7 +181,11 @@ public final class Simulation {
   }
 
   private void runAll() throws IOException {
-    cluster.formatted(plan.layout.roles(), surroundings.settings());
+    Map<String, String> settings = new TreeMap<>(surroundings.settings());
+    if (transactionSetup != null) {
+      settings.putAll(transactionSetup.settings());
+    }
+    cluster.formatted(plan.layout.roles(), settings);
     surroundings.place(cluster);
     cluster.network.tap(new ToldHighWatermarks(cluster.brokers(), violations));
     for (ClusterNode node : cluster.all()) {
@@ -198,7 +213,14 @@ public final class Simulation {
       create(ClusterChecks.LOOSE_TOPIC, 1, REPLICAS, configs);
       load.writeLoosely(ClusterChecks.LOOSE_TOPIC, looseHistory);
     }
+    TransactionWorkload transactional =
+        transactionSetup == null
+            ? null
+            : transactionSetup.start(cluster, surroundings, transactions);
     FaultMix faults = runFaults(load);
+    if (transactional != null) {
+      transactional.calmDown();
+    }
     Convergence end = new Convergence(cluster, checks, load, violations);
     if (isBroken() || !end.heals(faults, TOPIC, group)) {
       return;
@@ -208,6 +230,9 @@ public final class Simulation {
     }
     if (hasLoose) {
       end.verify(ClusterChecks.LOOSE_TOPIC, 0, looseHistory);
+    }
+    if (transactional != null) {
+      end.verify(transactional, transactions);
     }
   }
 

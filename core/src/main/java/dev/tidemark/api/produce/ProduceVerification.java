@@ -1,5 +1,6 @@
 package dev.tidemark.api.produce;
 
+import dev.tidemark.env.Probe;
 import dev.tidemark.log.TransactionGuard;
 import dev.tidemark.partition.PartitionRouter;
 import dev.tidemark.partition.TransactionalWrite;
@@ -69,6 +70,7 @@ final class ProduceVerification {
         guards.keySet(),
         mode,
         results -> {
+          Probe.TXN_VERIFIED.reached();
           verdicts = results;
           done.run();
         });

@@ -1,5 +1,6 @@
 package dev.tidemark.api.transaction;
 
+import dev.tidemark.env.Probe;
 import dev.tidemark.env.Timers;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.network.Request;
@@ -39,6 +40,7 @@ public final class WriteTxnMarkersHandler implements RequestHandler {
     WriteTxnMarkersRequestData data = request.data(WriteTxnMarkersRequestData.class);
     Sender sender = MarkerFields.sender(data);
     if (sender != null && !admit(sender)) {
+      Probe.TXN_MARKER_OVERTAKEN.reached();
       request.fail(Errors.STALE_BROKER_EPOCH.exception());
       return;
     }

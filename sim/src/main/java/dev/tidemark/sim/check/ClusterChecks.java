@@ -21,7 +21,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
@@ -44,6 +46,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
   private final CommittedMetadata metadata;
   private final Completeness completeness;
   private final ReadChecks reads;
+  private final TransactionHistory transactions;
   private final Map<LogId, PartitionTruth> truths = new HashMap<>();
   private final Map<Integer, NodeTrack> nodes = new TreeMap<>();
   private final Map<String, PartitionHistory> histories = new HashMap<>();
@@ -54,7 +57,8 @@ public final class ClusterChecks implements NodeWatch, Committed {
   private final List<LostTailEntry> goneTails = new ArrayList<>();
 
   /** Checks that have seen nothing yet. */
-  public ClusterChecks(Violations violations) {
+  public ClusterChecks(Violations violations, TransactionHistory transactions) {
+    this.transactions = transactions;
     this.violations = violations;
     this.metadata = new CommittedMetadata(violations, this::onPartition);
     this.reads = new ReadChecks(violations);
@@ -91,10 +95,12 @@ public final class ClusterChecks implements NodeWatch, Committed {
       if (next == replicas.size() || replicas.get(next).replica != replica) {
         ReplicaTrack found = find(replica.log().id());
         if (found == null || found.replica != replica) {
-          found = new ReplicaTrack(replica, truth(replica.log().id()));
+          found =
+              new ReplicaTrack(
+                  replica, truth(replica.log().id()), transactions.modelOf(replica.log().id()));
           forgetLog(node.id(), found.log.id());
           found.truth.closedEndOffsets.remove(node.id());
-          recovered.onOpened(node, found.log);
+          recovered.onOpened(node, found.log, transactions.isCompacted(found.log.id()));
         } else {
           replicas.remove(found);
         }
@@ -238,7 +244,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
 
   private void compareLogs(NodeTrack node, NodeInsight insight) throws IOException {
     for (ReplicaTrack one : node.replicas) {
-      if (!one.truth.isPromised()) {
+      if (!one.truth.isPromised() || transactions.isCompacted(one.log.id())) {
         continue;
       }
       logs.computeIfAbsent(
@@ -287,6 +293,23 @@ public final class ClusterChecks implements NodeWatch, Committed {
     return nodes.values().stream()
         .flatMap(node -> node.replicas.stream())
         .allMatch(one -> one.replica.highWatermark() == one.log.logEndOffset());
+  }
+
+  /** The replicas in the topics of transactions whose last stable offset is not the log's end. */
+  public List<String> unstable() {
+    return Stream.concat(
+            IntStream.range(0, TransactionHistory.PARTITIONS)
+                .boxed()
+                .flatMap(i -> replicas(TransactionHistory.TOPIC, i)),
+            replicas(Topic.GROUP_METADATA_TOPIC_NAME, 0))
+        .filter(
+            one -> one.log.lastStableOffset(one.replica.highWatermark()) < one.log.logEndOffset())
+        .map(
+            one ->
+                one.log.id()
+                    + " from offset "
+                    + one.log.lastStableOffset(one.replica.highWatermark()))
+        .toList();
   }
 
   /** To be called when all replicas of a partition have the same log. */

@@ -55,7 +55,29 @@ public enum Invariant {
   /** A token is verified only if its record is committed, and reported lost only if it is not. */
   TOKEN_VERDICT,
   /** Who reads on is given the next record. */
-  NOTHING_SKIPPED;
+  NOTHING_SKIPPED,
+  /** A read_committed consumer gets no record of an aborted transaction. */
+  ABORTED_READ,
+  /** Nor of a transaction whose producer has not asked to commit. */
+  READ_BEFORE_COMMIT,
+  /**
+   * A transaction has one outcome in all partitions, and commits only at its producer's request.
+   */
+  TORN_TRANSACTION,
+  /** The records of an acknowledged commit are stored and delivered. */
+  LOST_TRANSACTION,
+  /** Every transaction ends, also if its producer is gone. */
+  HANGING_TRANSACTION,
+  /** A producer cannot commit once a successor has its transactional id. */
+  ZOMBIE_COMMIT,
+  /**
+   * Each replica's LSO follows from its batches and its high watermark, and bounds its responses.
+   */
+  LAST_STABLE_OFFSET,
+  /** A Fetch response lists aborted transactions only, by first offset. */
+  ABORTED_LIST,
+  /** Consume-transform-produce commits one output for each input that its group has consumed. */
+  EXACTLY_ONCE;
 
   /** As reports name it: lower case, with dashes. */
   public String word() {

@@ -125,14 +125,18 @@ final class RecoveredLogs {
     }
   }
 
-  /** A node has opened a log; nothing was appended since. */
-  void onOpened(ClusterNode node, PartitionLog log) {
+  /**
+   * A node has opened a log; nothing was appended since. Recovery may complete a compaction, so
+   * only the end of a {@code compacted} log is compared.
+   */
+  void onOpened(ClusterNode node, PartitionLog log, boolean compacted) {
     Before before = ended.remove(new Place(node.id(), log.id()));
     List<BatchChain.Link> now = before == null ? null : batches(log);
     if (before == null || now == null) {
       return;
     }
     long start = Math.max(log.logStartOffset(), before.startOffset);
+    start = compacted ? Math.max(start, before.safeEndOffset) : start;
     List<BatchChain.Link> had = from(start, before.batches);
     now = from(start, now);
     int count = now.size();

@@ -20,6 +20,8 @@ final class ReplicaTrack {
   /** A committed reassignment has removed it, so its node will delete the log. */
   boolean isMovedAway;
 
+  private final @Nullable TransactionalLog model;
+  private long modelledHighWatermark = -1;
   private @Nullable PartitionLeader leader;
   private int leaderEpoch = -1;
   private int partitionEpoch = -1;
@@ -29,7 +31,8 @@ final class ReplicaTrack {
   private List<EpochStart> epochs = List.of();
   private int latestEpoch = -1;
 
-  ReplicaTrack(HostedReplica replica, PartitionTruth truth) {
+  ReplicaTrack(HostedReplica replica, PartitionTruth truth, @Nullable TransactionalLog model) {
+    this.model = model;
     this.replica = replica;
     this.log = replica.log();
     this.truth = truth;
@@ -57,6 +60,13 @@ final class ReplicaTrack {
           Invariant.HIGH_WATERMARK_WITHIN_LOG,
           "%s on node %d ends at %d, and takes what is below %d for committed"
               .formatted(log.id(), nodeId, end, replica.highWatermark()));
+    }
+    if (model != null
+        && replica.role() != null
+        && log.failure() == null
+        && (end != endOffset || replica.highWatermark() != modelledHighWatermark)) {
+      modelledHighWatermark = replica.highWatermark();
+      model.onReplica(nodeId, log, modelledHighWatermark);
     }
     if (end < endOffset || endOffset < 0) {
       checks.onShorter(this);

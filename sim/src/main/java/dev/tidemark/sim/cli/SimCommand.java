@@ -225,7 +225,7 @@ public final class SimCommand implements Callable<Integer> {
     out()
         .printf(
             "seed %d: %s, %.1f virtual s in %.1f s, %,d events, %,d records acknowledged, %,d answers"
-                + " of leaders, %,d commits of a group, %d faults, hash %016x%n",
+                + " of leaders, %,d commits of a group, %,d transactions, %d faults, hash %016x%n",
             one,
             held ? "held" : "BROKEN",
             outcome.virtualMs() / MS_PER_S,
@@ -234,6 +234,7 @@ public final class SimCommand implements Callable<Integer> {
             outcome.acknowledged(),
             outcome.answers(),
             outcome.commits(),
+            outcome.transactions(),
             outcome.story().size(),
             outcome.hash());
     if (!held) {

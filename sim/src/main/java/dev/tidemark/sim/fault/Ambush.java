@@ -1,16 +1,22 @@
 package dev.tidemark.sim.fault;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.tidemark.env.Probe;
 import dev.tidemark.sim.ClusterNode;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Waits at a rare branch of the core: who comes through it so many times meets a fault right then,
  * with what it was about to do undone or half done.
  */
 final class Ambush {
-  private static final List<Probe> BRANCHES = List.of(Probe.values());
+  private static final Map<Boolean, List<Probe>> BRANCHES =
+      Stream.of(Probe.values()).collect(Collectors.partitioningBy(Probe::isOfTransactions));
   private static final int LIMIT_MS = 4_000;
   private static final int MAX_TIMES = 3;
 
@@ -22,10 +28,11 @@ final class Ambush {
   private final long atCount;
   private boolean sprung;
 
-  /** Draws the branch. */
-  Ambush(FaultStage stage) {
+  /** Draws the branch, from the steps of transactions or from all others. */
+  Ambush(FaultStage stage, boolean inTransaction) {
+    List<Probe> branches = requireNonNull(BRANCHES.get(inTransaction));
     this.stage = stage;
-    this.branch = BRANCHES.get(stage.randomness.nextInt(BRANCHES.size()));
+    this.branch = branches.get(stage.randomness.nextInt(branches.size()));
     this.atCount = branch.count() + 1 + stage.randomness.nextInt(MAX_TIMES);
   }
 

@@ -3,6 +3,7 @@ package dev.tidemark.sim.fault;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.sim.ClusterNode;
+import dev.tidemark.sim.check.TransactionHistory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -20,6 +21,7 @@ final class FaultLane {
   private static final int PERCENT = 100;
   private static final int PERCENT_FROZEN = 20;
   private static final int PERCENT_WITHOUT_POWER = 60;
+  private static final int PERCENT_IN_TRANSACTION = 85;
   private static final int MAX_JUMP_MS = 600_000;
 
   private final FaultMix mix;
@@ -42,6 +44,7 @@ final class FaultLane {
   private boolean ended;
   private boolean underWay;
   private boolean withoutDisk;
+  private boolean hasTransactions;
 
   FaultLane(
       FaultMix mix,
@@ -65,6 +68,12 @@ final class FaultLane {
   }
 
   void begin() {
+    hasTransactions = committed.leader(TransactionHistory.TOPIC, 0) >= 0;
+    FaultShape ambush = shapes.get(FaultKind.AMBUSH);
+    if (hasTransactions && ambush != null && ambush.rate() > 0) {
+      // A step of a transaction is too short for a fault at a random time to hit it often.
+      kinds.addAll(Collections.nCopies(kinds.size(), FaultKind.AMBUSH));
+    }
     if (kinds.contains(FaultKind.LATE_FRAMES)) {
       links.recordFirstFetches();
     }
@@ -183,7 +192,7 @@ final class FaultLane {
   private void ambush(int durationMs) {
     int away = stage.randomness.chance(50) ? 1 : durationMs;
     int drawn = stage.randomness.nextInt(PERCENT);
-    new Ambush(stage)
+    new Ambush(stage, hasTransactions && stage.randomness.chance(PERCENT_IN_TRANSACTION))
         .lay(
             node -> {
               if (drawn < PERCENT_FROZEN) {

@@ -23,7 +23,7 @@ class ShrunkRunTest {
     List<String> violations =
         breaks ? List.of("log-matching at 31,000 ms: t-0") : List.of("something else");
     return new Simulation.Outcome(
-        1, violations, Map.of(), List.of(), numbers, 0, 0, 0, Map.of(), 0, 0, 0);
+        1, violations, Map.of(), List.of(), numbers, 0, 0, 0, 0, Map.of(), 0, 0, 0);
   }
 
   @Test

@@ -1,0 +1,93 @@
+package dev.tidemark.sim;
+
+import dev.tidemark.metadata.CommitConfig;
+import dev.tidemark.sim.check.TransactionHistory;
+import dev.tidemark.sim.load.TransactionWorkload;
+import dev.tidemark.virtual.SeededRandomness;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.UpdateFeaturesRequestData;
+import org.apache.kafka.common.message.UpdateFeaturesResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a seed draws for a run with transactions.
+ *
+ * @param compacted whether the cleaner works on the clients' topic and on the coordinators' log
+ * @param version2 whether the cluster stays at {@code transaction.version} 2
+ */
+record TransactionSetup(boolean compacted, boolean version2) {
+  private static final int PERCENT_OF_RUNS = 35;
+  private static final int PERCENT_COMPACTED = 35;
+  private static final int PERCENT_VERSION_2 = 75;
+  private static final int STATE_PARTITIONS = 2;
+  private static final int REPLICAS = 3;
+  private static final String SHORT_SEGMENT_BYTES = "2000";
+
+  /** Null for a run without transactions. */
+  static @Nullable TransactionSetup draw(SeededRandomness randomness) {
+    return randomness.chance(PERCENT_OF_RUNS)
+        ? new TransactionSetup(
+            randomness.chance(PERCENT_COMPACTED), randomness.chance(PERCENT_VERSION_2))
+        : null;
+  }
+
+  /** Additions to the nodes' {@code server.properties}. */
+  Map<String, String> settings() {
+    return Map.of(
+        "transaction.state.log.num.partitions",
+        String.valueOf(STATE_PARTITIONS),
+        "transaction.abort.timed.out.transaction.cleanup.interval.ms",
+        "500",
+        "log.cleaner.backoff.ms",
+        "2000");
+  }
+
+  /** Creates the topics and starts the clients. */
+  TransactionWorkload start(
+      SimulatedCluster cluster, Surroundings surroundings, TransactionHistory history) {
+    Map<String, String> configs = new TreeMap<>(surroundings.topicConfigs());
+    if (compacted) {
+      configs.put("cleanup.policy", "compact");
+      configs.put("internal.segment.bytes", SHORT_SEGMENT_BYTES);
+      configs.put("min.cleanable.dirty.ratio", "0.2");
+      require(
+          cluster.create(
+              1, Topic.TRANSACTION_STATE_TOPIC_NAME, STATE_PARTITIONS, REPLICAS, configs));
+    }
+    if (cluster.randomness("ledger").chance(Simulation.PERCENT_QUORUM)) {
+      configs.put(CommitConfig.SLACK, "1");
+    }
+    require(
+        cluster.create(
+            1, TransactionHistory.TOPIC, TransactionHistory.PARTITIONS, REPLICAS, configs));
+    if (!version2) {
+      downgrade(cluster, cluster.randomness("transaction.version").nextInt(2));
+    }
+    return new TransactionWorkload(cluster, history, version2);
+  }
+
+  private static void downgrade(SimulatedCluster cluster, int level) {
+    UpdateFeaturesRequestData request = new UpdateFeaturesRequestData();
+    request
+        .featureUpdates()
+        .add(
+            new UpdateFeaturesRequestData.FeatureUpdateKey()
+                .setFeature("transaction.version")
+                .setMaxVersionLevel((short) level)
+                .setUpgradeType(UpgradeType.SAFE_DOWNGRADE.code()));
+    var response =
+        cluster.call(1, ApiKeys.UPDATE_FEATURES, 2, request, UpdateFeaturesResponseData.class);
+    require(Errors.forCode(response.errorCode()));
+  }
+
+  private static void require(Errors error) {
+    if (error != Errors.NONE) {
+      throw new IllegalStateException("the setup for transactions failed with " + error);
+    }
+  }
+}

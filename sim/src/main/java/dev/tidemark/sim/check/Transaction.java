@@ -1,0 +1,95 @@
+package dev.tidemark.sim.check;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One transaction: what its producer asked for, and the outcome that all evidence must agree on.
+ */
+public final class Transaction {
+  private final String name;
+  private final Violations violations;
+  private final List<String> acknowledgedKeys = new ArrayList<>();
+  private final List<String> committedKeys = new ArrayList<>();
+  private boolean commitRequested;
+  private boolean fenced;
+  private @Nullable Evidence first;
+
+  /** Who saw an outcome. */
+  enum Witness {
+    PRODUCER,
+    MARKER,
+    READER
+  }
+
+  private record Evidence(Witness witness, boolean committed, String what) {}
+
+  Transaction(String name, Violations violations) {
+    this.name = name;
+    this.violations = violations;
+  }
+
+  /** The value of each of its records. */
+  public String name() {
+    return name;
+  }
+
+  public void onWritten(List<String> keys) {
+    acknowledgedKeys.addAll(keys);
+  }
+
+  /** {@code afterFencing}: a successor had got a later epoch before this request was first sent. */
+  public void onCommitRequested(boolean afterFencing) {
+    commitRequested = true;
+    fenced = afterFencing;
+  }
+
+  public void onEnded(boolean committed) {
+    observe(
+        Witness.PRODUCER, committed, committed ? "its commit succeeded" : "its abort succeeded");
+  }
+
+  void onCommittedRecord(String key) {
+    committedKeys.add(key);
+  }
+
+  boolean isCommitted() {
+    return first != null && first.committed;
+  }
+
+  void observe(Witness witness, boolean committed, String what) {
+    Evidence next = new Evidence(witness, committed, what);
+    if (first != null && first.committed != committed) {
+      violations.add(
+          contradiction(first, next), "%s: %s, but %s".formatted(name, first.what, what));
+    } else if (committed && fenced) {
+      violations.add(Invariant.ZOMBIE_COMMIT, "%s was fenced, but %s".formatted(name, what));
+    } else if (committed && !commitRequested) {
+      violations.add(
+          witness == Witness.READER ? Invariant.READ_BEFORE_COMMIT : Invariant.TORN_TRANSACTION,
+          "nobody has asked to commit %s, but %s".formatted(name, what));
+    }
+    first = first == null ? next : first;
+  }
+
+  private static Invariant contradiction(Evidence one, Evidence other) {
+    Witness ofCommit = one.committed ? one.witness : other.witness;
+    return switch (ofCommit) {
+      case READER -> Invariant.ABORTED_READ;
+      case PRODUCER -> Invariant.LOST_TRANSACTION;
+      case MARKER -> Invariant.TORN_TRANSACTION;
+    };
+  }
+
+  /** Once all markers are replicated, a committed transaction has each of its records once. */
+  void verify() {
+    List<String> written = acknowledgedKeys.stream().sorted().toList();
+    List<String> stored = committedKeys.stream().sorted().toList();
+    if (isCommitted() && !written.equals(stored)) {
+      violations.add(
+          stored.isEmpty() ? Invariant.LOST_TRANSACTION : Invariant.TORN_TRANSACTION,
+          "%s committed %s, but the logs have %s".formatted(name, written, stored));
+    }
+  }
+}

@@ -1,0 +1,46 @@
+package dev.tidemark.sim.load;
+
+import dev.tidemark.sim.SimulatedCluster;
+import dev.tidemark.sim.check.TransactionHistory;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The transactional clients of a simulation. They start when this is constructed. */
+public final class TransactionWorkload {
+  private final List<TransactionalWriter> writers;
+  private final Processor processor;
+  private final List<CommittedReader> readers = new ArrayList<>();
+  private final RepeatedBrokerRequests repeater;
+
+  /** If the cluster has transaction version 2, clients of both protocols run side by side. */
+  public TransactionWorkload(
+      SimulatedCluster cluster, TransactionHistory history, boolean version2) {
+    // These ids use both partitions of __transaction_state.
+    this.writers =
+        List.of(
+            new TransactionalWriter(cluster, "teller1", false, history),
+            new TransactionalWriter(cluster, "teller2", version2, history));
+    boolean processorVersion2 = version2 && cluster.randomness("processor").chance(50);
+    this.processor = new Processor(cluster, "mill", processorVersion2, history);
+    for (int partition = 0; partition < TransactionHistory.PARTITIONS; partition++) {
+      readers.add(new CommittedReader(cluster, partition, history));
+    }
+    this.repeater = new RepeatedBrokerRequests(cluster);
+    cluster.network.tap(repeater);
+  }
+
+  /** Clients stop misbehaving, and the writers come to an end. */
+  public void calmDown() {
+    writers.forEach(TransactionalApp::calmDown);
+    processor.calmDown();
+    repeater.stop();
+  }
+
+  public boolean isWritten() {
+    return writers.stream().allMatch(TransactionalWriter::isFinished);
+  }
+
+  public boolean isRead() {
+    return readers.stream().allMatch(CommittedReader::isAtEnd);
+  }
+}

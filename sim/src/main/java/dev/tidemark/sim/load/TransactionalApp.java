@@ -1,0 +1,108 @@
+package dev.tidemark.sim.load;
+
+import dev.tidemark.sim.SimulatedCluster;
+import dev.tidemark.sim.TransactionRequests;
+import dev.tidemark.sim.TransactionRequests.Call;
+import dev.tidemark.sim.check.TransactionHistory;
+import java.util.EnumMap;
+import java.util.Map;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
+import org.jspecify.annotations.Nullable;
+
+/** An application with one transactional id. Its instances crash, stall and replace each other. */
+abstract class TransactionalApp {
+  static final int MAX_TIMEOUT_MS = 6_000;
+  private static final int MIN_TIMEOUT_MS = 1_000;
+
+  final ClusterClient client;
+  final TransactionHistory history;
+  final int timeoutMs;
+  private final boolean version2;
+  private final Map<CoordinatorType, Integer> coordinators = new EnumMap<>(CoordinatorType.class);
+  private @Nullable Transactor current;
+  private short newestEpoch = -1;
+  private boolean calm;
+
+  TransactionalApp(
+      SimulatedCluster cluster, String id, boolean version2, TransactionHistory history) {
+    this.client = new ClusterClient(cluster, id, TransactionHistory.TOPIC);
+    this.history = history;
+    this.version2 = version2;
+    this.timeoutMs = MIN_TIMEOUT_MS + client.randomness().nextInt(MAX_TIMEOUT_MS - MIN_TIMEOUT_MS);
+    client.execute(() -> replaceInstance(0));
+  }
+
+  /** Runs one transaction on an initialized producer. */
+  abstract void transact(Transactor producer);
+
+  /** From now on no instance crashes or stalls, and no request is delayed or repeated. */
+  final void calmDown() {
+    calm = true;
+  }
+
+  final boolean isCalm() {
+    return calm;
+  }
+
+  /** Draws whether something goes wrong on the client's side. */
+  final boolean misbehaves(int percent) {
+    return !calm && client.randomness().chance(percent);
+  }
+
+  final void replaceInstance(int afterMs) {
+    current =
+        new Transactor(this, new TransactionRequests(client.name(), client.topic(), version2));
+    client.after(afterMs, current::next);
+  }
+
+  final boolean isCurrent(Transactor instance) {
+    return instance == current;
+  }
+
+  final void onInitialized(short epoch) {
+    newestEpoch = (short) Math.max(newestEpoch, epoch);
+  }
+
+  final boolean isFenced(short epoch) {
+    return epoch < newestEpoch;
+  }
+
+  /** The node that a request goes to; null while it is looked up. The group has the id's name. */
+  final @Nullable Integer nodeFor(Call call) {
+    if (call.data() instanceof ProduceRequestData produce) {
+      return client.leaderOf(produce.topicData().iterator().next().partitionData().get(0).index());
+    }
+    return coordinators.get(coordinatorType(call));
+  }
+
+  /** Looks the node up again, after a request to it failed. */
+  final void refreshNodeFor(Call failed, Runnable then) {
+    if (failed.api() == ApiKeys.PRODUCE) {
+      client.refresh();
+      then.run();
+      return;
+    }
+    CoordinatorType type = coordinatorType(failed);
+    Call find = TransactionRequests.findCoordinator(type, client.name());
+    client.call(
+        client.anyNode(),
+        find.api(),
+        find.version(),
+        find.data(),
+        response -> {
+          if (response instanceof FindCoordinatorResponseData found && found.errorCode() == 0) {
+            coordinators.put(type, found.nodeId());
+          }
+          then.run();
+        });
+  }
+
+  private static CoordinatorType coordinatorType(Call call) {
+    return call.api() == ApiKeys.TXN_OFFSET_COMMIT || call.api() == ApiKeys.OFFSET_FETCH
+        ? CoordinatorType.GROUP
+        : CoordinatorType.TRANSACTION;
+  }
+}

@@ -1,0 +1,225 @@
+package dev.tidemark.sim.load;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.tidemark.sim.TransactionRequests;
+import dev.tidemark.sim.TransactionRequests.Call;
+import dev.tidemark.sim.check.Transaction;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One instance of a transactional producer. A step continues with its callback if it succeeds;
+ * otherwise the producer recovers and starts another transaction. Before any request it may crash,
+ * or stall until a successor has started. A request may arrive late, or twice.
+ *
+ * <p>Before transaction version 2 the epoch outlives a transaction, so a client's own late request
+ * can enter its next one (KAFKA-17754). Such a producer therefore bumps its epoch after a
+ * transaction in which a request may still be under way. Produce is exempt once it has succeeded,
+ * since its sequence identifies a copy.
+ */
+final class Transactor {
+  static final int MAX_LATE_MS = 3_000;
+  private static final int MAX_PAUSE_MS = 400;
+  private static final int MAX_ATTEMPTS = 12;
+  private static final int PERCENT_CRASHES = 1;
+  private static final int PERCENT_STALLS = 2;
+  private static final int PERCENT_LATE = 3;
+  private static final int PERCENT_REPEATED = 6;
+  private static final int PERCENT_ACKS_1 = 20;
+
+  /** What a fenced producer, or one whose transaction has timed out, is told. */
+  private static final Set<Errors> ENDS_TRANSACTION =
+      Set.of(
+          Errors.PRODUCER_FENCED,
+          Errors.INVALID_PRODUCER_EPOCH,
+          Errors.INVALID_TXN_STATE,
+          Errors.TRANSACTION_ABORTABLE);
+
+  private final TransactionalApp app;
+  private final ClusterClient client;
+  private final TransactionRequests requests;
+  private final Set<Integer> added = new HashSet<>();
+  private boolean needsInit = true;
+
+  Transactor(TransactionalApp app, TransactionRequests requests) {
+    this.app = app;
+    this.client = app.client;
+    this.requests = requests;
+  }
+
+  /** Starts the next transaction, unless this instance has been replaced. */
+  void next() {
+    added.clear();
+    if (!app.isCurrent(this)) {
+      return;
+    }
+    if (needsInit) {
+      send(requests.init(app.timeoutMs), response -> onInitialized());
+    } else {
+      client.after(client.randomness().nextInt(MAX_PAUSE_MS), () -> app.transact(this));
+    }
+  }
+
+  private void onInitialized() {
+    needsInit = false;
+    app.onInitialized(requests.epoch());
+    app.transact(this);
+  }
+
+  void write(Transaction transaction, int partition, List<String> keys, Runnable then) {
+    if (!requests.isVersion2() && added.add(partition)) {
+      send(requests.addPartition(partition), response -> write(transaction, partition, keys, then));
+      return;
+    }
+    byte[] value = transaction.name().getBytes(UTF_8);
+    SimpleRecord[] records =
+        keys.stream()
+            .map(key -> new SimpleRecord(client.wallMs(), key.getBytes(UTF_8), value))
+            .toArray(SimpleRecord[]::new);
+    int acks = client.randomness().chance(PERCENT_ACKS_1) ? 1 : Requests.ACKS_ALL;
+    send(
+        requests.produce(partition, acks, requests.batch(partition, records)),
+        response -> {
+          transaction.onWritten(keys);
+          then.run();
+        });
+  }
+
+  void fetchOffset(int partition, LongConsumer then) {
+    send(
+        requests.fetchStableOffset(client.name(), partition),
+        response -> {
+          var group = ((OffsetFetchResponseData) response).groups().get(0);
+          then.accept(Math.max(0, group.topics().get(0).partitions().get(0).committedOffset()));
+        });
+  }
+
+  void sendOffset(int partition, long offset, Runnable then) {
+    Runnable commit =
+        () -> send(requests.commitOffset(client.name(), partition, offset), response -> then.run());
+    if (requests.isVersion2()) {
+      commit.run();
+    } else {
+      send(requests.addOffsets(client.name()), response -> commit.run());
+    }
+  }
+
+  void end(Transaction transaction, boolean commit, Runnable whenEnded) {
+    if (commit) {
+      transaction.onCommitRequested(app.isFenced(requests.epoch()));
+    }
+    attempt(
+        requests.end(commit),
+        1,
+        response -> {
+          transaction.onEnded(commit);
+          whenEnded.run();
+          next();
+        });
+  }
+
+  /** Runs a step now, later as a zombie, or never. */
+  void survive(Runnable step) {
+    if (app.isCurrent(this) && app.misbehaves(PERCENT_CRASHES)) {
+      app.replaceInstance(client.randomness().nextInt(2 * app.timeoutMs));
+    } else if (app.isCurrent(this) && app.misbehaves(PERCENT_STALLS)) {
+      app.replaceInstance(0);
+      client.after(lateMs(), step);
+    } else {
+      step.run();
+    }
+  }
+
+  private void send(Call call, Consumer<ApiMessage> then) {
+    attempt(call, 1, response -> survive(() -> then.accept(response)));
+  }
+
+  private void attempt(Call call, int number, Consumer<ApiMessage> then) {
+    Integer node = app.nodeFor(call);
+    if (node == null) {
+      retry(call, number, then);
+    } else if (app.misbehaves(PERCENT_LATE)) {
+      sendLate(node, call);
+      retry(call, number, then);
+    } else {
+      if (app.misbehaves(PERCENT_REPEATED)) {
+        sendLate(node, call);
+      }
+      client.call(
+          node,
+          call.api(),
+          call.version(),
+          call.data(),
+          response -> onResponse(call, number, response, then));
+    }
+  }
+
+  private void sendLate(int node, Call call) {
+    mayStillArrive(call);
+    client.after(lateMs(), () -> client.sendOnly(node, call.api(), call.version(), call.data()));
+  }
+
+  /** Short delays meet the same or the next transaction, and long ones a failover. */
+  private int lateMs() {
+    return client.randomness().nextInt(1 + client.randomness().nextInt(MAX_LATE_MS));
+  }
+
+  private void mayStillArrive(Call call) {
+    needsInit |=
+        !requests.isVersion2()
+            && call.api() != ApiKeys.PRODUCE
+            && call.api() != ApiKeys.OFFSET_FETCH;
+  }
+
+  private void onResponse(
+      Call call, int number, @Nullable ApiMessage response, Consumer<ApiMessage> then) {
+    Errors error = TransactionRequests.errorOf(response);
+    if (response == null) {
+      mayStillArrive(call);
+      retry(call, number, then);
+    } else if (error == Errors.NONE) {
+      requests.onSuccess(response);
+      then.accept(response);
+    } else if (error.exception() instanceof RetriableException) {
+      retry(call, number, then);
+    } else if (ENDS_TRANSACTION.contains(error)) {
+      recover(call, error);
+    } else {
+      app.history.onUnexpected("%s got %s for %s".formatted(client.name(), error, call.api()));
+    }
+  }
+
+  private void retry(Call call, int number, Consumer<ApiMessage> then) {
+    if (number == MAX_ATTEMPTS) {
+      recover(call, Errors.REQUEST_TIMED_OUT);
+      return;
+    }
+    client.after(
+        ClusterClient.RETRY_MS * number,
+        () -> app.refreshNodeFor(call, () -> attempt(call, number + 1, then)));
+  }
+
+  private void recover(Call failed, Errors error) {
+    if (failed.api() == ApiKeys.INIT_PRODUCER_ID && ENDS_TRANSACTION.contains(error)) {
+      if (app.isCurrent(this)) {
+        app.replaceInstance(0);
+      }
+    } else if (requests.isVersion2() && failed.api() == ApiKeys.PRODUCE) {
+      attempt(requests.end(false), 1, response -> next()); // this bumps the epoch too
+    } else {
+      needsInit = true;
+      next();
+    }
+  }
+}
