@@ -53,6 +53,8 @@ final class Truncation {
     endAt(end);
     if (hadProducers) {
       new ProducerReplay(state, false).run(end);
+    } else {
+      state.producers.clear(); // voids pending verifications, which compare offsets
     }
   }
 

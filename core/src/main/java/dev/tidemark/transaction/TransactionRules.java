@@ -102,7 +102,8 @@ final class TransactionRules {
         return WRONG_ID;
       }
       ProducerIdentity owner = current.producer();
-      boolean ended = !current.isOngoing() && current.state() != TransactionState.EMPTY;
+      // After an end without a bump, the previous epoch is that of a fenced producer.
+      boolean ended = !current.isOngoing() && current.bumpsEpoch();
       if (ended
           && ((id == owner.id() && epoch + 1 == owner.epoch()) || owner.replaces(id, epoch))) {
         return retryOfEnd(current, commit);

@@ -277,6 +277,21 @@ class LogProducerTest {
   }
 
   @Test
+  void aVerificationDoesNotOutliveATruncationOfALogWithoutProducers() throws Exception {
+    log.truncateFullyAndStartAt(100);
+    log.append(Batches.plain(fixture.clock.wallMs(), "a", "b"), 1, AppendOrigin.CLIENT);
+    TransactionGuard guard = TransactionChecks.guard(log, ID, (short) 0);
+
+    log.truncateTo(100);
+    end(false, 0); // below the offset at which the verification began
+
+    ByteBuffer batch = Batches.transactional(ID, 0, 0, fixture.clock.wallMs(), "t");
+    BatchHeader header = new BatchHeader().wrap(batch, batch.position());
+    assertRefused(
+        Errors.NOT_ENOUGH_REPLICAS, () -> TransactionChecks.checkBatch(log, header, guard, false));
+  }
+
+  @Test
   void aReplacedCoordinatorAndAStrayWriteAreRefused() throws Exception {
     inTransaction(20);
     assertRefused(Errors.INVALID_TXN_STATE, () -> append(0, 21, "plain"));

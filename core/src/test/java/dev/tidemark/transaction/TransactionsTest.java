@@ -125,6 +125,17 @@ class TransactionsTest {
     assertThat(committed("a")).containsExactly("new");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aZombiesEndTxnIsNoRetryOfWhatItsSuccessorEndedWithoutAnEpochBump(boolean commit) {
+    SimTransactor zombie = producer(true);
+    SimTransactor next = producer(false);
+    next.send("a", "new");
+    assertThat(next.end(commit)).isEqualTo(Errors.NONE);
+
+    assertThat(zombie.end(commit)).isEqualTo(Errors.PRODUCER_FENCED);
+  }
+
   @Test
   void aWriteOutsideItsTransactionIsRejected() {
     SimTransactor producer = producer(false);
