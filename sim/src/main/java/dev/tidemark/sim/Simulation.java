@@ -132,6 +132,11 @@ public final class Simulation {
     }
   }
 
+  /** Whether its seed has drawn transactional clients. */
+  public boolean hasTransactions() {
+    return transactionSetup != null;
+  }
+
   /** Runs it to its end. */
   public Outcome run() {
     try {

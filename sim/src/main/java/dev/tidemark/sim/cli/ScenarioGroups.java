@@ -78,6 +78,12 @@ final class ScenarioGroups {
               retry-after-deletion
               """),
           new Group(
+              "Transactions",
+              """
+              two-kinds-of-committed txn-zombie txn-timeout txn-coordinator-failover
+              txn-repeated-markers txn-unreplicated-begin txn-log-below-min-isr txn-truncation
+              """),
+          new Group(
               "Consumers",
               """
               inside-a-batch fetch-budget nearest-replica epoch-of-the-first-record

@@ -14,8 +14,11 @@ import org.jspecify.annotations.Nullable;
 
 /** An application with one transactional id. Its instances crash, stall and replace each other. */
 abstract class TransactionalApp {
-  static final int MAX_TIMEOUT_MS = 6_000;
+  private static final int MAX_TIMEOUT_MS = 6_000;
   private static final int MIN_TIMEOUT_MS = 1_000;
+
+  /** As in a rolling upgrade of the application's client library. */
+  private static final int PERCENT_OLD_INSTANCES = 20;
 
   final ClusterClient client;
   final TransactionHistory history;
@@ -53,8 +56,9 @@ abstract class TransactionalApp {
   }
 
   final void replaceInstance(int afterMs) {
+    boolean usesVersion2 = version2 && !misbehaves(PERCENT_OLD_INSTANCES);
     current =
-        new Transactor(this, new TransactionRequests(client.name(), client.topic(), version2));
+        new Transactor(this, new TransactionRequests(client.name(), client.topic(), usesVersion2));
     client.after(afterMs, current::next);
   }
 

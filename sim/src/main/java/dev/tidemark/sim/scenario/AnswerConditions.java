@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.jspecify.annotations.Nullable;
 
 /** What clients and operators are told. */
 final class AnswerConditions {
@@ -129,6 +130,10 @@ final class AnswerConditions {
                 said.number(OFFSET, 0),
                 said.number(NUMBER, NO_BOUND),
                 epoch(said));
+    return text(read);
+  }
+
+  static String text(TopicClient.@Nullable Read read) {
     if (read == null) {
       return NO_ANSWER;
     }

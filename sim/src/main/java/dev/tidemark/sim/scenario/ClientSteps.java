@@ -73,7 +73,7 @@ final class ClientSteps {
     stage.cluster.await("the answer to a write", () -> !write.isPending());
   }
 
-  private static SimpleRecord[] records(Play play, List<String> values) {
+  static SimpleRecord[] records(Play play, List<String> values) {
     long nowMs = nowMs(play.stage());
     return values.stream()
         .map(value -> record(nowMs, value, bytes(value)))

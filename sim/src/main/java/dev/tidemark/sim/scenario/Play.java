@@ -5,6 +5,7 @@ import dev.tidemark.sim.stage.Errand;
 import dev.tidemark.sim.stage.LostTail;
 import dev.tidemark.sim.stage.ReplicaStage;
 import dev.tidemark.sim.stage.StagePlan;
+import dev.tidemark.sim.stage.TransactionClient;
 import dev.tidemark.sim.stage.Write;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -36,6 +37,7 @@ final class Play {
   private @Nullable Errand errand;
   private @Nullable BackgroundWrites backgroundWrites;
   private final ContractClient contracts = new ContractClient();
+  private final Map<String, TransactionClient> producers = new TreeMap<>();
   private boolean toldErrand;
 
   // --- the stage ---
@@ -116,6 +118,19 @@ final class Play {
 
   void note(BackgroundWrites started) {
     backgroundWrites = started;
+  }
+
+  void note(String name, TransactionClient producer) {
+    producers.put(name, producer);
+  }
+
+  TransactionClient producer(String name) {
+    TransactionClient producer = producers.get(name);
+    if (producer == null) {
+      throw new Mistake(
+          "there is no producer %s; say 'producer %s starts' first".formatted(name, name));
+    }
+    return producer;
   }
 
   ContractClient contracts() {

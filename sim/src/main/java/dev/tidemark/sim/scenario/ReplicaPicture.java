@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The replicas of the partition in plain text: a row for each, with its role, high watermark and
  * log end offset, and its log as cells of leader epoch and value, one below the other by offset.
- * The log lies between brackets, and a bar in it is the high watermark.
+ * The log lies between brackets, and a bar in it is the high watermark. With transactions, a slash
+ * is the last stable offset where that is lower.
  */
 final class ReplicaPicture {
   private static final int MAX_WIDTH = 92;
@@ -27,11 +28,21 @@ final class ReplicaPicture {
   private final List<Row> rows = new ArrayList<>();
   private final TreeMap<Long, Integer> widths = new TreeMap<>();
 
-  /** {@code highWatermark} is -1 where no process knows it. */
+  /** The last stable offset and the high watermark are -1 where no process knows them. */
   private record Row(
-      String who, long highWatermark, long start, long end, TreeMap<Long, String> cells) {
+      String who,
+      boolean showsStable,
+      long stable,
+      long highWatermark,
+      long start,
+      long end,
+      TreeMap<Long, String> cells) {
     String numbers() {
-      return (highWatermark < 0 ? "HW -" : "HW " + highWatermark) + "  LEO " + end;
+      String lso = stable < 0 ? "LSO -  " : "LSO " + stable + "  ";
+      return (showsStable ? lso : "")
+          + (highWatermark < 0 ? "HW -" : "HW " + highWatermark)
+          + "  LEO "
+          + end;
     }
   }
 
@@ -59,6 +70,8 @@ final class ReplicaPicture {
     long end = cells.isEmpty() ? start : cells.lastKey() + 1;
     return new Row(
         id + " " + role(stage, id, replica, partition),
+        stage.hasTransactions(),
+        replica == null ? -1 : replica.lastStableOffset(),
         replica == null ? -1 : replica.highWatermark(),
         replica == null && !cells.isEmpty() ? cells.firstKey() : start,
         replica == null ? end : replica.log().logEndOffset(),
@@ -172,6 +185,9 @@ final class ReplicaPicture {
     boolean ends = from <= row.end && row.end <= to;
     if (from <= row.highWatermark && row.highWatermark <= to) {
       return (starts ? "[" : " ") + "|" + (ends ? "]" : " ");
+    }
+    if (row.showsStable && from <= row.stable && row.stable <= to) {
+      return starts ? "[/ " : " / ";
     }
     if (starts) {
       return ends ? "[] " : " [ ";

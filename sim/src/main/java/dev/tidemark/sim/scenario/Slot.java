@@ -25,6 +25,8 @@ enum Slot {
       "eventual, session, bounded or linearizable", "eventual|session|bounded|linearizable", false),
   CONFIRM("lease or round", "lease|round", false),
   NAME("a name", "[A-Za-z0-9._-]+", false),
+  ID("a transactional id", "[A-Za-z0-9._-]+", false),
+  STATE("a transaction's state, as in 'PrepareCommit'", "[A-Z][A-Za-z_]+", false),
   RECORD("a record", Slot.A_RECORD, false),
   RECORDS("one or more records", Slot.A_RECORD, true),
   LOG("records with their epochs, as in '0:a 0:b 1:c'", "\\d+:\\S+", true),

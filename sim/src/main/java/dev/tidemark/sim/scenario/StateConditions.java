@@ -101,7 +101,7 @@ final class StateConditions {
     return "equal bytes";
   }
 
-  private static PartitionReplica replica(Play play, Phrase.Said said) {
+  static PartitionReplica replica(Play play, Phrase.Said said) {
     PartitionReplica replica = play.stage().replica(play.broker(said.number(BROKER)));
     if (replica == null) {
       throw new AssertionError("broker " + said.number(BROKER) + " has no replica that runs");

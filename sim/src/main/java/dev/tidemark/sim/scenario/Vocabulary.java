@@ -7,7 +7,11 @@ import java.util.stream.Stream;
 /** All that a story may say. */
 final class Vocabulary {
   private static final List<Condition> CONDITIONS =
-      Stream.of(StateConditions.ALL, AnswerConditions.ALL, ReadSteps.CONDITIONS)
+      Stream.of(
+              StateConditions.ALL,
+              AnswerConditions.ALL,
+              ReadSteps.CONDITIONS,
+              TransactionSteps.CONDITIONS)
           .flatMap(List::stream)
           .toList();
 
@@ -20,6 +24,7 @@ final class Vocabulary {
               DelaySteps.ALL,
               ReadSteps.ALL,
               ClockSteps.ALL,
+              TransactionSteps.ALL,
               FaultSteps.ALL,
               CONDITIONS.stream().map(Condition::expect).toList(),
               CONDITIONS.stream().map(Condition::waitUntil).toList())
@@ -40,6 +45,7 @@ final class Vocabulary {
             DelaySteps.ALL,
             ReadSteps.ALL,
             ClockSteps.ALL,
+            TransactionSteps.ALL,
             FaultSteps.ALL)) {
       steps.forEach(step -> patterns.add(step.phrase().toString()));
     }

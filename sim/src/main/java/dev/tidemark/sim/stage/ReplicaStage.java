@@ -16,9 +16,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +49,7 @@ public final class ReplicaStage {
   private final List<Link> cuts = new ArrayList<>();
   private final Set<Integer> broken = new TreeSet<>();
   private final List<Link> onHold = new ArrayList<>();
+  private boolean hasTransactions;
   private @Nullable PartitionRegistration lastOfKilledController;
 
   /** One direction between two nodes. */
@@ -90,6 +93,31 @@ public final class ReplicaStage {
   /** Whoever changes the topic and its partition. */
   public TopicOperator operator() {
     return operator;
+  }
+
+  /** Creates {@code __transaction_state} with one partition, whose leader coordinates all ids. */
+  public void createTransactionLog(List<Integer> replicas, Map<String, String> settings) {
+    new TopicClient(cluster, Topic.TRANSACTION_STATE_TOPIC_NAME)
+        .create(anyBroker(), replicas, settings);
+    hasTransactions = true;
+    settle();
+  }
+
+  public boolean hasTransactions() {
+    return hasTransactions;
+  }
+
+  /** The transaction coordinator as the controller has it; -1 without one. */
+  public int coordinatorOrNone() {
+    return hasTransactions ? partition(Topic.TRANSACTION_STATE_TOPIC_NAME).leader : -1;
+  }
+
+  int coordinator() {
+    int coordinator = coordinatorOrNone();
+    if (coordinator < 0) {
+      throw new AssertionError("no broker coordinates transactions");
+    }
+    return coordinator;
   }
 
   // --- nodes ---
@@ -289,14 +317,18 @@ public final class ReplicaStage {
 
   /** The partition as the controller has it, or had it when it was killed. */
   public PartitionRegistration partition() {
+    return partition(plan.topic());
+  }
+
+  private PartitionRegistration partition(String name) {
     if (lastOfKilledController != null && !node(controller()).isRunning()) {
       return lastOfKilledController;
     }
     NodeInsight insight = node(controller()).insight();
-    TopicImage topic = insight == null ? null : insight.applied().topics().getTopic(plan.topic());
+    TopicImage topic = insight == null ? null : insight.applied().topics().getTopic(name);
     PartitionRegistration partition = topic == null ? null : topic.partitions().get(0);
     if (partition == null) {
-      throw new AssertionError("the controller knows no topic " + plan.topic());
+      throw new AssertionError("the controller knows no topic " + name);
     }
     return partition;
   }

@@ -1,28 +1,40 @@
 package dev.tidemark.sim.stage;
 
+import dev.tidemark.sim.check.AbortFilter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
+import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /** A record as it lies in a log: where, of which leader epoch, and its value. */
 public record StoredRecord(long offset, int epoch, String value) {
-  /** Stands for the value of an epoch marker. */
-  static final String MARKER = "(m)";
+  private static final String EPOCH_MARKER = "(m)";
+  private static final String COMMIT = "(commit)";
+  private static final String ABORT = "(abort)";
 
   /** All records in whole batches. */
   public static List<StoredRecord> of(MemoryRecords records) {
+    return of(records, batch -> true);
+  }
+
+  /** The same with the data batches that pass a filter, which sees every batch. */
+  static List<StoredRecord> of(MemoryRecords records, Predicate<RecordBatch> filter) {
     List<StoredRecord> all = new ArrayList<>();
     for (RecordBatch batch : records.batches()) {
+      if (!filter.test(batch) && !batch.isControlBatch()) {
+        continue;
+      }
       for (Record one : batch) {
         all.add(
             new StoredRecord(
                 one.offset(),
                 batch.partitionLeaderEpoch(),
-                batch.isControlBatch() ? MARKER : text(one.value())));
+                batch.isControlBatch() ? marker(batch) : text(one.value())));
       }
     }
     return all;
@@ -31,6 +43,15 @@ public record StoredRecord(long offset, int epoch, String value) {
   /** The same from a file's bytes. */
   static List<StoredRecord> of(ByteBuffer bytes) {
     return of(MemoryRecords.readableRecords(bytes));
+  }
+
+  private static String marker(RecordBatch batch) {
+    ControlRecordType type = AbortFilter.markerType(batch);
+    return type == null ? EPOCH_MARKER : type == ControlRecordType.COMMIT ? COMMIT : ABORT;
+  }
+
+  boolean isMarker() {
+    return List.of(EPOCH_MARKER, COMMIT, ABORT).contains(value);
   }
 
   /** Zeros at the end only make a value long. */

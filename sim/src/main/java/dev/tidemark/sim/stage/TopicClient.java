@@ -2,8 +2,10 @@ package dev.tidemark.sim.stage;
 
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.sim.SimulatedCluster;
+import dev.tidemark.sim.check.AbortFilter;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -40,8 +42,8 @@ public final class TopicClient {
     /** The records' values. */
     public List<String> values() {
       return records.stream()
+          .filter(record -> !record.isMarker())
           .map(StoredRecord::value)
-          .filter(value -> !value.equals(StoredRecord.MARKER))
           .toList();
     }
   }
@@ -94,7 +96,7 @@ public final class TopicClient {
   }
 
   /** The answer over a connection of its own; null if none came. */
-  private @Nullable ApiMessage call(int broker, ApiKeys api, int version, ApiMessage request) {
+  @Nullable ApiMessage call(int broker, ApiKeys api, int version, ApiMessage request) {
     SimulatedCluster.Sent sent = send(broker, api, version, request);
     cluster.await("the end of " + api, () -> !sent.isPending());
     return sent.answer();
@@ -131,7 +133,16 @@ public final class TopicClient {
 
   /** The same with a bound, and with the leader epoch that the consumer knows. */
   public @Nullable Read read(int broker, long offset, int maxBytes, int leaderEpoch) {
-    FetchResponseData.PartitionData partition = fetch(broker, offset, maxBytes, leaderEpoch, "");
+    return read(fetch(broker, fetchRequest(offset, maxBytes, leaderEpoch)));
+  }
+
+  /** What a read_committed consumer's application gets at once; null = no answer. */
+  public @Nullable Read readCommitted(int broker, long offset) {
+    FetchRequestData request = fetchRequest(offset, DEFAULT_BYTES, NO_EPOCH);
+    return read(fetch(broker, request.setIsolationLevel(IsolationLevel.READ_COMMITTED.id())));
+  }
+
+  private static @Nullable Read read(FetchResponseData.@Nullable PartitionData partition) {
     if (partition == null) {
       return null;
     }
@@ -139,37 +150,38 @@ public final class TopicClient {
     return new Read(
         Errors.forCode(partition.errorCode()),
         partition.highWatermark(),
-        records == null ? List.of() : StoredRecord.of(records),
+        records == null ? List.of() : StoredRecord.of(records, new AbortFilter(partition)::passes),
         records == null ? 0 : records.sizeInBytes());
   }
 
   /** To whom a leader sends a consumer in a rack (KIP-392); -1 if it answers itself. */
   public int readReplica(int broker, String rack) {
-    FetchResponseData.PartitionData partition = fetch(broker, 0, DEFAULT_BYTES, NO_EPOCH, rack);
+    FetchResponseData.PartitionData partition =
+        fetch(broker, fetchRequest(0, DEFAULT_BYTES, NO_EPOCH).setRackId(rack));
     return partition == null ? -1 : partition.preferredReadReplica();
   }
 
-  private FetchResponseData.@Nullable PartitionData fetch(
-      int broker, long offset, int maxBytes, int leaderEpoch, String rack) {
-    FetchRequestData request =
-        new FetchRequestData()
-            .setReplicaState(new FetchRequestData.ReplicaState().setReplicaId(-1))
-            .setReplicaId(-1)
-            .setMaxWaitMs(0)
-            .setMinBytes(0)
-            .setRackId(rack)
-            .setMaxBytes(maxBytes)
-            .setTopics(
-                List.of(
-                    new FetchRequestData.FetchTopic()
-                        .setTopic(topic)
-                        .setPartitions(
-                            List.of(
-                                new FetchRequestData.FetchPartition()
-                                    .setPartition(0)
-                                    .setCurrentLeaderEpoch(leaderEpoch)
-                                    .setFetchOffset(offset)
-                                    .setPartitionMaxBytes(maxBytes)))));
+  private FetchRequestData fetchRequest(long offset, int maxBytes, int leaderEpoch) {
+    return new FetchRequestData()
+        .setReplicaState(new FetchRequestData.ReplicaState().setReplicaId(-1))
+        .setReplicaId(-1)
+        .setMaxWaitMs(0)
+        .setMinBytes(0)
+        .setMaxBytes(maxBytes)
+        .setTopics(
+            List.of(
+                new FetchRequestData.FetchTopic()
+                    .setTopic(topic)
+                    .setPartitions(
+                        List.of(
+                            new FetchRequestData.FetchPartition()
+                                .setPartition(0)
+                                .setCurrentLeaderEpoch(leaderEpoch)
+                                .setFetchOffset(offset)
+                                .setPartitionMaxBytes(maxBytes)))));
+  }
+
+  private FetchResponseData.@Nullable PartitionData fetch(int broker, FetchRequestData request) {
     ApiMessage answer = call(broker, ApiKeys.FETCH, FETCH_VERSION, request);
     return answer == null
         ? null

@@ -15,8 +15,10 @@ import javax.tools.ToolProvider;
  * @param files what is changed
  * @param scenarios the shipped scenarios that must each fail with it; without any, the simulator
  *     must catch it
+ * @param needsTransactions whether seeds without transactions can be skipped
  */
-record PlantedBug(String name, List<ChangedFile> files, List<String> scenarios) {
+record PlantedBug(
+    String name, List<ChangedFile> files, List<String> scenarios, boolean needsTransactions) {
 
   private static final String NAME = "# ";
   private static final String SOURCE = "in ";
@@ -47,7 +49,11 @@ record PlantedBug(String name, List<ChangedFile> files, List<String> scenarios) 
       String kind = line.isEmpty() ? "" : line.substring(0, 1);
       if (line.startsWith(NAME)) {
         bugs.add(
-            new PlantedBug(line.substring(NAME.length()), new ArrayList<>(), new ArrayList<>()));
+            new PlantedBug(
+                line.substring(NAME.length()),
+                new ArrayList<>(),
+                new ArrayList<>(),
+                file.endsWith("transactions.txt")));
       } else if (line.startsWith(SCENARIO)) {
         lastOf(bugs).scenarios.add(line.substring(SCENARIO.length()));
       } else if (line.startsWith(SOURCE) && line.endsWith(".java")) {

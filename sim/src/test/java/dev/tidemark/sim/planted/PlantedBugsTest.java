@@ -127,6 +127,6 @@ class PlantedBugsTest {
     for (String scenario : bug.scenarios()) {
       outcomes.add(classes.play(scenario));
     }
-    return outcomes.isEmpty() ? List.of(classes.run(SEEDS)) : outcomes;
+    return outcomes.isEmpty() ? List.of(classes.run(SEEDS, bug.needsTransactions())) : outcomes;
   }
 }

@@ -21,8 +21,11 @@ final class PlantedClasses extends ClassLoader {
   }
 
   /** As {@link PlantedRun}, with these classes. */
-  String run(int seeds) throws ReflectiveOperationException {
-    Object run = loadClass(PlantedRun.class.getName()).getConstructor().newInstance();
+  String run(int seeds, boolean needsTransactions) throws ReflectiveOperationException {
+    Object run =
+        loadClass(PlantedRun.class.getName())
+            .getConstructor(boolean.class)
+            .newInstance(needsTransactions);
     return String.valueOf(((IntFunction<?>) run).apply(seeds));
   }
 

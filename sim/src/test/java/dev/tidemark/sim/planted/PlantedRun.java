@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.IntFunction;
 
 /** Simulations until one of them breaks a promise; loaded beside the classes of a planted bug. */
-public final class PlantedRun implements IntFunction<String> {
+public record PlantedRun(boolean needsTransactions) implements IntFunction<String> {
   static final String CAUGHT = "caught by ";
 
   /** The runs that {@code SimulationTest} finds clean without the bug. */
@@ -22,8 +22,12 @@ public final class PlantedRun implements IntFunction<String> {
   @Override
   public String apply(int last) {
     for (int seed = 1; seed <= last; seed++) {
-      List<String> violations = new Simulation(seed, PLAN, null).run().violations();
-      if (violations.isEmpty() && seed % VOTERS_APART_EVERY == 0) {
+      Simulation simulation = new Simulation(seed, PLAN, null);
+      if (needsTransactions && !simulation.hasTransactions()) {
+        continue;
+      }
+      List<String> violations = simulation.run().violations();
+      if (violations.isEmpty() && !needsTransactions && seed % VOTERS_APART_EVERY == 0) {
         violations =
             new Simulation(seed / VOTERS_APART_EVERY, VOTERS_APART, null).run().violations();
       }
