@@ -210,8 +210,6 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <argLine>-Xmx512m ${tidemark.test.jvm}</argLine>
-          <!-- Some count what a closed cluster leaves behind, and others keep one for their whole JVM. -->
-          <reuseForks>false</reuseForks>
           <trimStackTrace>false</trimStackTrace>
           <classpathDependencyExcludes>
             <classpathDependencyExclude>dev.tidemark:*</classpathDependencyExclude>
@@ -226,6 +224,7 @@
             <goals><goal>integration-test</goal></goals>
             <configuration>
               <excludes>
+                <exclude>**/FootprintIT.java</exclude>
                 <exclude>**/OtherLibrariesIT.java</exclude>
                 <exclude>**/RebalanceIT.java</exclude>
                 <exclude>**/TidemarkClientsIT.java</exclude>
@@ -236,12 +235,24 @@
               </additionalClasspathElements>
             </configuration>
           </execution>
+          <!-- It counts what closed clusters leave behind, so it needs a JVM of its own. -->
+          <execution>
+            <id>footprint</id>
+            <goals><goal>integration-test</goal></goals>
+            <configuration>
+              <includes>
+                <include>**/FootprintIT.java</include>
+              </includes>
+              <additionalClasspathElements>
+                <additionalClasspathElement>${project.build.directory}/libraries/kafka-clients-${kafka3.version}.jar</additionalClasspathElement>
+              </additionalClasspathElements>
+            </configuration>
+          </execution>
           <execution>
             <id>with-clients-2-and-other-libraries</id>
             <goals><goal>integration-test</goal></goals>
             <configuration>
               <test>ClientsIT,TidemarkClientsIT,HistoryIT,PartitionFaultsIT,OtherLibrariesIT</test>
-              <reuseForks>true</reuseForks>
               <systemPropertyVariables>
                 <io.netty.transport.noNative>true</io.netty.transport.noNative>
               </systemPropertyVariables>
@@ -258,7 +269,6 @@
             <goals><goal>integration-test</goal></goals>
             <configuration>
               <test>ClientsIT,HistoryIT,PartitionFaultsIT,RebalanceIT,TidemarkClientsIT</test>
-              <reuseForks>true</reuseForks>
               <additionalClasspathElements>
                 <additionalClasspathElement>${project.build.directory}/libraries/kafka-clients-${kafka.version}.jar</additionalClasspathElement>
               </additionalClasspathElements>
