@@ -13,6 +13,7 @@ import dev.tidemark.node.SimFetch;
 import dev.tidemark.protocol.MarkerFields;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -337,6 +338,23 @@ class TransactionsTest {
     assertThat(writeMarker(producer, 3, leaderEpoch + 1, 0)).isEqualTo(Errors.UNKNOWN_LEADER_EPOCH);
     assertThat(writeMarker(producer, 4, leaderEpoch, 2)).isEqualTo(Errors.INVALID_PRODUCER_EPOCH);
     assertThat(committed("a")).containsExactly("first");
+  }
+
+  @Test
+  void aRequestWithTooManyMarkersAppendsNone() {
+    var topic =
+        new WritableTxnMarkerTopic()
+            .setName("a")
+            .setPartitionIndexes(Collections.nCopies(10_001, 0));
+    var request =
+        new WriteTxnMarkersRequestData()
+            .setMarkers(List.of(new WritableTxnMarker().setTopics(List.of(topic))));
+
+    var response = (WriteTxnMarkersResponseData) producer(true).call(request, 2);
+
+    assertThat(response.markers().get(0).topics().get(0).partitions().get(0).errorCode())
+        .isEqualTo(Errors.INVALID_REQUEST.code());
+    assertThat(broker.leader("a").log().logEndOffset()).isZero();
   }
 
   private Errors writeMarker(SimTransactor producer, long sequence, int leaderEpoch, int version) {

@@ -24,6 +24,9 @@ public final class WriteTxnMarkersHandler implements RequestHandler {
   /** A stalled partition holds up the other markers of its coordinator for at most this long. */
   private static final long TIMEOUT_MS = 5_000;
 
+  /** Each is an append on the data shard. A coordinator sends at most a tenth as many. */
+  private static final int MAX_MARKERS = 10_000;
+
   private final MarkerWriter writer;
   private final MetadataView view;
   private final Timers timers;
@@ -38,6 +41,15 @@ public final class WriteTxnMarkersHandler implements RequestHandler {
   @Override
   public void handle(Request request) {
     WriteTxnMarkersRequestData data = request.data(WriteTxnMarkersRequestData.class);
+    int markers =
+        data.markers().stream()
+            .flatMap(marker -> marker.topics().stream())
+            .mapToInt(topic -> topic.partitionIndexes().size())
+            .sum();
+    if (markers > MAX_MARKERS) {
+      request.fail(Errors.INVALID_REQUEST.exception());
+      return;
+    }
     Sender sender = MarkerFields.sender(data);
     if (sender != null && !admit(sender)) {
       Probe.TXN_MARKER_OVERTAKEN.reached();
