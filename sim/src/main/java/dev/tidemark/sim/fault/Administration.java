@@ -1,5 +1,7 @@
 package dev.tidemark.sim.fault;
 
+import dev.tidemark.sim.check.TransactionHistory;
+import org.apache.kafka.common.internals.Topic;
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.sim.SimulatedCluster;
@@ -55,7 +57,17 @@ final class Administration {
   }
 
   /** All nodes in another order, or all but some, never fewer than two. */
-  void reassign() {
+  void reassign(boolean hasTransactions) {
+    if (!hasTransactions || stage.randomness.chance(50)) {
+      reassign(stage.topic, stage.partitions);
+    } else if (stage.randomness.chance(50)) {
+      reassign(TransactionHistory.TOPIC, TransactionHistory.PARTITIONS);
+    } else {
+      reassign(Topic.TRANSACTION_STATE_TOPIC_NAME, 1);
+    }
+  }
+
+  private void reassign(String topic, int partitions) {
     List<Integer> replicas =
         new ArrayList<>(
             stage.shuffled().stream().filter(ClusterNode::isBroker).map(ClusterNode::id).toList());
@@ -65,7 +77,7 @@ final class Administration {
     }
     ReassignablePartition partition =
         new ReassignablePartition()
-            .setPartitionIndex(stage.randomness.nextInt(stage.partitions))
+            .setPartitionIndex(stage.randomness.nextInt(partitions))
             .setReplicas(replicas);
     ask(
         ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
@@ -75,7 +87,7 @@ final class Administration {
             .setTopics(
                 List.of(
                     new ReassignableTopic()
-                        .setName(stage.topic)
+                        .setName(topic)
                         .setPartitions(List.of(partition)))));
   }
 

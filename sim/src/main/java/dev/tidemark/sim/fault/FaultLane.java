@@ -177,7 +177,7 @@ final class FaultLane {
       case REPEATED_METADATA -> metadata.repeatStates(one, durationMs);
       case REPEATED_REQUESTS -> metadata.repeatRequests(durationMs);
       case ELECT -> ask(administration::elect);
-      case REASSIGN -> ask(administration::reassign);
+      case REASSIGN -> ask(() -> administration.reassign(hasTransactions));
       case MIN_ISR -> ask(administration::alterMinIsr);
       case COMMIT_RULE -> ask(administration::switchCommitRule);
       case TOPICS -> ask(administration::changeTopics);
