@@ -81,7 +81,8 @@ final class ScenarioGroups {
               "Transactions",
               """
               two-kinds-of-committed txn-zombie txn-timeout txn-coordinator-failover
-              txn-repeated-markers txn-unreplicated-begin txn-log-below-min-isr txn-truncation
+              txn-repeated-markers txn-unreplicated-begin txn-unreplicated-marker
+              txn-log-below-min-isr txn-truncation
               """),
           new Group(
               "Consumers",

@@ -1,13 +1,13 @@
 package dev.tidemark.sim.fault;
 
-import dev.tidemark.sim.check.TransactionHistory;
-import org.apache.kafka.common.internals.Topic;
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.sim.SimulatedCluster;
+import dev.tidemark.sim.check.TransactionHistory;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
@@ -85,10 +85,7 @@ final class Administration {
         new AlterPartitionReassignmentsRequestData()
             .setTimeoutMs(WAIT_MS)
             .setTopics(
-                List.of(
-                    new ReassignableTopic()
-                        .setName(topic)
-                        .setPartitions(List.of(partition)))));
+                List.of(new ReassignableTopic().setName(topic).setPartitions(List.of(partition)))));
   }
 
   /**
