@@ -27,12 +27,17 @@ final class RecoveredLogs {
 
   private record Place(int nodeId, LogId id) {}
 
-  /** A log as the process saw it last. */
+  /**
+   * A log as the process saw it last.
+   *
+   * @param truncatedFrom the end offset before a truncation that failed; -1 without one
+   */
   private record Before(
       List<BatchChain.Link> batches,
       long startOffset,
       long syncedEndOffset,
       long safeEndOffset,
+      long truncatedFrom,
       boolean lostPower) {}
 
   /** The process of a node ends, also one that had not opened its logs yet. */
@@ -46,6 +51,7 @@ final class RecoveredLogs {
                       before.startOffset,
                       before.syncedEndOffset,
                       before.safeEndOffset,
+                      before.truncatedFrom,
                       true)
                   : before);
     }
@@ -67,6 +73,9 @@ final class RecoveredLogs {
               log.logStartOffset(),
               log.syncedEndOffset(),
               replica.safeEndOffset(),
+              String.valueOf(log.failure()).startsWith("truncation failed")
+                  ? log.logEndOffset()
+                  : -1,
               losesPower));
     }
   }
@@ -139,6 +148,13 @@ final class RecoveredLogs {
     start = compacted ? Math.max(start, before.safeEndOffset) : start;
     List<BatchChain.Link> had = from(start, before.batches);
     now = from(start, now);
+    // A truncation whose sync failed may be undone, which brings back what the files no longer had.
+    long hadEnd = had.isEmpty() ? start : had.get(had.size() - 1).lastOffset() + 1;
+    now =
+        now.stream()
+            .filter(
+                batch -> batch.baseOffset() < hadEnd || batch.lastOffset() >= before.truncatedFrom)
+            .toList();
     int count = now.size();
     boolean isPrefix = count <= had.size() && now.equals(had.subList(0, count));
     long end = log.logEndOffset();
