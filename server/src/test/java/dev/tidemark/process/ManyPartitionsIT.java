@@ -60,8 +60,9 @@ class ManyPartitionsIT {
       assertThat(third.readyAfterMs()).isLessThan(READY_AFTER_KILL_WITHIN_MS);
       assertEnds(third, 2);
     }
-    // So many files that the end of all tests would wait for them.
-    Ran unused = Ran.of(new ProcessBuilder("rm", "-rf", data.toString()), "").requireSuccess();
+    // So many files that the end of all tests would wait for them. Without a timeout: how long
+    // the file system takes to delete them says nothing of the broker.
+    assertThat(new ProcessBuilder("rm", "-rf", data.toString()).start().waitFor()).isZero();
   }
 
   private static void create(BrokerUnderTest broker) throws Exception {
