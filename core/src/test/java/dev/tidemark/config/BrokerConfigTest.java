@@ -26,6 +26,7 @@ class BrokerConfigTest {
           "log.dir",
           "queued.max.request.bytes",
           "group.consumer.assignment.interval.ms",
+          "transaction.state.log.replication.factor",
           "default.replication.factor");
 
   @Test

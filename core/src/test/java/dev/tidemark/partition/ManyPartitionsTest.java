@@ -84,7 +84,7 @@ class ManyPartitionsTest {
   void periodicWorkLooksAtNoPartitionThatIdles() {
     create(PARTITIONS);
     produceToEach(PARTITIONS);
-    broker.advanceMs(180_000);
+    broker.advanceMs(1_200_000); // past the scrubber's daily pass, which reads every partition
     long visits = broker.visits();
     long looks = looks();
     broker.advanceMs(3_600_000);

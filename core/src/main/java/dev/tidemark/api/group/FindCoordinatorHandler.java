@@ -42,6 +42,8 @@ public final class FindCoordinatorHandler implements RequestHandler {
   @Override
   public void handle(Request request) {
     FindCoordinatorRequestData data = request.data(FindCoordinatorRequestData.class);
+    // Here, because an exception in the callback would not fail the request, but the shard.
+    data.setCoordinatorKeys(RequestedNames.distinct(data.coordinatorKeys()));
     String topic = topicOf(data.keyType());
     if (topic != null && mayCreate(topic)) {
       creation.create(List.of(topic), () -> answer(request, data));
@@ -79,7 +81,7 @@ public final class FindCoordinatorHandler implements RequestHandler {
     ListenerName listener = request.client().listenerName();
     FindCoordinatorResponseData response = new FindCoordinatorResponseData();
     if (request.version() >= FIRST_VERSION_WITH_SEVERAL) {
-      for (String key : RequestedNames.distinct(data.coordinatorKeys())) {
+      for (String key : data.coordinatorKeys()) {
         Coordinator found = find(data.keyType(), key, listener);
         boolean isFound = found.errorCode() == Errors.NONE.code();
         response.coordinators().add(isFound ? found.setErrorMessage(null) : found);
