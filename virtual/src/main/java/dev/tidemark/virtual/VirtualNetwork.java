@@ -34,6 +34,7 @@ public final class VirtualNetwork {
   private final Set<VirtualConnection> connections = new LinkedHashSet<>();
   private final Map<String, List<Held>> held = new LinkedHashMap<>();
   private final Set<String> cuts = new LinkedHashSet<>();
+  private final Set<String> refusing = new LinkedHashSet<>();
   private final Map<String, Long> slow = new HashMap<>();
   private final Map<String, Long> distances = new HashMap<>();
   private final Map<String, Map<String, String>> linkNames = new HashMap<>();
@@ -105,7 +106,7 @@ public final class VirtualNetwork {
     }
     String source = from.node().host();
     ListeningSocket socket = listening.get(address(host, port));
-    if (socket == null || !socket.shard.isAlive()) {
+    if (socket == null || !socket.shard.isAlive() || refusing.contains(link(source, host))) {
       carry(host, source, () -> from.after(0, "refused", attempt::onRefused));
       return;
     }
@@ -192,9 +193,24 @@ public final class VirtualNetwork {
     cuts.add(link(from, to));
   }
 
+  /** A firewall refuses {@code from}'s connections and resets the open ones at its end only. */
+  public void refuse(String from, String to) {
+    refusing.add(link(from, to));
+    forEachBetween(
+        from,
+        to,
+        end -> {
+          if (end.host().equals(from)) {
+            end.mute();
+            end.onPeerClosed();
+          }
+        });
+  }
+
   /** All links are whole; what was held back goes on, in its order. */
   public void heal() {
     cuts.clear();
+    refusing.clear();
     stepped.clear();
     for (String link : held.keySet()) {
       var unused = scheduler.after(0, link, "held arrivals", () -> release(link));
@@ -205,6 +221,7 @@ public final class VirtualNetwork {
   public void healOneWay(String from, String to) {
     String link = link(from, to);
     cuts.remove(link);
+    refusing.remove(link);
     stepped.remove(link);
     var unused = scheduler.after(0, link, "held arrivals", () -> release(link));
   }

@@ -58,9 +58,9 @@ final class ScenarioGroups {
               """
               read-stale-follower read-bounded-consumer read-distant-follower read-late-point
               read-wrong-clocks read-minority read-new-leader read-stopped-clocks
-              read-earlier-round read-lost-token read-token-comes-back read-token-of-a-retry
-              read-expired-token read-after-unclean-election read-idle-follower
-              read-busy-follower read-fencing
+              read-misled-fencing read-earlier-round read-lost-token read-token-comes-back
+              read-token-of-a-retry read-expired-token read-after-unclean-election
+              read-idle-follower read-busy-follower read-fencing
               """),
           new Group(
               "Quorum commit",

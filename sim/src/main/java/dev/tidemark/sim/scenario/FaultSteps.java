@@ -45,6 +45,9 @@ final class FaultSteps {
               }),
           Step.of("cut NODES from PEERS", (play, said) -> cut(play, said, true)),
           Step.of("cut NODES from PEERS one way", (play, said) -> cut(play, said, false)),
+          Step.of(
+              "refuse connections from the controller to BROKER",
+              (play, said) -> play.stage().refuseController(play.broker(said.number(BROKER)))),
           Step.of("heal", (play, said) -> play.stage().heal()),
           Step.of(
               "break the disk under BROKER",

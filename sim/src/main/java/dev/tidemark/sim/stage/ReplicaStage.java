@@ -273,6 +273,13 @@ public final class ReplicaStage {
     cluster.network.cutOneWay(host(from), host(to));
   }
 
+  /** A firewall refuses the controller's connections to a broker until {@link #heal}. */
+  public void refuseController(int broker) {
+    cuts.add(new Link(controller(), broker));
+    cluster.network.refuse(host(controller()), host(broker));
+    settle();
+  }
+
   /** All links that were cut are whole again. */
   public void heal() {
     cuts.forEach(link -> cluster.network.healOneWay(host(link.from), host(link.to)));
