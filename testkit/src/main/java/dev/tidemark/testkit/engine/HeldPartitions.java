@@ -59,6 +59,11 @@ final class HeldPartitions {
     dropReleased();
   }
 
+  boolean isHeld(PartitionId key) {
+    Held one = held.get(key);
+    return one != null && !one.released;
+  }
+
   void releaseAll() {
     List.copyOf(held.keySet()).forEach(this::release);
   }

@@ -148,6 +148,7 @@ final class OutgoingLinks {
     private final Lane back = new Lane(shard);
     private final HeldPartitions.Session session = partitions.newSession();
     private final WithheldNews.Session withheld = news.newSession();
+    private final HeldReadPoints readPoints = new HeldReadPoints(partitions::isHeld);
 
     Link(int port, Connection connection) {
       super(connection);
@@ -167,6 +168,7 @@ final class OutgoingLinks {
 
     @Override
     public void send(OutboundFrame frame) {
+      readPoints.onRequest(frame);
       OutboundFrame sent = withheld.onRequest(session.onRequest(frame));
       there.pass(sent.length(), () -> connection.send(sent), sent::release);
     }
@@ -175,7 +177,7 @@ final class OutgoingLinks {
     public void onFrame(Connection from, InboundFrame frame) {
       back.pass(
           frame.buffer().remaining(),
-          () -> deliver(session.onAnswer(withheld.onAnswer(frame))),
+          () -> deliver(session.onAnswer(withheld.onAnswer(readPoints.onResponse(frame)))),
           frame::release);
     }
 
