@@ -1,5 +1,6 @@
 package dev.tidemark.sim;
 
+import dev.tidemark.log.LogId;
 import dev.tidemark.sim.check.Availability;
 import dev.tidemark.sim.check.ClusterChecks;
 import dev.tidemark.sim.check.GroupHistory;
@@ -21,6 +22,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.message.ElectLeadersRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
@@ -51,9 +55,12 @@ final class Convergence {
   /** False if something did not come back. */
   boolean heals(FaultMix faults, String topic, GroupHistory group) {
     load.calmDown();
+    if (!reached(() -> "the end of the last fault: " + checks.notInSync(), faults::isOver)) {
+      return false;
+    }
+    electAmongDivergedLogs();
     boolean isWhole =
-        reached(() -> "the end of the last fault: " + checks.notInSync(), faults::isOver)
-            && reached(() -> "answers: " + load.waiting(), () -> load.waiting().isEmpty())
+        reached(() -> "answers: " + load.waiting(), () -> load.waiting().isEmpty())
             && reached(() -> "all nodes and full ISRs: " + checks.notInSync(), checks::isWhole)
             && survives(faults.beginLasting(), topic);
     int commits = group.commits();
@@ -67,6 +74,29 @@ final class Convergence {
         && reached(
             () -> "all replicas to know what is committed",
             () -> checks.isWhole() && checks.isKnownToBeCommitted());
+  }
+
+  /**
+   * Does the operator's part of decision 0021: the controller must not guess which of two diverged
+   * logs was committed. The checkers still report any acknowledged record that this loses.
+   */
+  private void electAmongDivergedLogs() {
+    if (checks.offlineAndDiverged().isEmpty()) {
+      return;
+    }
+    cluster.scheduler.runForMs(WITHIN_MS); // the controller's own election comes first
+    for (LogId id : checks.offlineAndDiverged()) {
+      var request = new ElectLeadersRequestData().setElectionType(ElectionType.UNCLEAN.value);
+      request
+          .topicPartitions()
+          .add(
+              new ElectLeadersRequestData.TopicPartitions()
+                  .setTopic(id.topic())
+                  .setPartitions(List.of(id.partition())));
+      var unused =
+          cluster.send(
+              cluster.brokers().get(0).id(), ClusterNode.PORT, ApiKeys.ELECT_LEADERS, 2, request);
+    }
   }
 
   private boolean survives(@Nullable LastingFault fault, String topic) {

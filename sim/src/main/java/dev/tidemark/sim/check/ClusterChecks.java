@@ -272,6 +272,26 @@ public final class ClusterChecks implements NodeWatch, Committed {
     return metadata.notInSync();
   }
 
+  /** Partitions without an in-sync or eligible replica, of which two logs have diverged. */
+  public List<LogId> offlineAndDiverged() {
+    return metadata.withoutEligibleReplica().stream().filter(this::hasDiverged).toList();
+  }
+
+  private boolean hasDiverged(LogId id) {
+    List<PartitionLog> logs = replicas(id.topic(), id.partition()).map(one -> one.log).toList();
+    for (PartitionLog one : logs) {
+      long last = one.logEndOffset() - 1;
+      for (PartitionLog other : logs) {
+        if (last >= Math.max(one.logStartOffset(), other.logStartOffset())
+            && last < other.logEndOffset()
+            && one.epochForOffset(last) != other.epochForOffset(last)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
   /** The latest first offset that a replica of a partition has. */
   public long startOffset(String topic, int partition) {
     return replicas(topic, partition)

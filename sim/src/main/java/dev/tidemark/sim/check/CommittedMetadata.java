@@ -3,6 +3,7 @@ package dev.tidemark.sim.check;
 import dev.tidemark.log.LogId;
 import dev.tidemark.metadata.CommitConfig;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -97,6 +98,14 @@ final class CommittedMetadata {
     }
     states.computeIfAbsent(id, key -> new ArrayList<>()).add(now);
     listener.onPartition(id, now);
+  }
+
+  List<LogId> withoutEligibleReplica() {
+    return partitions.entrySet().stream()
+        .filter(one -> one.getValue().isr.length + one.getValue().elr.length == 0)
+        .map(Map.Entry::getKey)
+        .sorted(Comparator.comparing(LogId::topic).thenComparingInt(LogId::partition))
+        .toList();
   }
 
   /** Partitions that lack a leader or replicas in sync, or are being moved. */
