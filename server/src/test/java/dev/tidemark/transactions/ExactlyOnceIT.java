@@ -22,6 +22,7 @@ import java.util.stream.Collector;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -164,13 +165,16 @@ class ExactlyOnceIT {
     if (kill % 3 == 2) {
       return cluster.describe("streams").partitions().get(kill / 3 % 3).leader().id();
     }
-    String id =
-        cluster.admin().listTransactions().all().get().stream()
-            .map(listed -> listed.transactionalId())
-            .filter(name -> name.startsWith(application))
-            .findFirst()
-            .orElseThrow();
-    return cluster.admin().describeTransactions(List.of(id)).description(id).get().coordinatorId();
+    // A new client: listTransactions throws if the cached metadata lacks a restarted broker.
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
+      String id =
+          admin.listTransactions().all().get().stream()
+              .map(listed -> listed.transactionalId())
+              .filter(name -> name.startsWith(application))
+              .findFirst()
+              .orElseThrow();
+      return admin.describeTransactions(List.of(id)).description(id).get().coordinatorId();
+    }
   }
 
   private boolean isFullyReplicated() throws Exception {
