@@ -184,7 +184,10 @@ final class TransactionBench {
 
   /** An admin client sends one InitProducerId per id, and one at a time to each broker. */
   private Void registerIds(AtomicInteger next) throws Exception {
-    try (Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
+    // The client backs off between these requests, although none is a retry.
+    Map<String, Object> config =
+        Map.of("bootstrap.servers", servers, "retry.backoff.ms", 0, "retry.backoff.max.ms", 0);
+    try (Admin admin = Admin.create(config)) {
       for (int first; (first = next.getAndAdd(IDS_PER_CALL)) < IDS; ) {
         List<String> ids =
             IntStream.range(first, first + IDS_PER_CALL).mapToObj(i -> "application-" + i).toList();
