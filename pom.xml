@@ -155,6 +155,7 @@
       <dependency><groupId>com.yammer.metrics</groupId><artifactId>metrics-core</artifactId><version>${yammer-metrics.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-transport</artifactId><version>${netty.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-buffer</artifactId><version>${netty.version}</version></dependency>
+      <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId><version>${netty.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-common</artifactId><version>${netty.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId><version>${netty.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><version>${netty.version}</version><classifier>linux-x86_64</classifier></dependency>
@@ -162,7 +163,6 @@
         <groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId><version>${netty.version}</version>
         <exclusions>
           <exclusion><groupId>io.netty</groupId><artifactId>netty-codec-compression</artifactId></exclusion>
-          <exclusion><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></exclusion>
         </exclusions>
       </dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-model</artifactId><version>${prometheus.version}</version></dependency>

@@ -27,6 +27,7 @@ public final class BrokerConfig implements ConfigValues {
   private final Map<String, String> texts;
   private final List<String> warnings;
   private final ListenerConfig listeners;
+  private final SecurityConfigs security;
 
   private final HeapBudget heap;
 
@@ -36,6 +37,7 @@ public final class BrokerConfig implements ConfigValues {
     this.texts = parsed.texts();
     this.warnings = parsed.warnings();
     this.listeners = parsed.listeners();
+    this.security = parsed.security();
   }
 
   /**
@@ -98,6 +100,11 @@ public final class BrokerConfig implements ConfigValues {
   /** All of where this node listens. */
   public ListenerConfig allListeners() {
     return listeners;
+  }
+
+  /** The keys for TLS and SASL, by listener. */
+  public SecurityConfigs security() {
+    return security;
   }
 
   /** What concerns the other nodes of the cluster. */

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConfigParser {
   private final Map<String, Object> values = new HashMap<>();
   private final Map<String, String> texts = new TreeMap<>();
+  private final Map<String, String> security = new TreeMap<>();
   private final List<String> warnings = new ArrayList<>();
   private ListenerConfig listeners = ListenerConfig.NONE;
 
@@ -28,6 +29,7 @@ public final class ConfigParser {
     new TreeMap<>(properties).forEach(parser::parseOne);
     parser.checkRoles();
     parser.listeners = ListenerConfig.parse(parser::value);
+    parser.security.keySet().forEach(parser::warnIfIgnored);
     parser.checkQuorum();
     parser.checkGroups();
     return parser;
@@ -51,6 +53,17 @@ public final class ConfigParser {
     return listeners;
   }
 
+  SecurityConfigs security() {
+    return new SecurityConfigs(security);
+  }
+
+  private void warnIfIgnored(String securityKey) {
+    String why = SecurityConfigs.whyIgnored(securityKey, listeners);
+    if (why != null) {
+      warnings.add(securityKey + " is ignored: " + why + ".");
+    }
+  }
+
   private void parseOne(String name, String text) {
     ConfigDefinition<?> honoured = SupportedConfigs.find(name);
     if (honoured != null) {
@@ -64,8 +77,7 @@ public final class ConfigParser {
       return;
     }
     if (SecurityConfigs.isDetail(name)) {
-      warnings.add(
-          name + " is ignored: Tidemark has no encryption, authentication or authorization.");
+      security.put(name, text.trim());
       return;
     }
     ConfigKey key = BrokerKeys.find(name);

@@ -1,5 +1,7 @@
 package dev.tidemark.config;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param controllerName the first of controller.listener.names; empty without one
  * @param interBrokerName the listener on which brokers call each other; empty on a node that is
  *     only a controller
+ * @param protocols the security protocol of each listener that this node has or calls, by name
  */
 public record ListenerConfig(
     List<ListenerAddress> clients,
@@ -26,11 +29,15 @@ public record ListenerConfig(
     List<ListenerAddress> controllers,
     List<ListenerAddress> advertisedControllers,
     String controllerName,
-    String interBrokerName) {
+    String interBrokerName,
+    Map<String, String> protocols) {
   static final ListenerConfig NONE =
-      new ListenerConfig(List.of(), List.of(), List.of(), List.of(), "", "");
+      new ListenerConfig(List.of(), List.of(), List.of(), List.of(), "", "", Map.of());
 
-  private static final String DEFAULT_INTER_BROKER = "PLAINTEXT";
+  /** The security protocol of a listener that this node has or calls; PLAINTEXT for "". */
+  public String protocolOf(String listener) {
+    return listener.isEmpty() ? "PLAINTEXT" : requireNonNull(protocols.get(listener), listener);
+  }
 
   /** Where values come from. */
   interface Values {
@@ -46,15 +53,9 @@ public record ListenerConfig(
             .toList();
     ListenerProtocols protocols =
         ListenerProtocols.parse(
-            orEmpty(values.value(SupportedConfigs.LISTENER_SECURITY_PROTOCOL_MAP)),
-            controllerNames);
+                orEmpty(values.value(SupportedConfigs.LISTENER_SECURITY_PROTOCOL_MAP)))
+            .withControllers(controllerNames, orEmpty(values.value(SupportedConfigs.LISTENERS)));
     List<ListenerAddress> all = listening(values, protocols);
-    // A node also connects to listeners that it does not have itself.
-    controllerNames.forEach(protocols::requirePlaintext);
-    String interBroker = values.value(SupportedConfigs.INTER_BROKER_LISTENER_NAME);
-    if (interBroker != null) {
-      protocols.requirePlaintext(interBroker.toUpperCase(Locale.ROOT));
-    }
     List<ListenerAddress> clients =
         all.stream().filter(one -> !controllerNames.contains(one.name())).toList();
     List<ListenerAddress> controllers =
@@ -63,13 +64,20 @@ public record ListenerConfig(
             .toList();
     check(values, roles, clients, controllers, controllerNames);
     Map<String, ListenerAddress> told = advertised(values, protocols, all, controllerNames);
+    String interBroker = interBrokerName(values, clients);
+    Map<String, String> used = new TreeMap<>();
+    all.forEach(listener -> used.put(listener.name(), listener.securityProtocol()));
+    String namesKey = SupportedConfigs.CONTROLLER_LISTENER_NAMES.name();
+    controllerNames.forEach(name -> used.put(name, protocols.of(namesKey, name, name)));
+    used.forEach(ListenerProtocols::requireSupported);
     return new ListenerConfig(
         clients,
         told(clients, told),
         controllers,
         told(controllers, told),
         controllerNames.isEmpty() ? "" : controllerNames.get(0),
-        interBrokerName(values, clients));
+        interBroker,
+        Map.copyOf(used));
   }
 
   private static List<ListenerAddress> listening(Values values, ListenerProtocols protocols) {
@@ -77,7 +85,6 @@ public record ListenerConfig(
     String key = SupportedConfigs.LISTENERS.name();
     for (String text : orEmpty(values.value(SupportedConfigs.LISTENERS))) {
       ListenerAddress listener = ListenerAddress.parse(key, text, protocols);
-      refuseSecured(listener);
       refuseTaken(all, listener);
       all.add(listener);
     }
@@ -150,33 +157,50 @@ public record ListenerConfig(
     return List.copyOf(advertised);
   }
 
-  /** As in Kafka the one that is called PLAINTEXT, unless a key names it; else the first. */
+  /**
+   * As in Kafka the one that is called like security.inter.broker.protocol, unless a key names it;
+   * else the first with that protocol.
+   */
   private static String interBrokerName(Values values, List<ListenerAddress> clients) {
     String named = values.value(SupportedConfigs.INTER_BROKER_LISTENER_NAME);
+    if (clients.isEmpty()) {
+      return named == null ? "" : named.toUpperCase(Locale.ROOT);
+    }
+    String key = SupportedConfigs.SECURITY_INTER_BROKER_PROTOCOL.name();
+    String text = values.value(SupportedConfigs.SECURITY_INTER_BROKER_PROTOCOL);
+    String protocol = text == null || text.isEmpty() ? "PLAINTEXT" : text.toUpperCase(Locale.ROOT);
     if (named == null) {
-      return clients.stream()
-          .map(ListenerAddress::name)
-          .filter(DEFAULT_INTER_BROKER::equals)
-          .findFirst()
-          .orElse(clients.isEmpty() ? "" : clients.get(0).name());
-    }
-    String name = named.toUpperCase(Locale.ROOT);
-    if (!clients.isEmpty() && clients.stream().noneMatch(one -> one.name().equals(name))) {
+      List<String> candidates =
+          clients.stream()
+              .filter(one -> one.name().equals(protocol) || one.securityProtocol().equals(protocol))
+              .map(ListenerAddress::name)
+              .toList();
+      if (!candidates.isEmpty()) {
+        return candidates.contains(protocol) ? protocol : candidates.get(0);
+      }
+      if (protocol.equals("PLAINTEXT") && clients.size() == 1) {
+        return clients.get(0).name(); // the only listener is secured, and there is no choice
+      }
       throw InvalidConfigException.of(
-          SupportedConfigs.INTER_BROKER_LISTENER_NAME.name(),
-          named,
-          "there is no listener of that name in listeners");
+          key,
+          protocol,
+          "no listener has that protocol; name the one that brokers use in inter.broker.listener.name");
     }
-    return name;
-  }
-
-  private static void refuseSecured(ListenerAddress listener) {
-    if (!listener.securityProtocol().equals("PLAINTEXT")) {
-      throw InvalidConfigException.of(
-          SupportedConfigs.LISTENERS.name(),
-          listener.toString(),
-          listener.securityProtocol() + " is not supported yet, only PLAINTEXT is");
+    for (ListenerAddress listener : clients) {
+      if (listener.name().equalsIgnoreCase(named)) {
+        if (!protocol.equals("PLAINTEXT") && !protocol.equals(listener.securityProtocol())) {
+          throw InvalidConfigException.of(
+              key,
+              protocol,
+              "inter.broker.listener.name names a listener with another protocol; set only one of the two");
+        }
+        return listener.name();
+      }
     }
+    throw InvalidConfigException.of(
+        SupportedConfigs.INTER_BROKER_LISTENER_NAME.name(),
+        named,
+        "there is no listener of that name in listeners");
   }
 
   private static void refuseTaken(List<ListenerAddress> earlier, ListenerAddress listener) {

@@ -7,17 +7,13 @@ import java.util.Map;
 import java.util.Set;
 
 /** The value of {@code listener.security.protocol.map}. */
-record ListenerProtocols(Map<String, String> byListener) {
+public record ListenerProtocols(Map<String, String> byListener) {
   private static final Set<String> PROTOCOLS =
       Set.of("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL");
 
-  static ListenerProtocols parse(List<String> elements, List<String> controllerListeners) {
+  static ListenerProtocols parse(List<String> elements) {
     String key = SupportedConfigs.LISTENER_SECURITY_PROTOCOL_MAP.name();
     Map<String, String> map = new HashMap<>();
-    // As in Kafka, a controller listener that the map does not name is a plain one.
-    for (String controllerListener : controllerListeners) {
-      map.put(controllerListener.toUpperCase(Locale.ROOT), "PLAINTEXT");
-    }
     for (String element : elements) {
       int colon = element.indexOf(':');
       String protocol = element.substring(colon + 1).trim().toUpperCase(Locale.ROOT);
@@ -43,14 +39,41 @@ record ListenerProtocols(Map<String, String> byListener) {
     return protocol;
   }
 
-  /** Throws {@link InvalidConfigException} if the map secures this listener. */
-  void requirePlaintext(String listener) {
-    String protocol = byListener.getOrDefault(listener, "PLAINTEXT");
-    if (!protocol.equals("PLAINTEXT")) {
-      throw InvalidConfigException.of(
-          SupportedConfigs.LISTENER_SECURITY_PROTOCOL_MAP.name(),
-          listener + ":" + protocol,
-          protocol + " between nodes is not supported yet, only PLAINTEXT is");
+  /**
+   * As in Kafka, a controller listener that the map does not name is a plain one, unless the node
+   * has a secured listener: then the omission would leave the cluster open by accident.
+   */
+  ListenerProtocols withControllers(List<String> controllerNames, List<String> listeners) {
+    boolean secured =
+        listeners.stream()
+            .map(text -> text.split("://", 2)[0].toUpperCase(Locale.ROOT))
+            .anyMatch(name -> !byListener.getOrDefault(name, "PLAINTEXT").equals("PLAINTEXT"));
+    Map<String, String> map = new HashMap<>(byListener);
+    if (!secured) {
+      controllerNames.forEach(name -> map.putIfAbsent(name, "PLAINTEXT"));
+    }
+    return new ListenerProtocols(map);
+  }
+
+  /** True for SSL and SASL_SSL. */
+  public static boolean usesTls(String protocol) {
+    return protocol.endsWith("SSL");
+  }
+
+  /** True for SASL_PLAINTEXT and SASL_SSL. */
+  public static boolean usesSasl(String protocol) {
+    return protocol.startsWith("SASL_");
+  }
+
+  /** Throws {@link InvalidConfigException} for a protocol that a node cannot enforce. */
+  static void requireSupported(String listener, String protocol) {
+    String key = SupportedConfigs.LISTENER_SECURITY_PROTOCOL_MAP.name();
+    if (usesTls(protocol)) {
+      throw InvalidConfigException.of(key, listener + ":" + protocol, "TLS is not supported yet");
+    }
+    // A node also connects to listeners that it does not have itself, so this covers them too.
+    if (usesSasl(protocol)) {
+      throw InvalidConfigException.of(key, listener + ":" + protocol, "SASL is not supported yet");
     }
   }
 }

@@ -1,13 +1,17 @@
 package dev.tidemark.config;
 
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Kafka's security configs, none of which Tidemark implements. A config that would make Kafka
- * restrict access stops the start, because ignoring it would leave the broker open.
+ * Kafka's security configs as server.properties sets them. They hold secrets, so they are kept
+ * apart from {@link BrokerConfig#texts}. A config that would make Kafka restrict access in a way
+ * that Tidemark does not stops the start, because ignoring it would leave the broker open.
  */
-final class SecurityConfigs {
+public final class SecurityConfigs {
 
   /** Keys that do nothing in Kafka either without a secured listener or an authorizer. */
   private static final List<String> DETAIL_PREFIXES =
@@ -22,7 +26,38 @@ final class SecurityConfigs {
 
   private static final String LISTENER_PREFIX = "listener.name.";
 
-  private SecurityConfigs() {}
+  private final Map<String, String> texts;
+
+  SecurityConfigs(Map<String, String> texts) {
+    this.texts = Map.copyOf(texts);
+  }
+
+  /** The security keys as they are written, with their listener prefixes. */
+  public Map<String, String> all() {
+    return texts;
+  }
+
+  /**
+   * The security keys that hold for a listener: those without a prefix, overridden by those with
+   * {@code listener.name.NAME.}, which is removed. A SASL mechanism's prefix stays.
+   */
+  public Map<String, String> ofListener(String listener) {
+    String prefix = prefixOf(listener);
+    Map<String, String> values = new TreeMap<>(texts);
+    values.keySet().removeIf(key -> key.startsWith(LISTENER_PREFIX));
+    texts.forEach(
+        (key, value) -> {
+          if (key.startsWith(prefix)) {
+            values.put(key.substring(prefix.length()), value);
+          }
+        });
+    return values;
+  }
+
+  /** What the keys of one listener start with, including the last dot. */
+  public static String prefixOf(String listener) {
+    return LISTENER_PREFIX + listener.toLowerCase(Locale.ROOT) + ".";
+  }
 
   /** For a key that turns a protection on, the value that leaves it off; else null. */
   private static @Nullable String offValue(String key) {
@@ -32,7 +67,6 @@ final class SecurityConfigs {
           "alter.config.policy.class.name",
           "client.quota.callback.class" ->
           "";
-      case "security.inter.broker.protocol" -> "PLAINTEXT";
       case "principal.builder.class" ->
           "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder";
       default -> null;
@@ -49,8 +83,7 @@ final class SecurityConfigs {
       throw InvalidConfigException.of(
           key,
           value,
-          "encryption, authentication, authorization, quotas and policies are not supported yet;"
-              + " remove the key only if every client that can connect may do everything");
+          "this plug-in is not supported; remove the key only if the cluster is safe without it");
     }
   }
 
@@ -58,6 +91,27 @@ final class SecurityConfigs {
     String plain = withoutListener(key);
     // SASL keys of a listener have the mechanism as a further prefix.
     return DETAIL_PREFIXES.stream().anyMatch(plain::startsWith) || plain.contains(".sasl.");
+  }
+
+  /** Why a key for which {@link #isDetail} holds has no effect on this node; null if it has one. */
+  static @Nullable String whyIgnored(String key, ListenerConfig listeners) {
+    String plain = withoutListener(key);
+    List<String> protocols =
+        listeners.protocols().entrySet().stream()
+            .filter(used -> plain.equals(key) || key.startsWith(prefixOf(used.getKey())))
+            .map(Map.Entry::getValue)
+            .toList();
+    if (plain.startsWith("ssl.")) {
+      return protocols.stream().anyMatch(ListenerProtocols::usesTls)
+          ? null
+          : "it applies to no SSL or SASL_SSL listener of this node";
+    }
+    if (plain.contains("sasl.") || plain.endsWith("connections.max.reauth.ms")) {
+      return protocols.stream().anyMatch(ListenerProtocols::usesSasl)
+          ? null
+          : "it applies to no SASL_PLAINTEXT or SASL_SSL listener of this node";
+    }
+    return "Tidemark does not support it";
   }
 
   private static String withoutListener(String key) {

@@ -57,6 +57,8 @@ public final class SupportedConfigs {
       add(ConfigDefinition.ofList("controller.listener.names", List.of()));
   public static final ConfigDefinition<String> INTER_BROKER_LISTENER_NAME =
       text("inter.broker.listener.name");
+  public static final ConfigDefinition<String> SECURITY_INTER_BROKER_PROTOCOL =
+      add(ConfigDefinition.ofText("security.inter.broker.protocol", "PLAINTEXT"));
   public static final ConfigDefinition<Integer> SOCKET_REQUEST_MAX_BYTES =
       add(ConfigDefinition.ofInt("socket.request.max.bytes", 104_857_600, 1));
   public static final ConfigDefinition<Integer> SOCKET_SEND_BUFFER_BYTES =

@@ -73,10 +73,8 @@ public final class Broker {
     this.directories = List.copyOf(directories);
     this.fatalErrorHandler = fatalErrorHandler;
     this.bootId = bootId;
-    this.dataShard =
-        new DataShard(settings, data, dialers.data(), controls, fatalErrorHandler, bootId);
-    this.controlSide =
-        new ControlSide(settings, dataShard.view(), data, control, dialers.control());
+    this.dataShard = new DataShard(settings, data, dialers, controls, fatalErrorHandler, bootId);
+    this.controlSide = new ControlSide(settings, dataShard.view(), data, control, dialers);
   }
 
   /** Calls back with the metadata quorum's progress if this node leads it; on the control shard. */

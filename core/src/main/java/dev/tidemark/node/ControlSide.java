@@ -10,7 +10,6 @@ import dev.tidemark.controller.Controller;
 import dev.tidemark.controller.ControllerCalls;
 import dev.tidemark.controller.ControllerConfig;
 import dev.tidemark.env.Connection;
-import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Shard;
 import dev.tidemark.logdir.LogDirIdentity;
@@ -61,7 +60,7 @@ final class ControlSide {
   private final MetadataView view;
   private final Shard data;
   private final Shard control;
-  private final Dialer dialer;
+  private final NodeDialers dialers;
   private final KnownController known = new KnownController();
   private final HandlerRegistry registry = new HandlerRegistry();
   private final RequestMetrics metrics;
@@ -70,14 +69,14 @@ final class ControlSide {
   private @Nullable MetadataLog log;
   private @Nullable Controller controller;
 
-  /** {@code dialer} is of the control shard. */
-  ControlSide(BrokerConfig settings, MetadataView view, Shard data, Shard control, Dialer dialer) {
+  ControlSide(
+      BrokerConfig settings, MetadataView view, Shard data, Shard control, NodeDialers dialers) {
     this.settings = settings;
     this.cluster = settings.cluster();
     this.view = view;
     this.data = data;
     this.control = control;
-    this.dialer = dialer;
+    this.dialers = dialers;
     this.metrics = new RequestMetrics(control.clock());
     this.mistakes = new ClientErrorLogLimiter(control.clock(), control.timers());
   }
@@ -118,7 +117,7 @@ final class ControlSide {
                 identity.directoryId(),
                 control.clock(),
                 settings.metadataSnapshots())
-            : new RaftMetadataLog(folder, quorum(identity, advertised), control, dialer);
+            : new RaftMetadataLog(folder, quorum(identity, advertised), control, dialers.quorum());
     log = opened;
     Controller decider =
         new Controller(
@@ -130,7 +129,7 @@ final class ControlSide {
             cluster.brokerControl(identity.clusterId()),
             cluster.isAlone()
                 ? BrokerProbe.none()
-                : new ListenerProbe(dialer, cluster.interBrokerListener()));
+                : new ListenerProbe(dialers.probe(), cluster.interBrokerListener()));
     controller = decider;
     decider.onLeaderChange(this::tellLeader);
     if (opened instanceof RaftMetadataLog raft && cluster.isController()) {

@@ -53,8 +53,10 @@ final class ControllerAccess {
     this.quorumHere = control.quorumFromData();
     String name = "broker-" + nodeId;
     Shard shard = data.shard();
-    this.requests = new RoutedChannel(known, calls, data.dialer(), shard, name + "-requests");
-    this.forwarding = new RoutedChannel(known, calls, data.dialer(), shard, name + "-forwarding");
+    this.requests =
+        new RoutedChannel(known, calls, data.controllerDialer(), shard, name + "-requests");
+    this.forwarding =
+        new RoutedChannel(known, calls, data.controllerDialer(), shard, name + "-forwarding");
     this.forwarder = new Forwarder(known, forwarding, shard);
     this.creation =
         new ForwardedCreation(forwarder, TopicCreator.of(calls), data.view(), shard.timers(), name);

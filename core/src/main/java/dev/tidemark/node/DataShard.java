@@ -48,6 +48,7 @@ final class DataShard {
   private final BrokerConfig config;
   private final Shard shard;
   private final Dialer dialer;
+  private final Dialer controllerDialer;
   private final Consumer<String> fatalErrorHandler;
   private final String bootId;
   private final MetadataView view = new MetadataView();
@@ -72,13 +73,14 @@ final class DataShard {
   DataShard(
       BrokerConfig config,
       Shard shard,
-      Dialer dialer,
+      NodeDialers dialers,
       NodeControls controls,
       Consumer<String> fatalErrorHandler,
       String bootId) {
     this.config = config;
     this.shard = shard;
-    this.dialer = dialer;
+    this.dialer = dialers.brokers();
+    this.controllerDialer = dialers.controller();
     this.fatalErrorHandler = fatalErrorHandler;
     this.bootId = bootId;
     this.topicConfigs =
@@ -101,8 +103,8 @@ final class DataShard {
     return handlers.transactions().coordinator();
   }
 
-  Dialer dialer() {
-    return dialer;
+  Dialer controllerDialer() {
+    return controllerDialer;
   }
 
   MetadataView view() {

@@ -56,7 +56,7 @@ final class Membership {
         new RoutedChannel(
             control.known(),
             controller.here(),
-            dataShard.dialer(),
+            dataShard.controllerDialer(),
             data,
             "broker-" + config.nodeId() + "-heartbeats");
     this.life =

@@ -222,8 +222,6 @@ class BrokerConfigTest {
         .hasMessageContaining("none");
     assertThatThrownBy(() -> BrokerConfig.parse(Map.of("listeners", "PLAINTEXT://host")))
         .hasMessageContaining("NAME://HOST:PORT");
-    assertThatThrownBy(() -> BrokerConfig.parse(Map.of("listeners", "SSL://:9093")))
-        .hasMessageContaining("only PLAINTEXT is");
     assertThatThrownBy(
             () -> BrokerConfig.parse(Map.of("advertised.listeners", "PLAINTEXT://0.0.0.0:1")))
         .hasMessageContaining("clients can connect to");

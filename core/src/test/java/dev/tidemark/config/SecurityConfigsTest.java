@@ -30,7 +30,6 @@ class SecurityConfigsTest {
     "principal.builder.class, com.example.Principals",
     "listener.name.plaintext.principal.builder.class, com.example.Principals",
     "client.quota.callback.class, com.example.Quotas",
-    "security.inter.broker.protocol, SASL_SSL",
     "listener.security.protocol.map, 'PLAINTEXT:PLAINTEXT,CONTROLLER:SSL'"
   })
   void aDemandForSecurityStopsTheStart(String key, String value) {
@@ -60,7 +59,34 @@ class SecurityConfigsTest {
     BrokerConfig settings = brokerWith(key, value);
 
     assertThat(settings.texts()).doesNotContainKey(key);
-    assertThat(settings.warnings()).singleElement().asString().contains(key, "no encryption");
+    assertThat(settings.warnings()).singleElement().asString().contains(key, "is ignored");
+  }
+
+  @Test
+  void aListenersOwnKeysOverrideTheGeneralOnes() {
+    SecurityConfigs security =
+        BrokerConfig.parse(
+                Map.of(
+                    "ssl.client.auth", "none",
+                    "ssl.keystore.type", "PEM",
+                    "listener.name.inner.ssl.client.auth", "required",
+                    "listener.name.outer.ssl.keystore.type", "JKS"))
+            .security();
+
+    assertThat(security.ofListener("INNER"))
+        .isEqualTo(Map.of("ssl.client.auth", "required", "ssl.keystore.type", "PEM"));
+  }
+
+  @Test
+  void anInterBrokerProtocolThatNoListenerHasStopsTheStart() {
+    assertThatThrownBy(() -> brokerWith("security.inter.broker.protocol", "SSL"))
+        .hasMessageContaining("no listener has that protocol");
+  }
+
+  @Test
+  void aSecuredNodeMustStateTheProtocolOfTheControllerListener() {
+    assertThatThrownBy(() -> brokerWith("listeners", "SSL://:9092"))
+        .hasMessageContaining("no security protocol is set for CONTROLLER");
   }
 
   @Test

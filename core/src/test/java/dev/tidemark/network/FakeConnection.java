@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 
@@ -73,6 +74,19 @@ public final class FakeConnection implements Connection {
   public String listenerName() {
     return "PLAINTEXT";
   }
+
+  @Override
+  public String securityProtocol() {
+    return "PLAINTEXT";
+  }
+
+  @Override
+  public Optional<String> tlsPrincipal() {
+    return Optional.empty();
+  }
+
+  @Override
+  public void limitFrameBytes(int maxBytes) {}
 
   @Override
   public void send(OutboundFrame frame) {

@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
@@ -77,6 +78,19 @@ public final class SimExchange implements Connection {
   public String listenerName() {
     return "PLAINTEXT";
   }
+
+  @Override
+  public String securityProtocol() {
+    return "PLAINTEXT";
+  }
+
+  @Override
+  public Optional<String> tlsPrincipal() {
+    return Optional.empty();
+  }
+
+  @Override
+  public void limitFrameBytes(int maxBytes) {}
 
   @Override
   public void send(OutboundFrame frame) {

@@ -1,6 +1,7 @@
 package dev.tidemark.env;
 
 import java.net.InetAddress;
+import java.util.Optional;
 
 /**
  * A peer that sends and receives frames. Used on one shard only. Frames leave in the order of the
@@ -16,6 +17,25 @@ public interface Connection {
 
   /** The listener it came in on, e.g. PLAINTEXT. */
   String listenerName();
+
+  /**
+   * Kafka's name of the listener's protocol: PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL. The
+   * transport has completed the TLS handshake before it reports the connection. SASL is not its
+   * job. For a dialed connection this is PLAINTEXT or SSL.
+   */
+  String securityProtocol();
+
+  /**
+   * The name in the client's verified certificate after {@code ssl.principal.mapping.rules}; empty
+   * without TLS, without a client certificate and for a dialed connection.
+   */
+  Optional<String> tlsPrincipal();
+
+  /**
+   * Closes the connection when the peer announces a larger frame from now on, before memory is
+   * taken for it. The transport's own limit still applies; {@link Integer#MAX_VALUE} restores it.
+   */
+  void limitFrameBytes(int maxBytes);
 
   /**
    * Sends one frame: a 4-byte length prefix is NOT added, the parts are complete. Takes over the

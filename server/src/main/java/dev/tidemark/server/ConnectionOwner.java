@@ -9,6 +9,9 @@ interface ConnectionOwner {
   /** The listener's name, as {@link Connection#listenerName}. */
   String name();
 
+  /** As {@link Connection#securityProtocol}. */
+  String securityProtocol();
+
   ShardNetwork network();
 
   /** It stands; who hears of it, or null when it was closed at once. */

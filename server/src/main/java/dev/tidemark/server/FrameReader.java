@@ -35,6 +35,7 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
   private final ByteBuf scratch;
   private FrameMemory memory;
   private int maxFrameBytes;
+  private int limitedFrameBytes = Integer.MAX_VALUE;
 
   private @Nullable ByteBuf frame;
   private int frameBytes;
@@ -80,6 +81,16 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
   void limitBy(FrameMemory memory, int maxFrameBytes) {
     this.memory = memory;
     this.maxFrameBytes = maxFrameBytes;
+  }
+
+  /** Sets a further limit for the frames that have not begun. */
+  void limitFrameBytes(int maxBytes) {
+    limitedFrameBytes = maxBytes;
+  }
+
+  /** The size of the largest frame that is accepted now. */
+  int maxFrameBytes() {
+    return Math.min(maxFrameBytes, limitedFrameBytes);
   }
 
   /** The size of the frame that waits for memory. */
@@ -172,7 +183,7 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
       }
       sizePrefixBytes = 0;
     }
-    if (sizePrefix < 0 || sizePrefix > maxFrameBytes) {
+    if (sizePrefix < 0 || sizePrefix > maxFrameBytes()) {
       source.skipBytes(source.readableBytes());
       sink.onBadSize(sizePrefix);
       return false;

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData.Listener;
@@ -100,6 +101,21 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
   @Override
   public String listenerName() {
     return owner.name();
+  }
+
+  @Override
+  public String securityProtocol() {
+    return owner.securityProtocol();
+  }
+
+  @Override
+  public Optional<String> tlsPrincipal() {
+    return Optional.empty();
+  }
+
+  @Override
+  public void limitFrameBytes(int maxBytes) {
+    reader.limitFrameBytes(maxBytes);
   }
 
   // ---- sending
@@ -390,9 +406,11 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
         owner.isOutbound()
             ? "it announced a response of %d bytes, allowed are 0 to %d (-XX:MaxDirectMemorySize). Is the peer a node of this cluster?"
             : "it announced a request of %d bytes, allowed are 0 to %d (socket.request.max.bytes, capped by direct memory). Is the peer a Kafka client?";
-    closeFor(
-        ClientErrorLogLimiter.Kind.REQUEST_SIZE,
-        why.formatted(bytes, network.settings().maxRequestBytes()));
+    if (reader.maxFrameBytes() < network.settings().maxRequestBytes()) {
+      why =
+          "it announced a frame of %d bytes, allowed are 0 to %d before authentication. Does the peer use this listener's security protocol?";
+    }
+    closeFor(ClientErrorLogLimiter.Kind.REQUEST_SIZE, why.formatted(bytes, reader.maxFrameBytes()));
   }
 
   @Override

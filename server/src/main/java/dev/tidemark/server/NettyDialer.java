@@ -207,6 +207,11 @@ public final class NettyDialer implements Dialer {
     }
 
     @Override
+    public String securityProtocol() {
+      return "PLAINTEXT";
+    }
+
+    @Override
     public boolean isOutbound() {
       return true;
     }

@@ -23,6 +23,7 @@ public final class NettyListener {
   private final ShardNetwork network;
   private final ConnectionAdmission admission;
   private final String name;
+  private final String securityProtocol;
   private final Connection.Acceptor onAccept;
   private final ConnectionOwner owner = new Accepted();
   private final Set<NettyConnection> connections = new LinkedHashSet<>();
@@ -36,10 +37,15 @@ public final class NettyListener {
    * @param name the listener's name, e.g. PLAINTEXT
    * @param onAccept gives who hears of a new connection; called on the shard
    */
-  NettyListener(ConnectionAdmission admission, String name, Connection.Acceptor onAccept) {
+  NettyListener(
+      ConnectionAdmission admission,
+      String name,
+      String securityProtocol,
+      Connection.Acceptor onAccept) {
     this.admission = admission;
     this.network = admission.clients();
     this.name = name;
+    this.securityProtocol = securityProtocol;
     this.onAccept = onAccept;
   }
 
@@ -136,6 +142,11 @@ public final class NettyListener {
     @Override
     public String name() {
       return name;
+    }
+
+    @Override
+    public String securityProtocol() {
+      return securityProtocol;
     }
 
     @Override

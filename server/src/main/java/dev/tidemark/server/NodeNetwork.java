@@ -107,7 +107,8 @@ final class NodeNetwork {
       List<NettyListener> to,
       List<InetSocketAddress> bound)
       throws IOException, InterruptedException {
-    NettyListener listener = new NettyListener(admission, address.name(), acceptor);
+    NettyListener listener =
+        new NettyListener(admission, address.name(), address.securityProtocol(), acceptor);
     to.add(listener);
     bound.add(listener.bind(bindAddress(address)));
   }

@@ -8,6 +8,7 @@ public final class ClientListeners {
 
   public static NettyListener create(
       ShardNetwork network, String name, Connection.Acceptor acceptor) {
-    return new NettyListener(new ConnectionAdmission(network, null, false), name, acceptor);
+    return new NettyListener(
+        new ConnectionAdmission(network, null, false), name, "PLAINTEXT", acceptor);
   }
 }

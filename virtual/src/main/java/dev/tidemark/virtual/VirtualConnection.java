@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** One end of a connection. Frames are copied when they are sent, so that a late write is seen. */
@@ -25,6 +26,9 @@ final class VirtualConnection implements Connection {
   private final ArrayDeque<VirtualFrame> arrived = new ArrayDeque<>();
   private @Nullable VirtualConnection peer;
   private Connection.@Nullable Listener listener;
+  private String securityProtocol = "PLAINTEXT";
+  private Optional<String> tlsPrincipal = Optional.empty();
+  private int maxFrameBytes = Integer.MAX_VALUE;
   private long lastArrivalNs;
   private long lagNs;
   private int underWay;
@@ -47,6 +51,12 @@ final class VirtualConnection implements Connection {
 
   void pairWith(VirtualConnection other) {
     peer = other;
+  }
+
+  /** Nothing is encrypted: the owner only sees what a handshake would have established. */
+  void secure(String protocol, Optional<String> principal) {
+    securityProtocol = protocol;
+    tlsPrincipal = protocol.endsWith("SSL") ? principal : Optional.empty();
   }
 
   String host() {
@@ -82,6 +92,21 @@ final class VirtualConnection implements Connection {
   @Override
   public String listenerName() {
     return listenerName;
+  }
+
+  @Override
+  public String securityProtocol() {
+    return securityProtocol;
+  }
+
+  @Override
+  public Optional<String> tlsPrincipal() {
+    return tlsPrincipal;
+  }
+
+  @Override
+  public void limitFrameBytes(int maxBytes) {
+    maxFrameBytes = maxBytes;
   }
 
   // --- sending ---
@@ -157,6 +182,12 @@ final class VirtualConnection implements Connection {
     }
     while (!arrived.isEmpty() && !paused && !closed) {
       VirtualFrame frame = arrived.remove();
+      if (frame.buffer.remaining() > maxFrameBytes) {
+        arrived.clear();
+        paused = true;
+        close();
+        return;
+      }
       network.delivering(frame.departure);
       owner.onFrame(this, frame);
     }

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -40,6 +41,7 @@ public final class VirtualNetwork {
   private final Map<String, Map<String, String>> linkNames = new HashMap<>();
   private final Set<String> stepped = new LinkedHashSet<>();
   private final Set<String> switchedOff = new LinkedHashSet<>();
+  private final Map<String, String> certificates = new HashMap<>();
   private int opened;
   private Departure delivered = new Departure(0, false);
   private Consumer<SentFrame> taps = frame -> {};
@@ -47,7 +49,8 @@ public final class VirtualNetwork {
   /** What a cut link holds back: a frame, or that a connection begins, ends or has sent. */
   private record Held(boolean isFrame, Runnable arrival) {}
 
-  private record ListeningSocket(SimShard shard, String name, Connection.Acceptor acceptor) {}
+  private record ListeningSocket(
+      SimShard shard, String name, String protocol, Connection.Acceptor acceptor) {}
 
   public VirtualNetwork(Scheduler scheduler, long seed) {
     this.scheduler = scheduler;
@@ -73,9 +76,24 @@ public final class VirtualNetwork {
 
   /** From now on a process listens at a port of its host. */
   public void listen(SimShard shard, int port, String listenerName, Connection.Acceptor acceptor) {
+    listen(shard, port, listenerName, "PLAINTEXT", acceptor);
+  }
+
+  /** The same with one of Kafka's security protocols. */
+  public void listen(
+      SimShard shard,
+      int port,
+      String listenerName,
+      String securityProtocol,
+      Connection.Acceptor acceptor) {
     String address = address(shard.node().host(), port);
-    listening.put(address, new ListeningSocket(shard, listenerName, acceptor));
+    listening.put(address, new ListeningSocket(shard, listenerName, securityProtocol, acceptor));
     unbind(address);
+  }
+
+  /** From now on a host presents a client certificate with this name to TLS listeners. */
+  public void certify(String host, String principal) {
+    certificates.put(host, principal);
   }
 
   /** Those who wait there are answered now. */
@@ -113,6 +131,7 @@ public final class VirtualNetwork {
     int number = opened++;
     VirtualConnection near = new VirtualConnection(this, from, DIALED, number, host);
     VirtualConnection far = new VirtualConnection(this, socket.shard, socket.name, number, source);
+    far.secure(socket.protocol, Optional.ofNullable(certificates.get(source)));
     near.pairWith(far);
     far.pairWith(near);
     connections.add(near);

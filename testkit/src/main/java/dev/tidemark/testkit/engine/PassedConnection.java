@@ -3,6 +3,7 @@ package dev.tidemark.testkit.engine;
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.InboundFrame;
 import java.net.InetAddress;
+import java.util.Optional;
 
 /**
  * A connection that passes all on to another one, and what that one hears to its own listener, but
@@ -54,6 +55,21 @@ abstract class PassedConnection implements Connection, Connection.Listener {
   @Override
   public String listenerName() {
     return connection.listenerName();
+  }
+
+  @Override
+  public String securityProtocol() {
+    return connection.securityProtocol();
+  }
+
+  @Override
+  public Optional<String> tlsPrincipal() {
+    return connection.tlsPrincipal();
+  }
+
+  @Override
+  public void limitFrameBytes(int maxBytes) {
+    connection.limitFrameBytes(maxBytes);
   }
 
   @Override
