@@ -67,9 +67,12 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
             connection.id(),
             connection.remoteAddress(),
             connection.remotePort(),
-            KafkaPrincipal.ANONYMOUS,
+            connection
+                .tlsPrincipal()
+                .map(name -> new KafkaPrincipal(KafkaPrincipal.USER_TYPE, name))
+                .orElse(KafkaPrincipal.ANONYMOUS),
             new ListenerName(connection.listenerName()),
-            SecurityProtocol.PLAINTEXT,
+            SecurityProtocol.forName(connection.securityProtocol()),
             ClientInformation.EMPTY);
   }
 

@@ -7,6 +7,7 @@ import dev.tidemark.protocol.ReceivedRequest;
 import dev.tidemark.protocol.ResponseEncoder;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -33,6 +34,7 @@ public final class Request {
   private @Nullable Runnable onAbandoned;
   private @Nullable InboundFrame keptFrame;
   private BooleanSupplier mayLeave = () -> true;
+  private Consumer<ApiMessage> beforeAnswer = response -> {};
   private boolean takesLonger;
   private boolean abandoned;
   private boolean answered;
@@ -93,10 +95,16 @@ public final class Request {
     connection.clientSoftware(told);
   }
 
+  /** Lets the API's access rule amend the response, also an error response, before encoding. */
+  public void beforeAnswer(Consumer<ApiMessage> amendment) {
+    beforeAnswer = amendment;
+  }
+
   /** Hands over the answer. */
   public void answer(ApiMessage response) {
     OutboundFrame encoded;
     try {
+      beforeAnswer.accept(response);
       encoded = encode(response);
     } catch (RuntimeException e) {
       // Answers leave in order: one that never comes would hold up all that follow.
