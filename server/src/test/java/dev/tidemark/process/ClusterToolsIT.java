@@ -71,7 +71,10 @@ class ClusterToolsIT {
     all.addAll(
         BOOTSTRAP_FIRST.contains(tool) ? 0 : all.size(),
         List.of("--bootstrap-server", cluster.bootstrap()));
-    return ToolRun.of(tool, all.toArray(new String[0]));
+    cluster.awaitMetadata();
+    Ran ran = ToolRun.of(tool, all.toArray(new String[0]));
+    cluster.awaitMetadata();
+    return ran;
   }
 
   private static void create(String topic, String assignment, String... configs) throws Exception {

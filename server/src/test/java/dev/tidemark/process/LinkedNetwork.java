@@ -201,6 +201,10 @@ public final class LinkedNetwork implements NodeNetwork {
     answered.cut(answered.callsAreCut(), true);
   }
 
+  boolean hasCuts() {
+    return links.values().stream().anyMatch(Link::callsAreCut);
+  }
+
   /** All links are whole; what was held back goes on. */
   public void heal() throws IOException {
     for (Link link : links.values()) {

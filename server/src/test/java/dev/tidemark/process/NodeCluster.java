@@ -161,7 +161,17 @@ public final class NodeCluster implements AutoCloseable {
   public Ran run(String... command) throws Exception {
     List<String> words = new ArrayList<>(List.of(command));
     words.addAll(List.of("--bootstrap-server", bootstrap()));
-    return Ran.of(Installation.get().command(Map.of(), words.toArray(String[]::new)), "");
+    awaitMetadata();
+    Ran ran = Ran.of(Installation.get().command(Map.of(), words.toArray(String[]::new)), "");
+    awaitMetadata();
+    return ran;
+  }
+
+  /** Lets every broker that can catch up apply the changes that are acknowledged so far. */
+  public void awaitMetadata() {
+    if (!(network instanceof LinkedNetwork linked && linked.hasCuts())) {
+      MetadataPropagation.await(nodes.stream().filter(NodeUnderTest::isResponsive).toList());
+    }
   }
 
   /** What a command tells with {@code --format json}; it must succeed. */
@@ -202,13 +212,14 @@ public final class NodeCluster implements AutoCloseable {
     return admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic);
   }
 
-  /** Waits until that holds. */
+  /** Waits until that holds, and then for all brokers to know as much as the one that said so. */
   void await(String what, Callable<Boolean> condition) throws Exception {
     try {
       Await.until(what, condition);
     } catch (AssertionError e) {
       throw new AssertionError(e.getMessage() + logs(), e);
     }
+    awaitMetadata();
   }
 
   /** What the nodes have printed. */
@@ -241,8 +252,11 @@ public final class NodeCluster implements AutoCloseable {
   }
 
   /** Runs a command line in this process, which is quicker than {@link #run}. */
-  CommandUnderTest command(String line) {
-    return CommandUnderTest.against(bootstrap(), "", line);
+  public CommandUnderTest command(String line) {
+    awaitMetadata();
+    CommandUnderTest command = CommandUnderTest.against(bootstrap(), "", line);
+    awaitMetadata();
+    return command;
   }
 
   /** Creates a topic of one partition, and waits until every node knows it. */

@@ -28,6 +28,7 @@ public final class NodeUnderTest {
   private final Path log;
   private Installation installation = Installation.get();
   private volatile int logBefore;
+  private volatile boolean frozen;
   private @Nullable Process process;
 
   /**
@@ -126,6 +127,7 @@ public final class NodeUnderTest {
   void start(Consumer<ProcessBuilder> change) throws IOException {
     assertThat(isRunning()).as("node %d runs", id).isFalse();
     logBefore = log().length();
+    frozen = false;
     network.starting(id);
     ProcessBuilder command =
         installation
@@ -160,6 +162,10 @@ public final class NodeUnderTest {
     return process != null && process.isAlive();
   }
 
+  boolean isResponsive() {
+    return isRunning() && !frozen;
+  }
+
   private Process running() {
     Process started = process;
     if (started == null) {
@@ -191,11 +197,13 @@ public final class NodeUnderTest {
 
   /** It does nothing until {@link #thaw}. */
   public void freeze() throws Exception {
+    frozen = true;
     signal("STOP");
   }
 
   public void thaw() throws Exception {
     signal("CONT");
+    frozen = false;
   }
 
   private void signal(String name) throws Exception {

@@ -35,7 +35,7 @@ class QuorumCommitIT {
   }
 
   private CommandUnderTest run(String line) {
-    return CommandUnderTest.against(cluster.bootstrap(), "", line);
+    return cluster.command(line);
   }
 
   @Test

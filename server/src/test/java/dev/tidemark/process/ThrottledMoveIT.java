@@ -103,6 +103,7 @@ class ThrottledMoveIT {
             json.toString(),
             "--bootstrap-server",
             cluster.bootstrap()));
+    cluster.awaitMetadata();
     return ToolRun.of("reassign.ReassignPartitionsCommand", args.toArray(new String[0]))
         .requireSuccess()
         .out();

@@ -120,6 +120,7 @@ class VoterChangesIT {
             active.config().toString(),
             "add-controller")
         .requireSuccess();
+    cluster.awaitMetadata();
     assertThat(quorum().voters()).hasSize(3);
   }
 

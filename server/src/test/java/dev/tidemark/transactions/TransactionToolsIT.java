@@ -62,7 +62,7 @@ class TransactionToolsIT {
   }
 
   private static CommandUnderTest tidemark(String line) {
-    return CommandUnderTest.against(cluster.bootstrap(), "", line);
+    return cluster.command(line);
   }
 
   private static String kafkaTransactions(String line) throws Exception {
