@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -43,11 +44,26 @@ public final class Installation {
       run("chmod", "-R", "a-w,a+rX", unpacked.toString());
       Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(work)));
       try (Stream<Path> top = Files.list(unpacked)) {
-        return new Installation(work, top.findFirst().orElseThrow());
+        Installation installation = new Installation(work, top.findFirst().orElseThrow());
+        installation.makeClassArchive();
+        return installation;
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** As a user's first start does. Without the archive, each process starts half as fast. */
+  private void makeClassArchive() throws IOException {
+    run("mkdir", "-m", "777", cache().toString());
+    run(
+        command(Map.of(), "format", "--help")
+            .redirectOutput(Redirect.DISCARD)
+            .redirectError(Redirect.INHERIT));
+  }
+
+  private Path cache() {
+    return work.resolve("cache");
   }
 
   private static void delete(Path work) {
@@ -92,7 +108,7 @@ public final class Installation {
     builder.directory(work.toFile());
     builder.environment().put("JAVA_HOME", System.getProperty("java.home", ""));
     builder.environment().put("HOME", "/nonexistent");
-    builder.environment().remove("XDG_CACHE_HOME");
+    builder.environment().put("XDG_CACHE_HOME", cache().toString());
     builder.environment().remove("XDG_DATA_HOME");
     builder.environment().remove("JAVA_TOOL_OPTIONS");
     builder.environment().putAll(environment);
@@ -119,10 +135,14 @@ public final class Installation {
   }
 
   private static void run(String... command) throws IOException {
-    Process process = new ProcessBuilder(command).inheritIO().start();
+    run(new ProcessBuilder(command).inheritIO());
+  }
+
+  private static void run(ProcessBuilder command) throws IOException {
+    Process process = command.start();
     try {
-      if (!process.waitFor(60, TimeUnit.SECONDS) || process.exitValue() != 0) {
-        throw new IOException(String.join(" ", command) + " failed");
+      if (!process.waitFor(180, TimeUnit.SECONDS) || process.exitValue() != 0) {
+        throw new IOException(String.join(" ", command.command()) + " failed");
       }
     } catch (InterruptedException e) {
       throw new IOException(e);
