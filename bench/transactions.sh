@@ -17,7 +17,8 @@ mkdir -p "$classes"
 [ -d "$BENCH_HOME/lib-${KAFKA_VERSION:-4.4.0}" ] || "$here/peer/kafka.sh" resolve
 classpath=$("$here/peer/kafka.sh" classpath)
 javac -proc:none -cp "$classpath" -d "$classes" "$here"/transactions/*.java
-trap '"$here/tidemark.sh" clean; "$here/peer/kafka.sh" clean' EXIT
+# After a failure, the nodes' logs stay in BENCH_HOME.
+trap '"$here/tidemark.sh" stop; "$here/peer/kafka.sh" stop' EXIT
 
 measure() { # SYSTEM CONTROL_SCRIPT WARM_UP_SECONDS
   "$2" format combined3

@@ -133,6 +133,7 @@ final class TransactionBench {
         producer.send(new ProducerRecord<>(TOPIC, partition, null, value));
       }
       long startNs = System.nanoTime();
+      producer.flush(); // otherwise the client can send EndTxn first; see docs/transactions.md
       producer.commitTransaction();
       commitsNs.add(System.nanoTime() - startNs);
     }
