@@ -1,5 +1,6 @@
 package dev.tidemark.cli;
 
+import dev.tidemark.server.EnvironmentConfig;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import picocli.CommandLine.Option;
@@ -19,7 +20,17 @@ final class ConfigOptions {
       description = "A setting that wins over the file's; may be repeated.")
   Map<String, String> overrides = new LinkedHashMap<>();
 
+  @Option(
+      names = "--env",
+      description = "Also read KAFKA_* variables, such as KAFKA_NODE_ID; they win over the file.")
+  boolean env;
+
   ServerOptions toServerOptions() {
-    return new ServerOptions(config, overrides);
+    Map<String, String> all = new LinkedHashMap<>();
+    if (env) {
+      all.putAll(EnvironmentConfig.read(System.getenv()));
+    }
+    all.putAll(overrides);
+    return new ServerOptions(config, all);
   }
 }
