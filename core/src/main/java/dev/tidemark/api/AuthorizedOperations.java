@@ -1,7 +1,9 @@
 package dev.tidemark.api;
 
+import dev.tidemark.acl.Permissions;
 import java.util.List;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * What a client may do, as a bit per operation (KIP-430). Without an authorizer everything that
@@ -55,6 +57,21 @@ public final class AuthorizedOperations {
 
   public static int group(boolean asked) {
     return asked ? GROUP : NOT_ASKED;
+  }
+
+  /** Clears the bits of the operations that the caller may not perform on a resource. */
+  public static int granted(int operations, Permissions caller, ResourceType type, String name) {
+    if (operations == NOT_ASKED) {
+      return NOT_ASKED;
+    }
+    int granted = 0;
+    for (AclOperation operation : AclOperation.values()) {
+      int bit = 1 << operation.code();
+      if ((operations & bit) != 0 && caller.has(operation, type, name)) {
+        granted |= bit;
+      }
+    }
+    return granted;
   }
 
   private static int bits(List<AclOperation> operations) {

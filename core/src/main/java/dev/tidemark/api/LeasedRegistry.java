@@ -1,5 +1,6 @@
 package dev.tidemark.api;
 
+import dev.tidemark.network.AccessRule;
 import dev.tidemark.network.HandlerRegistry;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
@@ -32,29 +33,30 @@ public final class LeasedRegistry {
   }
 
   /** A partition's leader is asked how things stand; the handler refuses what is not led here. */
-  public LeasedRegistry leaderTells(ApiKeys api, RequestHandler handler) {
-    return add(api, handler, request -> true, handler::handle);
+  public LeasedRegistry leaderTells(ApiKeys api, AccessRule rule, RequestHandler handler) {
+    return add(api, rule, handler, request -> true, handler::handle);
   }
 
   /** A partition's leader is asked to change something on all replicas. */
-  public LeasedRegistry leaderCommits(ApiKeys api, RequestHandler handler) {
-    return add(api, handler, request -> false, handler::handle);
+  public LeasedRegistry leaderCommits(ApiKeys api, AccessRule rule, RequestHandler handler) {
+    return add(api, rule, handler, request -> false, handler::handle);
   }
 
   /** A group's coordinator is asked how things stand. */
-  public LeasedRegistry coordinatorTells(ApiKeys api, RequestHandler handler) {
-    return add(api, handler, request -> true, LeasedRegistry::isNoCoordinator);
+  public LeasedRegistry coordinatorTells(ApiKeys api, AccessRule rule, RequestHandler handler) {
+    return add(api, rule, handler, request -> true, LeasedRegistry::isNoCoordinator);
   }
 
   /** A group's coordinator is asked for something that its log takes first. */
-  public LeasedRegistry coordinatorCommits(ApiKeys api, RequestHandler handler) {
-    return add(api, handler, request -> false, LeasedRegistry::isNoCoordinator);
+  public LeasedRegistry coordinatorCommits(ApiKeys api, AccessRule rule, RequestHandler handler) {
+    return add(api, rule, handler, request -> false, LeasedRegistry::isNoCoordinator);
   }
 
   /** What is acknowledged by the leader alone rests on its lease. */
-  public LeasedRegistry produce(RequestHandler handler) {
+  public LeasedRegistry produce(AccessRule rule, RequestHandler handler) {
     return add(
         ApiKeys.PRODUCE,
+        rule,
         handler,
         request -> request.data(ProduceRequestData.class).acks() != ALL_IN_SYNC,
         handler::handle);
@@ -64,10 +66,11 @@ public final class LeasedRegistry {
    * Followers are served whatever the lease: they know their leader by its epoch. Of a consumer's
    * answer the handler knows whether it is a leader's.
    */
-  public LeasedRegistry fetch(RequestHandler handler) {
+  public LeasedRegistry fetch(AccessRule rule, RequestHandler handler) {
     Consumer<Request> withoutLease = handler::handle;
     registry.add(
         ApiKeys.FETCH,
+        rule,
         request -> {
           int replica = FetchRequest.replicaId(request.data(FetchRequestData.class));
           if (FetchRequest.isValidBrokerId(replica)) {
@@ -81,10 +84,12 @@ public final class LeasedRegistry {
 
   private LeasedRegistry add(
       ApiKeys api,
+      AccessRule rule,
       RequestHandler handler,
       Predicate<Request> tells,
       Consumer<Request> withoutLease) {
-    registry.add(api, request -> lease.serve(request, handler, tells.test(request), withoutLease));
+    registry.add(
+        api, rule, request -> lease.serve(request, handler, tells.test(request), withoutLease));
     return this;
   }
 

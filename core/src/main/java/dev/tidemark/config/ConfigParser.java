@@ -32,6 +32,7 @@ public final class ConfigParser {
     parser.security.keySet().forEach(parser::warnIfIgnored);
     parser.checkQuorum();
     parser.checkGroups();
+    AuthorizerConfigs.check(parser.texts, parser.listeners, parser.warnings);
     return parser;
   }
 

@@ -273,6 +273,7 @@ public final class SupportedConfigs {
 
   static {
     TransactionConfigs.ALL.forEach(SupportedConfigs::add);
+    AuthorizerConfigs.ALL.forEach(SupportedConfigs::add);
   }
 
   private SupportedConfigs() {}

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
@@ -28,10 +29,13 @@ import org.apache.kafka.common.message.AssignReplicasToDirsResponseData;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.common.message.BrokerHeartbeatResponseData;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
+import org.apache.kafka.common.message.CreateAclsRequestData;
+import org.apache.kafka.common.message.CreateAclsResponseData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsResponseData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.DeleteAclsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
@@ -262,6 +266,14 @@ public final class Controller {
       ListPartitionReassignmentsRequestData request,
       Reply<ListPartitionReassignmentsResponseData> reply) {
     loop.decide(now -> new Decision<>(List.of(), OngoingReassignments.list(now, request)), reply);
+  }
+
+  public void createAcls(CreateAclsRequestData request, Reply<CreateAclsResponseData> reply) {
+    loop.decide(now -> AclChanges.create(now, request, control.randomness()), reply);
+  }
+
+  public void deleteAcls(List<AclBindingFilter> filters, Reply<DeleteAclsResponseData> reply) {
+    loop.decide(now -> AclChanges.delete(now, filters), reply);
   }
 
   /** Reserves producer ids that no other broker hands out. */

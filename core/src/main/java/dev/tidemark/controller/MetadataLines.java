@@ -6,11 +6,13 @@ import java.util.List;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.metadata.AccessControlEntryRecord;
 import org.apache.kafka.common.metadata.BrokerRegistrationChangeRecord;
 import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.common.metadata.FeatureLevelRecord;
 import org.apache.kafka.common.metadata.PartitionChangeRecord;
 import org.apache.kafka.common.metadata.RegisterBrokerRecord;
+import org.apache.kafka.common.metadata.RemoveAccessControlEntryRecord;
 import org.apache.kafka.common.metadata.RemoveTopicRecord;
 import org.apache.kafka.common.metadata.TopicRecord;
 import org.apache.kafka.common.metadata.UnregisterBrokerRecord;
@@ -20,6 +22,7 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.BrokerRegistrationFencingChange;
 import org.apache.kafka.metadata.LeaderRecoveryState;
 import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.metadata.authorizer.StandardAcl;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +39,9 @@ final class MetadataLines {
     int alone = 0;
     for (ApiMessageAndVersion record : records) {
       tell(record.message());
+      if (record.message() instanceof RemoveAccessControlEntryRecord removed) {
+        LOG.info("Removed {}", before.acls().acls().get(removed.id()));
+      }
       if (record.message() instanceof PartitionChangeRecord change
           && change.leaderRecoveryState() == LeaderRecoveryState.RECOVERING.value()) {
         if (isAlone(change, before)) {
@@ -76,6 +82,8 @@ final class MetadataLines {
       tell(change);
     } else if (record instanceof UnregisterBrokerRecord broker) {
       LOG.info("Unregistered broker {} with epoch {}", broker.brokerId(), broker.brokerEpoch());
+    } else if (record instanceof AccessControlEntryRecord acl) {
+      LOG.info("Added {}", StandardAcl.fromRecord(acl));
     } else if (record instanceof FeatureLevelRecord feature) {
       LOG.info("Set the feature level of {} to {}", feature.name(), feature.featureLevel());
     }

@@ -8,6 +8,7 @@ import dev.tidemark.metadata.MetadataView;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.Set;
@@ -17,6 +18,7 @@ import java.util.function.ToIntFunction;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.utils.Time;
@@ -33,6 +35,7 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.image.TopicsDelta;
 import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.server.authorizer.Authorizer;
 import org.apache.kafka.server.share.persister.NoOpStatePersister;
 import org.apache.kafka.server.util.PartitionMetadataClient;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +56,7 @@ public final class GroupCoordination implements MetadataListener {
   private final GroupHeapUsage heapUsage;
   private final Map<String, String> properties;
   private final ToIntFunction<String> maxMessageBytes;
+  private final Optional<Plugin<Authorizer>> authorizer;
   private final Map<Integer, OffsetsLeadership> elected = new TreeMap<>();
   private @Nullable ShardGroupCoordinator coordinator;
   private int offsetsTopicPartitions; // of the configuration, while the topic is not there
@@ -62,6 +66,8 @@ public final class GroupCoordination implements MetadataListener {
    * @param properties the texts of server.properties, which were checked
    * @param maxMessageBytes max.message.bytes of a topic, by its name
    * @param maxHeapBytes new groups are rejected once the existing ones take this much
+   * @param authorizer limits a subscription by regular expression to the topics that its member may
+   *     describe
    */
   public GroupCoordination(
       OffsetsPartitions partitions,
@@ -70,7 +76,9 @@ public final class GroupCoordination implements MetadataListener {
       int nodeId,
       Map<String, String> properties,
       ToIntFunction<String> maxMessageBytes,
-      long maxHeapBytes) {
+      long maxHeapBytes,
+      Optional<Plugin<Authorizer>> authorizer) {
+    this.authorizer = authorizer;
     this.heapUsage = new GroupHeapUsage(shard.clock(), maxHeapBytes);
     this.partitions = partitions;
     this.view = view;
@@ -207,7 +215,8 @@ public final class GroupCoordination implements MetadataListener {
             new OffsetsLoader(partitions, shard, heapUsage.countingSerde(), view, new Loads()),
             heapUsage.countingSerde(),
             new NoOpStatePersister(),
-            noPartitionMetadata());
+            noPartitionMetadata(),
+            authorizer);
     return ShardGroupCoordinator.create(nodeId, config, groupConfigs, environment, ports);
   }
 

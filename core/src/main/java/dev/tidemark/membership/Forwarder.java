@@ -4,6 +4,7 @@ import dev.tidemark.env.Clock;
 import dev.tidemark.env.Shard;
 import dev.tidemark.metadata.Reply;
 import dev.tidemark.network.ForwardedPrincipal;
+import dev.tidemark.protocol.OwnRequestField;
 import dev.tidemark.protocol.PeerConnection;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -105,10 +106,15 @@ public final class Forwarder {
     }
 
     private EnvelopeRequestData envelope() {
-      return new EnvelopeRequestData()
-          .setRequestData(request.serializeWithHeader(header))
-          .setRequestPrincipal(ForwardedPrincipal.write(asker.principal()))
-          .setClientHostAddress(asker.address().getAddress());
+      EnvelopeRequestData envelope =
+          new EnvelopeRequestData()
+              .setRequestData(request.serializeWithHeader(header))
+              .setRequestPrincipal(ForwardedPrincipal.write(asker.principal()))
+              .setClientHostAddress(asker.address().getAddress());
+      if (asker.equals(Asker.SELF)) {
+        OwnRequestField.put(envelope);
+      }
+      return envelope;
     }
 
     private void again() {

@@ -13,6 +13,7 @@ import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopic;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.jspecify.annotations.Nullable;
 
@@ -99,6 +100,10 @@ public final class SnapshotField {
 
   /** Returns the page in a response; null if the broker does not know the field. */
   public static @Nullable ReplicationSnapshot snapshotIn(ApiMessage response) throws IOException {
+    if (((DescribeLogDirsResponseData) response).errorCode()
+        == Errors.CLUSTER_AUTHORIZATION_FAILED.code()) {
+      throw new IOException("not authorized: this needs DESCRIBE permission on the cluster");
+    }
     byte[] json = find(response);
     return json == null ? null : Json.MAPPER.readValue(json, ReplicationSnapshot.class);
   }

@@ -1,5 +1,6 @@
 package dev.tidemark.network;
 
+import dev.tidemark.protocol.OwnRequestField;
 import dev.tidemark.protocol.ReceivedRequest;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -25,7 +26,7 @@ public final class EnvelopeHandler implements RequestHandler {
     ClientContext client;
     try {
       received = ReceivedRequest.parse(data.requestData().duplicate());
-      client = client(envelope.client(), data);
+      client = OwnRequestField.isIn(data) ? envelope.client() : client(envelope.client(), data);
     } catch (InvalidRequestException | UnsupportedVersionException | UnknownHostException e) {
       refuse(envelope, Errors.INVALID_REQUEST);
       return;

@@ -1,5 +1,7 @@
 package dev.tidemark.network;
 
+import dev.tidemark.acl.Authorization;
+import dev.tidemark.acl.Permissions;
 import java.util.EnumMap;
 import java.util.Map;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
@@ -7,23 +9,63 @@ import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersionCollect
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
-/** Which API is answered by which handler. What stands here is what ApiVersions advertises. */
+/**
+ * The handler of each API, behind its access rule. What is registered here is what ApiVersions
+ * advertises.
+ */
 public final class HandlerRegistry {
   private final Map<ApiKeys, RequestHandler> handlers = new EnumMap<>(ApiKeys.class);
   private final Map<ApiKeys, Short> maxVersions = new EnumMap<>(ApiKeys.class);
+  private final @Nullable Authorization authorization;
+
+  /** For a node without an authorizer, which evaluates no rule. */
+  public HandlerRegistry() {
+    this(null);
+  }
+
+  public HandlerRegistry(@Nullable Authorization authorization) {
+    this.authorization = authorization;
+  }
 
   /** Registers a handler for all stable versions of an API. */
-  public HandlerRegistry add(ApiKeys api, RequestHandler handler) {
-    return add(api, api.latestVersion(false), handler);
+  public HandlerRegistry add(ApiKeys api, AccessRule rule, RequestHandler handler) {
+    return add(api, api.latestVersion(false), rule, handler);
   }
 
   /** Registers a handler for the versions up to {@code maxVersion}. */
-  public HandlerRegistry add(ApiKeys api, short maxVersion, RequestHandler handler) {
-    if (handlers.put(api, handler) != null) {
+  public HandlerRegistry add(
+      ApiKeys api, short maxVersion, AccessRule rule, RequestHandler handler) {
+    if (handlers.put(api, guarded(rule, handler)) != null) {
       throw new IllegalArgumentException(api + " has a handler already");
     }
     maxVersions.put(api, maxVersion);
     return this;
+  }
+
+  private RequestHandler guarded(AccessRule rule, RequestHandler handler) {
+    Authorization enforcing = authorization;
+    if (enforcing == null) {
+      return handler;
+    }
+    return request -> {
+      if (rule.admit(request, permissionsOf(request, enforcing))) {
+        handler.handle(request);
+      }
+    };
+  }
+
+  public boolean hasAuthorizer() {
+    return authorization != null;
+  }
+
+  /** For the checks that only a handler can make; null without an authorizer. */
+  public @Nullable Permissions permissionsOf(Request request) {
+    return authorization == null ? null : permissionsOf(request, authorization);
+  }
+
+  private static Permissions permissionsOf(Request request, Authorization authorization) {
+    ClientContext client = request.client();
+    return authorization.of(client.principal(), client.address(), request.api().name);
   }
 
   /** The handler of an API, or null if this broker does not answer it. */

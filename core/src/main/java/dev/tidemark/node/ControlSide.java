@@ -2,6 +2,8 @@ package dev.tidemark.node;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.tidemark.acl.Authorization;
+import dev.tidemark.config.AuthorizerConfigs;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.ClusterConfig;
 import dev.tidemark.controller.BrokerIncarnation;
@@ -62,7 +64,7 @@ final class ControlSide {
   private final Shard control;
   private final NodeDialers dialers;
   private final KnownController known = new KnownController();
-  private final HandlerRegistry registry = new HandlerRegistry();
+  private final HandlerRegistry registry;
   private final RequestMetrics metrics;
   private final ClientErrorLogLimiter mistakes;
   private ActiveController active = ActiveController.NONE;
@@ -77,6 +79,15 @@ final class ControlSide {
     this.data = data;
     this.control = control;
     this.dialers = dialers;
+    this.registry =
+        new HandlerRegistry(
+            AuthorizerConfigs.isEnabled(settings)
+                ? new Authorization(
+                    AuthorizerConfigs.forAuthorizer(settings),
+                    this::committed,
+                    this::isCaughtUp,
+                    control.clock())
+                : null);
     this.metrics = new RequestMetrics(control.clock());
     this.mistakes = new ClientErrorLogLimiter(control.clock(), control.timers());
   }
@@ -99,6 +110,15 @@ final class ControlSide {
   MetadataImage committed() {
     Controller decider = controller;
     return decider == null ? MetadataImage.EMPTY : decider.image();
+  }
+
+  /**
+   * False while the metadata may be those of an old snapshot, with ACLs that were revoked since.
+   */
+  boolean isCaughtUp() {
+    return log instanceof RaftMetadataLog raft
+        && raft.hasDeliveredCommitted()
+        && committed().features().metadataVersion().isPresent();
   }
 
   /**

@@ -1,5 +1,10 @@
 package dev.tidemark.node;
 
+import static org.apache.kafka.common.acl.AclOperation.ALTER;
+import static org.apache.kafka.common.acl.AclOperation.CLUSTER_ACTION;
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
+
+import dev.tidemark.api.access.ApiRule;
 import dev.tidemark.api.admin.IncrementalAlterConfigsHandler;
 import dev.tidemark.api.admin.LoggerConfigs;
 import dev.tidemark.api.admin.UnregisterBrokerHandler;
@@ -18,6 +23,7 @@ import dev.tidemark.controller.ControllerCalls;
 import dev.tidemark.env.LogLevels;
 import dev.tidemark.env.Shard;
 import dev.tidemark.logdir.LogDirIdentity;
+import dev.tidemark.network.AccessRule;
 import dev.tidemark.network.EnvelopeHandler;
 import dev.tidemark.network.HandlerRegistry;
 import dev.tidemark.partition.OfflinePartitions;
@@ -43,36 +49,70 @@ final class ControllerHandlers {
     ControllerCalls calls = new ControllerCalls(controller, control, control);
     registry.add(
         ApiKeys.API_VERSIONS,
+        AccessRule.OPEN,
         new ApiVersionsHandler(
             registry,
             new AdvertisedFeatures(controller::image)::make,
             identity.clusterId(),
             settings.nodeId()));
     QuorumHandler quorum = new QuorumHandler(log);
-    RaftMetadataLog.handled().forEach(api -> registry.add(api, quorum));
+    RaftMetadataLog.handled().forEach(api -> registry.add(api, quorumRule(api), quorum));
     register(registry, calls);
     AdminHandlers.register(
-        registry, calls, (yes, no) -> yes.run(), OfflinePartitions.NONE, handler -> handler);
+        registry,
+        calls,
+        (yes, no) -> yes.run(),
+        OfflinePartitions.NONE,
+        controller::image,
+        handler -> handler);
     registry
         .add(
             ApiKeys.INCREMENTAL_ALTER_CONFIGS,
+            ApiRule.INCREMENTAL_ALTER_CONFIGS,
             new IncrementalAlterConfigsHandler(
                 calls, new LoggerConfigs(settings.nodeId(), LogLevels.none())))
         .add(
             ApiKeys.DESCRIBE_CLUSTER,
+            ApiRule.DESCRIBE_CONTROLLERS,
             new ControllerEndpointsHandler(
                 identity.clusterId(), () -> log.state().leaderId(), log::voters))
-        .add(ApiKeys.ENVELOPE, new EnvelopeHandler(registry));
+        .add(ApiKeys.ENVELOPE, AccessRule.cluster(CLUSTER_ACTION), new EnvelopeHandler(registry));
+  }
+
+  private static AccessRule quorumRule(ApiKeys api) {
+    return switch (api) {
+      case DESCRIBE_QUORUM -> AccessRule.cluster(DESCRIBE);
+      case ADD_RAFT_VOTER, REMOVE_RAFT_VOTER -> AccessRule.cluster(ALTER);
+      default -> AccessRule.cluster(CLUSTER_ACTION);
+    };
   }
 
   /** What brokers ask. */
   static void register(HandlerRegistry registry, ControllerCalls controller) {
     registry
-        .add(ApiKeys.BROKER_REGISTRATION, new BrokerRegistrationHandler(controller))
-        .add(ApiKeys.BROKER_HEARTBEAT, new BrokerHeartbeatHandler(controller))
-        .add(ApiKeys.ALTER_PARTITION, new AlterPartitionHandler(controller))
-        .add(ApiKeys.ALLOCATE_PRODUCER_IDS, new AllocateProducerIdsHandler(controller))
-        .add(ApiKeys.ASSIGN_REPLICAS_TO_DIRS, new AssignReplicasToDirsHandler(controller))
-        .add(ApiKeys.UNREGISTER_BROKER, new UnregisterBrokerHandler(controller));
+        .add(
+            ApiKeys.BROKER_REGISTRATION,
+            AccessRule.cluster(CLUSTER_ACTION),
+            new BrokerRegistrationHandler(controller))
+        .add(
+            ApiKeys.BROKER_HEARTBEAT,
+            AccessRule.cluster(CLUSTER_ACTION),
+            new BrokerHeartbeatHandler(controller))
+        .add(
+            ApiKeys.ALTER_PARTITION,
+            AccessRule.cluster(CLUSTER_ACTION),
+            new AlterPartitionHandler(controller))
+        .add(
+            ApiKeys.ALLOCATE_PRODUCER_IDS,
+            AccessRule.cluster(CLUSTER_ACTION),
+            new AllocateProducerIdsHandler(controller))
+        .add(
+            ApiKeys.ASSIGN_REPLICAS_TO_DIRS,
+            AccessRule.cluster(CLUSTER_ACTION),
+            new AssignReplicasToDirsHandler(controller))
+        .add(
+            ApiKeys.UNREGISTER_BROKER,
+            AccessRule.cluster(ALTER),
+            new UnregisterBrokerHandler(controller));
   }
 }

@@ -2,10 +2,12 @@ package dev.tidemark.node;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.tidemark.acl.Authorization;
 import dev.tidemark.api.AutoTopicCreation;
 import dev.tidemark.api.FreeSpaceCheck;
 import dev.tidemark.api.ServingLease;
 import dev.tidemark.api.records.RecordAccess;
+import dev.tidemark.config.AuthorizerConfigs;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.LogCleanerConfig;
 import dev.tidemark.env.Connection;
@@ -53,7 +55,7 @@ final class DataShard {
   private final String bootId;
   private final MetadataView view = new MetadataView();
   private final Partitions partitions = new Partitions(view);
-  private final HandlerRegistry registry = new HandlerRegistry();
+  private final HandlerRegistry registry;
   private final TopicConfigs topicConfigs;
   private final RequestMetrics requestMetrics;
   private final ClientErrorLogLimiter clientErrors;
@@ -87,7 +89,21 @@ final class DataShard {
         new TopicConfigs(config.nodeId(), config.texts(), config.producerIdExpirationMs());
     this.requestMetrics = new RequestMetrics(shard.clock());
     this.clientErrors = new ClientErrorLogLimiter(shard.clock(), shard.timers());
-    this.handlers = new Handlers(config, shard, view, partitions, controls.logLevels());
+    // Handlers are registered only once the view holds this incarnation's registration.
+    Authorization authorization =
+        AuthorizerConfigs.isEnabled(config)
+            ? new Authorization(
+                AuthorizerConfigs.forAuthorizer(config),
+                view::image,
+                () -> storage != null,
+                shard.clock())
+            : null;
+    if (authorization != null) {
+      view.addListener((delta, image) -> authorization.refresh());
+    }
+    this.registry = new HandlerRegistry(authorization);
+    this.handlers =
+        new Handlers(config, shard, view, partitions, controls.logLevels(), authorization);
     this.dynamicConfig = new DynamicBrokerConfig(config, controls.connectionBounds());
   }
 

@@ -1,11 +1,17 @@
 package dev.tidemark.node;
 
+import static org.apache.kafka.common.acl.AclOperation.ALTER;
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE_CONFIGS;
+
+import dev.tidemark.acl.Authorization;
 import dev.tidemark.api.AutoTopicCreation;
 import dev.tidemark.api.ClusterNodes;
 import dev.tidemark.api.CurrentLeaders;
 import dev.tidemark.api.LeasedRegistry;
 import dev.tidemark.api.ServingLease;
 import dev.tidemark.api.SpaceForPartitions;
+import dev.tidemark.api.access.ApiRule;
 import dev.tidemark.api.admin.AlterReplicaLogDirsHandler;
 import dev.tidemark.api.admin.ConfigDescriptions;
 import dev.tidemark.api.admin.DeleteRecordsHandler;
@@ -56,6 +62,7 @@ import dev.tidemark.logdir.LogDirStatus;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.monitor.ReplicationMonitor;
 import dev.tidemark.monitor.SnapshotHandler;
+import dev.tidemark.network.AccessRule;
 import dev.tidemark.network.HandlerRegistry;
 import dev.tidemark.partition.HostedLostTails;
 import dev.tidemark.partition.LogDirMoveAccess;
@@ -71,6 +78,7 @@ import dev.tidemark.transaction.InterBroker;
 import dev.tidemark.transaction.ProducerIds;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
@@ -92,7 +100,8 @@ final class Handlers {
       Shard data,
       MetadataView view,
       Partitions partitions,
-      LogLevels logLevels) {
+      LogLevels logLevels,
+      @Nullable Authorization authorization) {
     this.loggers = new LoggerConfigs(settings.nodeId(), logLevels);
     this.settings = settings;
     this.data = data;
@@ -106,7 +115,8 @@ final class Handlers {
             settings.nodeId(),
             settings.texts(),
             this::maxMessageBytes,
-            settings.heap().groupBytes());
+            settings.heap().groupBytes(),
+            authorization == null ? Optional.empty() : Optional.of(authorization.plugin()));
     this.monitor = new ReplicationMonitor(settings.nodeId(), data, partitions, groups);
   }
 
@@ -145,6 +155,7 @@ final class Handlers {
   RecordAccess register(HandlerRegistry registry, ControllerAccess controller, Self self) {
     registry.add(
         ApiKeys.API_VERSIONS,
+        AccessRule.OPEN,
         new ApiVersionsHandler(
             registry,
             new AdvertisedFeatures(view::image)::make,
@@ -197,6 +208,7 @@ final class Handlers {
     registry
         .add(
             ApiKeys.DESCRIBE_LOG_DIRS,
+            ApiRule.DESCRIBE_LOG_DIRS,
             new LostTailHandler(
                 new SnapshotHandler(
                     new CheckHandler(
@@ -208,6 +220,7 @@ final class Handlers {
                 tails))
         .add(
             ApiKeys.ALTER_REPLICA_LOG_DIRS,
+            ApiRule.ALTER_REPLICA_LOG_DIRS,
             new LostTailHandler(new AlterReplicaLogDirsHandler(moves), tails));
   }
 
@@ -217,11 +230,17 @@ final class Handlers {
       PartitionRouter router,
       Replication replication,
       ServingLease lease) {
-    registry.add(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersHandler(router));
+    registry.add(
+        ApiKeys.DESCRIBE_PRODUCERS,
+        ApiRule.DESCRIBE_PRODUCERS,
+        new DescribeProducersHandler(router));
     CurrentLeaders leaders = new CurrentLeaders(view, settings.nodeId());
     new LeasedRegistry(registry, lease)
-        .produce(new ProduceHandler(router, transactions().verifier(), data.timers(), leaders))
+        .produce(
+            ApiRule.PRODUCE,
+            new ProduceHandler(router, transactions().verifier(), data.timers(), leaders))
         .fetch(
+            ApiRule.FETCH,
             new FetchHandler(
                 router,
                 data.clock(),
@@ -229,10 +248,16 @@ final class Handlers {
                 settings.fetchMaxBytes(),
                 settings.maxIncrementalFetchSessionCacheSlots(),
                 replication::servesFollowersOn,
-                leaders))
-        .leaderTells(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(router, data))
-        .leaderTells(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(router))
-        .leaderCommits(ApiKeys.DELETE_RECORDS, new DeleteRecordsHandler(router));
+                leaders,
+                registry::permissionsOf))
+        .leaderTells(
+            ApiKeys.LIST_OFFSETS, ApiRule.LIST_OFFSETS, new ListOffsetsHandler(router, data))
+        .leaderTells(
+            ApiKeys.OFFSET_FOR_LEADER_EPOCH,
+            ApiRule.OFFSET_FOR_LEADER_EPOCH,
+            new OffsetForLeaderEpochHandler(router))
+        .leaderCommits(
+            ApiKeys.DELETE_RECORDS, ApiRule.DELETE_RECORDS, new DeleteRecordsHandler(router));
   }
 
   private void registerMetadata(
@@ -245,17 +270,30 @@ final class Handlers {
     registry
         .add(
             ApiKeys.METADATA,
-            new MetadataHandler(nodes, creation, settings.autoCreateTopicsEnable()))
-        .add(ApiKeys.DESCRIBE_CLUSTER, new DescribeClusterHandler(nodes))
+            ApiRule.METADATA,
+            new MetadataHandler(
+                nodes, creation, settings.autoCreateTopicsEnable(), registry::permissionsOf))
+        .add(ApiKeys.DESCRIBE_CLUSTER, ApiRule.DESCRIBE_BROKERS, new DescribeClusterHandler(nodes))
         .add(
             ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
+            ApiRule.DESCRIBE_TOPIC_PARTITIONS,
             new DescribeTopicPartitionsHandler(nodes, settings.maxRequestPartitionSizeLimit()))
         .add(
             ApiKeys.DESCRIBE_QUORUM,
+            AccessRule.cluster(DESCRIBE),
             controller.quorum(new DescribeQuorumHandler(controller.here(), nodes, data.clock())))
-        .add(ApiKeys.ADD_RAFT_VOTER, controller.quorum(QuorumHandler::rejectVoterChange))
-        .add(ApiKeys.REMOVE_RAFT_VOTER, controller.quorum(QuorumHandler::rejectVoterChange))
-        .add(ApiKeys.FIND_COORDINATOR, new FindCoordinatorHandler(nodes, creation, groups));
+        .add(
+            ApiKeys.ADD_RAFT_VOTER,
+            AccessRule.cluster(ALTER),
+            controller.quorum(QuorumHandler::rejectVoterChange))
+        .add(
+            ApiKeys.REMOVE_RAFT_VOTER,
+            AccessRule.cluster(ALTER),
+            controller.quorum(QuorumHandler::rejectVoterChange))
+        .add(
+            ApiKeys.FIND_COORDINATOR,
+            ApiRule.FIND_COORDINATOR,
+            new FindCoordinatorHandler(nodes, creation, groups));
   }
 
   private void registerTopics(
@@ -263,20 +301,27 @@ final class Handlers {
       PartitionRouter router,
       ControllerAccess controller,
       SpaceForPartitions room) {
-    AdminHandlers.register(registry, controller.here(), room, router, controller::deciding);
+    AdminHandlers.register(
+        registry, controller.here(), room, router, view::image, controller::deciding);
     registry.add(
         ApiKeys.UNREGISTER_BROKER,
+        AccessRule.cluster(ALTER),
         controller.deciding(new UnregisterBrokerHandler(controller.here())));
   }
 
   private void registerConfigs(HandlerRegistry registry, ControllerAccess controller) {
     registry
-        .add(ApiKeys.LIST_CONFIG_RESOURCES, new ListConfigResourcesHandler(view))
+        .add(
+            ApiKeys.LIST_CONFIG_RESOURCES,
+            AccessRule.cluster(DESCRIBE_CONFIGS),
+            new ListConfigResourcesHandler(view))
         .add(
             ApiKeys.INCREMENTAL_ALTER_CONFIGS,
+            ApiRule.INCREMENTAL_ALTER_CONFIGS,
             new IncrementalAlterConfigsHandler(controller.configAlterer(), loggers))
         .add(
             ApiKeys.DESCRIBE_CONFIGS,
+            ApiRule.DESCRIBE_CONFIGS,
             new DescribeConfigsHandler(new ConfigDescriptions(settings, view, loggers)));
   }
 
@@ -285,23 +330,35 @@ final class Handlers {
     view.addListener(groups);
     LeasedRegistry registry = new LeasedRegistry(all, lease);
     registry
-        .coordinatorTells(ApiKeys.JOIN_GROUP, new JoinGroupHandler(groups))
-        .coordinatorTells(ApiKeys.SYNC_GROUP, new SyncGroupHandler(groups))
-        .coordinatorTells(ApiKeys.HEARTBEAT, new HeartbeatHandler(groups))
-        .coordinatorCommits(ApiKeys.LEAVE_GROUP, new LeaveGroupHandler(groups))
-        .coordinatorCommits(ApiKeys.OFFSET_COMMIT, new OffsetCommitHandler(groups, view))
-        .coordinatorCommits(ApiKeys.TXN_OFFSET_COMMIT, new TxnOffsetCommitHandler(groups, view))
-        .coordinatorTells(ApiKeys.OFFSET_FETCH, new OffsetFetchHandler(groups, view))
-        .coordinatorCommits(ApiKeys.OFFSET_DELETE, new OffsetDeleteHandler(groups, view))
-        .coordinatorTells(ApiKeys.LIST_GROUPS, new ListGroupsHandler(groups))
-        .coordinatorTells(ApiKeys.DESCRIBE_GROUPS, new DescribeGroupsHandler(groups))
-        .coordinatorCommits(ApiKeys.DELETE_GROUPS, new DeleteGroupsHandler(groups))
+        .coordinatorTells(ApiKeys.JOIN_GROUP, ApiRule.GROUP_MEMBER, new JoinGroupHandler(groups))
+        .coordinatorTells(ApiKeys.SYNC_GROUP, ApiRule.GROUP_MEMBER, new SyncGroupHandler(groups))
+        .coordinatorTells(ApiKeys.HEARTBEAT, ApiRule.GROUP_MEMBER, new HeartbeatHandler(groups))
+        .coordinatorCommits(
+            ApiKeys.LEAVE_GROUP, ApiRule.GROUP_MEMBER, new LeaveGroupHandler(groups))
+        .coordinatorCommits(
+            ApiKeys.OFFSET_COMMIT, ApiRule.OFFSET_COMMIT, new OffsetCommitHandler(groups, view))
+        .coordinatorCommits(
+            ApiKeys.TXN_OFFSET_COMMIT,
+            ApiRule.TXN_OFFSET_COMMIT,
+            new TxnOffsetCommitHandler(groups, view))
+        .coordinatorTells(
+            ApiKeys.OFFSET_FETCH, ApiRule.OFFSET_FETCH, new OffsetFetchHandler(groups, view))
+        .coordinatorCommits(
+            ApiKeys.OFFSET_DELETE, ApiRule.OFFSET_DELETE, new OffsetDeleteHandler(groups, view))
+        .coordinatorTells(ApiKeys.LIST_GROUPS, ApiRule.LIST_GROUPS, new ListGroupsHandler(groups))
+        .coordinatorTells(
+            ApiKeys.DESCRIBE_GROUPS, ApiRule.DESCRIBE_GROUPS, new DescribeGroupsHandler(groups))
+        .coordinatorCommits(
+            ApiKeys.DELETE_GROUPS, ApiRule.DELETE_GROUPS, new DeleteGroupsHandler(groups))
         .coordinatorTells(
             ApiKeys.CONSUMER_GROUP_HEARTBEAT,
+            ApiRule.CONSUMER_GROUP_HEARTBEAT,
             new ConsumerGroupHeartbeatHandler(
                 groups, view, data.randomness().fork("group-members")))
         .coordinatorTells(
-            ApiKeys.CONSUMER_GROUP_DESCRIBE, new ConsumerGroupDescribeHandler(groups, view));
+            ApiKeys.CONSUMER_GROUP_DESCRIBE,
+            ApiRule.CONSUMER_GROUP_DESCRIBE,
+            new ConsumerGroupDescribeHandler(groups, view));
   }
 
   /** A partition that served serves no more, until its leader epoch changes. */

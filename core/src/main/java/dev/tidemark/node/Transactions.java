@@ -2,6 +2,7 @@ package dev.tidemark.node;
 
 import dev.tidemark.api.LeasedRegistry;
 import dev.tidemark.api.ServingLease;
+import dev.tidemark.api.access.ApiRule;
 import dev.tidemark.api.transaction.AddOffsetsToTxnHandler;
 import dev.tidemark.api.transaction.AddPartitionsToTxnHandler;
 import dev.tidemark.api.transaction.DescribeTransactionsHandler;
@@ -86,19 +87,31 @@ final class Transactions {
   void register(HandlerRegistry registry, ServingLease lease) {
     int offsetsPartitions = InternalTopicConfig.offsets(config.texts()).numPartitions();
     // An idempotent producer needs no coordinator, and so no lease.
-    registry.add(ApiKeys.INIT_PRODUCER_ID, new InitProducerIdHandler(producerIds, coordinator));
+    registry.add(
+        ApiKeys.INIT_PRODUCER_ID,
+        ApiRule.INIT_PRODUCER_ID,
+        new InitProducerIdHandler(producerIds, coordinator));
     new LeasedRegistry(registry, lease)
         .coordinatorCommits(
-            ApiKeys.ADD_PARTITIONS_TO_TXN, new AddPartitionsToTxnHandler(coordinator))
+            ApiKeys.ADD_PARTITIONS_TO_TXN,
+            ApiRule.ADD_PARTITIONS_TO_TXN,
+            new AddPartitionsToTxnHandler(coordinator))
         .coordinatorCommits(
             ApiKeys.ADD_OFFSETS_TO_TXN,
+            ApiRule.ADD_OFFSETS_TO_TXN,
             new AddOffsetsToTxnHandler(coordinator, peers.view(), offsetsPartitions))
-        .coordinatorCommits(ApiKeys.END_TXN, new EndTxnHandler(coordinator))
+        .coordinatorCommits(ApiKeys.END_TXN, ApiRule.END_TXN, new EndTxnHandler(coordinator))
         .coordinatorTells(
-            ApiKeys.DESCRIBE_TRANSACTIONS, new DescribeTransactionsHandler(coordinator))
-        .coordinatorTells(ApiKeys.LIST_TRANSACTIONS, new ListTransactionsHandler(coordinator))
+            ApiKeys.DESCRIBE_TRANSACTIONS,
+            ApiRule.DESCRIBE_TRANSACTIONS,
+            new DescribeTransactionsHandler(coordinator))
+        .coordinatorTells(
+            ApiKeys.LIST_TRANSACTIONS,
+            ApiRule.LIST_TRANSACTIONS,
+            new ListTransactionsHandler(coordinator))
         .leaderCommits(
             ApiKeys.WRITE_TXN_MARKERS,
+            ApiRule.WRITE_TXN_MARKERS,
             new WriteTxnMarkersHandler(markerWriter, peers.view(), peers.shard().timers()));
   }
 

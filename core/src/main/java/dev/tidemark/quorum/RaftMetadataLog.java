@@ -106,6 +106,14 @@ public final class RaftMetadataLog implements MetadataLog {
     return current == null || current.hasHighWatermark() ? null : current.addressMismatch();
   }
 
+  /** Whether the high watermark is known, and the listener has been given everything below it. */
+  public boolean hasDeliveredCommitted() {
+    RaftNode current = node;
+    return current != null
+        && current.hasHighWatermark()
+        && toldEndOffset >= current.highWatermark();
+  }
+
   /** What raft answers itself: requests of peers, and some of clients. */
   public static List<ApiKeys> handled() {
     return RaftApis.ANSWERED;

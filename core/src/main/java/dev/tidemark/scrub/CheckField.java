@@ -51,7 +51,8 @@ public final class CheckField {
     return request;
   }
 
-  static @Nullable CheckQuery queryIn(DescribeLogDirsRequestData request) {
+  /** Returns null for a request without the field. */
+  public static @Nullable CheckQuery queryIn(DescribeLogDirsRequestData request) {
     byte[] bytes = find(request);
     if (bytes == null || bytes.length < FIXED_BYTES) {
       return null;
@@ -82,9 +83,12 @@ public final class CheckField {
     byte[] json = find(response);
     if (json == null) {
       throw new IOException(
-          ((DescribeLogDirsResponseData) response).errorCode() == Errors.NONE.code()
-              ? "the broker is too old to report checksums"
-              : "the replica is offline, or was moved or deleted");
+          switch (Errors.forCode(((DescribeLogDirsResponseData) response).errorCode())) {
+            case NONE -> "the broker is too old to report checksums";
+            case CLUSTER_AUTHORIZATION_FAILED, TOPIC_AUTHORIZATION_FAILED ->
+                "not authorized: this needs DESCRIBE permission on the cluster and READ on the topic";
+            default -> "the replica is offline, or was moved or deleted";
+          });
     }
     return Json.MAPPER.readValue(json, RangeCheck.class);
   }

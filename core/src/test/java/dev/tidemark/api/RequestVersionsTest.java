@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
@@ -21,8 +22,10 @@ import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
@@ -59,6 +62,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.DescribeAclsRequest;
 import org.apache.kafka.common.requests.DescribeQuorumRequest;
 import org.junit.jupiter.api.Test;
 
@@ -173,6 +177,11 @@ class RequestVersionsTest {
     all.put(
         ApiKeys.DESCRIBE_QUORUM,
         v -> DescribeQuorumRequest.singletonRequest(new TopicPartition("__cluster_metadata", 0)));
+    all.put(
+        ApiKeys.DESCRIBE_ACLS,
+        v -> new DescribeAclsRequest.Builder(AclBindingFilter.ANY).build().data());
+    all.put(ApiKeys.CREATE_ACLS, v -> new CreateAclsRequestData());
+    all.put(ApiKeys.DELETE_ACLS, v -> new DeleteAclsRequestData());
     all.put(ApiKeys.DESCRIBE_PRODUCERS, v -> new DescribeProducersRequestData());
     all.put(ApiKeys.DESCRIBE_LOG_DIRS, v -> new DescribeLogDirsRequestData());
     all.put(ApiKeys.ALTER_REPLICA_LOG_DIRS, v -> new AlterReplicaLogDirsRequestData());

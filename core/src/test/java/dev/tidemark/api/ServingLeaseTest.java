@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.membership.GrantedLease;
 import dev.tidemark.metrics.RequestMetrics;
+import dev.tidemark.network.AccessRule;
 import dev.tidemark.network.ClientConnection;
 import dev.tidemark.network.ClientErrorLogLimiter;
 import dev.tidemark.network.FakeConnection;
@@ -53,10 +54,10 @@ class ServingLeaseTest {
 
   ServingLeaseTest() {
     new LeasedRegistry(registry, lease)
-        .leaderTells(ApiKeys.LIST_OFFSETS, handled::add)
-        .coordinatorTells(ApiKeys.HEARTBEAT, handled::add)
-        .coordinatorTells(ApiKeys.LIST_GROUPS, handled::add)
-        .coordinatorCommits(ApiKeys.OFFSET_COMMIT, handled::add);
+        .leaderTells(ApiKeys.LIST_OFFSETS, AccessRule.OPEN, handled::add)
+        .coordinatorTells(ApiKeys.HEARTBEAT, AccessRule.OPEN, handled::add)
+        .coordinatorTells(ApiKeys.LIST_GROUPS, AccessRule.OPEN, handled::add)
+        .coordinatorCommits(ApiKeys.OFFSET_COMMIT, AccessRule.OPEN, handled::add);
   }
 
   private void receive(AbstractRequest request, int correlationId) {

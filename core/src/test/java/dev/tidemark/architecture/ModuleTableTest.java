@@ -40,7 +40,8 @@ class ModuleTableTest {
       transaction:    log replica metadata
       config:         BASE
       metrics:
-      network:        metrics
+      acl:
+      network:        metrics acl
       logdir:         BASE
       freshness:      log replica metadata
       membership:     BASE controller config network freshness
@@ -49,13 +50,14 @@ class ModuleTableTest {
       maintenance:    BASE config logdir replication partition
       scrub:          BASE config logdir metrics network partition
       monitor:        BASE controller group metrics network partition scrub
-      api:            metadata controller config network logdir membership partition
+      api:            acl metadata controller config network logdir membership partition
+      api.access:     acl api network scrub
       api.produce:    log metadata api network partition transaction
-      api.fetch:      metadata api network partition
+      api.fetch:      acl metadata api network partition
       api.records:    metadata freshness partition
       api.group:      metadata api network group
       api.transaction: metadata api network partition group transaction
-      api.cluster:    quorum metadata api network controller
+      api.cluster:    acl quorum metadata api network controller
       api.controller: quorum metadata api network controller
       api.admin:      log metadata api network controller config logdir partition
       """;

@@ -58,6 +58,8 @@ class BrokerConfigTest {
   private static List<ConfigDefinition<?>> kafkasKeys() {
     return SupportedConfigs.all().stream()
         .filter(setting -> !setting.name().startsWith("tidemark."))
+        // StandardAuthorizer reads these itself, so Kafka's broker does not define them.
+        .filter(setting -> !setting.name().matches("super.users|allow.everyone.if.no.acl.found"))
         .toList();
   }
 

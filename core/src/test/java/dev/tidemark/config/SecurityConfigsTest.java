@@ -24,7 +24,7 @@ class SecurityConfigsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "authorizer.class.name, org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    "authorizer.class.name, com.example.Authorizer",
     "create.topic.policy.class.name, java.lang.Object",
     "alter.config.policy.class.name, com.example.Policy",
     "principal.builder.class, com.example.Principals",

@@ -30,9 +30,12 @@ class ClientConnectionTest {
   private final Deque<Request> metadatas = new ArrayDeque<>();
   private final HandlerRegistry handlers =
       new HandlerRegistry()
-          .add(ApiKeys.PRODUCE, this::onProduce)
-          .add(ApiKeys.METADATA, metadatas::add)
-          .add(ApiKeys.API_VERSIONS, request -> request.answer(new ApiVersionsResponseData()));
+          .add(ApiKeys.PRODUCE, AccessRule.OPEN, this::onProduce)
+          .add(ApiKeys.METADATA, AccessRule.OPEN, metadatas::add)
+          .add(
+              ApiKeys.API_VERSIONS,
+              AccessRule.OPEN,
+              request -> request.answer(new ApiVersionsResponseData()));
   private boolean slow;
   private final FakeShard shard = new FakeShard();
   private final ClientErrorLogLimiter mistakes =
@@ -223,6 +226,7 @@ class ClientConnectionTest {
         new HandlerRegistry()
             .add(
                 ApiKeys.METADATA,
+                AccessRule.OPEN,
                 request -> {
                   throw new IllegalStateException("broken on purpose");
                 });

@@ -42,7 +42,8 @@ class UnsentRecordsTest {
 
   private void answerWith(FetchResponseData response) {
     HandlerRegistry handlers =
-        new HandlerRegistry().add(ApiKeys.FETCH, request -> request.answer(response));
+        new HandlerRegistry()
+            .add(ApiKeys.FETCH, AccessRule.OPEN, request -> request.answer(response));
     FakeConnection peer = new FakeConnection();
     ClientConnection connection =
         new ClientConnection(

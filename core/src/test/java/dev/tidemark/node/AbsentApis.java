@@ -32,13 +32,10 @@ final class AbsentApis {
   private static Map<String, List<ApiKeys>> reasons() {
     Map<String, List<ApiKeys>> all = new LinkedHashMap<>();
     all.put(
-        "No authentication, ACLs or quotas",
+        "No authentication or quotas",
         List.of(
             ApiKeys.SASL_HANDSHAKE,
             ApiKeys.SASL_AUTHENTICATE,
-            ApiKeys.DESCRIBE_ACLS,
-            ApiKeys.CREATE_ACLS,
-            ApiKeys.DELETE_ACLS,
             ApiKeys.CREATE_DELEGATION_TOKEN,
             ApiKeys.RENEW_DELEGATION_TOKEN,
             ApiKeys.EXPIRE_DELEGATION_TOKEN,

@@ -9,6 +9,7 @@ import dev.tidemark.api.produce.ProduceHandler;
 import dev.tidemark.log.AppendOrigin;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metrics.RequestMetrics;
+import dev.tidemark.network.AccessRule;
 import dev.tidemark.network.ClientConnection;
 import dev.tidemark.network.ClientErrorLogLimiter;
 import dev.tidemark.network.FakeConnection;
@@ -49,9 +50,13 @@ class PartitionRouterTest {
     CurrentLeaders leaders = new CurrentLeaders(new MetadataView(), 1);
     HandlerRegistry handlers =
         new HandlerRegistry()
-            .add(ApiKeys.PRODUCE, new ProduceHandler(router, null, shard.timers(), leaders))
+            .add(
+                ApiKeys.PRODUCE,
+                AccessRule.OPEN,
+                new ProduceHandler(router, null, shard.timers(), leaders))
             .add(
                 ApiKeys.FETCH,
+                AccessRule.OPEN,
                 new FetchHandler(
                     router,
                     shard.clock(),
@@ -59,7 +64,8 @@ class PartitionRouterTest {
                     1000,
                     1,
                     listener -> false,
-                    leaders));
+                    leaders,
+                    request -> null));
     connection =
         new ClientConnection(
             peer,

@@ -6,6 +6,7 @@ import dev.tidemark.api.controller.QuorumHandler;
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.Shard;
 import dev.tidemark.metrics.RequestMetrics;
+import dev.tidemark.network.AccessRule;
 import dev.tidemark.network.ClientConnection;
 import dev.tidemark.network.ClientErrorLogLimiter;
 import dev.tidemark.network.HandlerRegistry;
@@ -21,9 +22,11 @@ public final class QuorumListener {
     HandlerRegistry registry = new HandlerRegistry();
     registry.add(
         ApiKeys.API_VERSIONS,
+        AccessRule.OPEN,
         new ApiVersionsHandler(
             registry, new AdvertisedFeatures(() -> MetadataImage.EMPTY)::make, clusterId, nodeId));
-    RaftMetadataLog.handled().forEach(api -> registry.add(api, new QuorumHandler(log)));
+    RaftMetadataLog.handled()
+        .forEach(api -> registry.add(api, AccessRule.OPEN, new QuorumHandler(log)));
     RequestMetrics metrics = new RequestMetrics(shard.clock());
     ClientErrorLogLimiter errors = new ClientErrorLogLimiter(shard.clock(), shard.timers());
     return connection -> new ClientConnection(connection, shard, registry, metrics, errors);

@@ -23,6 +23,7 @@ import picocli.CommandLine.Spec;
       GroupCommand.class,
       TransactionCommand.class,
       ConfigCommand.class,
+      AclCommand.class,
       LogDirsCommand.class,
       BrokerCommand.class,
       QuorumCommand.class,

@@ -1,5 +1,9 @@
 package dev.tidemark.api.cluster;
 
+import static org.apache.kafka.common.acl.AclOperation.CREATE;
+import static org.apache.kafka.common.resource.ResourceType.TOPIC;
+
+import dev.tidemark.acl.Permissions;
 import dev.tidemark.api.AutoTopicCreation;
 import dev.tidemark.api.ClusterNodes;
 import dev.tidemark.metadata.ClusterFeatures;
@@ -8,12 +12,16 @@ import dev.tidemark.network.RequestHandler;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.requests.MetadataRequest;
+import org.jspecify.annotations.Nullable;
 
 /** Metadata: where the brokers and the partitions' leaders are; may create topics. */
 public final class MetadataHandler implements RequestHandler {
@@ -23,9 +31,15 @@ public final class MetadataHandler implements RequestHandler {
   private final ClusterNodes nodes;
   private final AutoTopicCreation creation;
   private final boolean autoCreateEnabled;
+  private final Function<Request, @Nullable Permissions> permissions;
 
+  /** {@code permissions} gives null without an authorizer. */
   public MetadataHandler(
-      ClusterNodes nodes, AutoTopicCreation creation, boolean autoCreateEnabled) {
+      ClusterNodes nodes,
+      AutoTopicCreation creation,
+      boolean autoCreateEnabled,
+      Function<Request, @Nullable Permissions> permissions) {
+    this.permissions = permissions;
     this.nodes = nodes;
     this.creation = creation;
     this.autoCreateEnabled = autoCreateEnabled;
@@ -44,10 +58,22 @@ public final class MetadataHandler implements RequestHandler {
     // One that is named often is told once, as in Kafka: else few bytes asked for a huge answer.
     data.setTopics(List.copyOf(new LinkedHashSet<>(data.topics())));
     if (autoCreateEnabled && mayCreate(request.version(), data)) {
-      creation.create(missing(data), () -> request.answer(answer.of(data.topics())));
+      List<String> missing = missing(data);
+      Set<String> denied = deniedCreations(request, missing);
+      missing.removeIf(denied::contains);
+      creation.create(missing, () -> request.answer(answer.of(data.topics(), denied)));
     } else {
-      request.answer(answer.of(data.topics()));
+      request.answer(answer.of(data.topics(), Set.of()));
     }
+  }
+
+  private Set<String> deniedCreations(Request request, List<String> missing) {
+    Permissions caller = missing.isEmpty() ? null : permissions.apply(request);
+    return caller == null || caller.hasOnCluster(CREATE)
+        ? Set.of()
+        : missing.stream()
+            .filter(name -> !caller.allows(CREATE, TOPIC, name))
+            .collect(Collectors.toSet());
   }
 
   private static boolean mayCreate(short version, MetadataRequestData data) {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.Uuid;
@@ -57,10 +58,16 @@ final class MetadataResponseBuilder {
     return response;
   }
 
-  MetadataResponseData of(List<MetadataRequestTopic> topics) {
+  /** {@code deniedCreations} are the missing topics that the client may not create. */
+  MetadataResponseData of(List<MetadataRequestTopic> topics, Set<String> deniedCreations) {
     MetadataResponseData response = brokers();
     for (MetadataRequestTopic asked : new LinkedHashSet<>(topics)) {
-      response.topics().add(one(asked));
+      MetadataResponseTopic topic = one(asked);
+      if (topic.errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code()
+          && deniedCreations.contains(topic.name())) {
+        topic.setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
+      }
+      response.topics().add(topic);
     }
     return response;
   }

@@ -1,5 +1,6 @@
 package dev.tidemark.api.fetch;
 
+import dev.tidemark.acl.Permissions;
 import dev.tidemark.api.CurrentLeaders;
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Randomness;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -22,6 +24,7 @@ import org.apache.kafka.common.requests.FetchMetadata;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.jspecify.annotations.Nullable;
 
 /** Fetch: reads what is committed, waits for more if the client asked to (KIP-227, KIP-320). */
 public final class FetchHandler implements RequestHandler {
@@ -33,6 +36,7 @@ public final class FetchHandler implements RequestHandler {
   private final int maxBytes;
   private final Predicate<String> servesFollowersOn;
   private final CurrentLeaders leaders;
+  private final Function<Request, @Nullable Permissions> permissions;
   private final BooleanSupplier mayServe; // one for all requests
 
   /**
@@ -40,6 +44,7 @@ public final class FetchHandler implements RequestHandler {
    * @param maxSessions {@code max.incremental.fetch.session.cache.slots}
    * @param servesFollowersOn whether followers may fetch on the listener with a given name
    * @param leaders whom those who ask the wrong broker are told of
+   * @param permissions gives null without an authorizer
    */
   public FetchHandler(
       PartitionRouter router,
@@ -48,7 +53,9 @@ public final class FetchHandler implements RequestHandler {
       int maxBytes,
       int maxSessions,
       Predicate<String> servesFollowersOn,
-      CurrentLeaders leaders) {
+      CurrentLeaders leaders,
+      Function<Request, @Nullable Permissions> permissions) {
+    this.permissions = permissions;
     this.router = router;
     this.maxBytes = maxBytes;
     this.servesFollowersOn = servesFollowersOn;
@@ -80,17 +87,24 @@ public final class FetchHandler implements RequestHandler {
       refuseFollower(request, session, wanted);
       return;
     }
+    DeniedPartitions denied = DeniedPartitions.among(wanted, permissions.apply(request));
     Consumer<FetchResult> respond =
         result -> {
           if (result.needsLease()) {
             request.leavesOnlyWhile(mayServe);
           }
-          FetchResponseData response = session.respond(wanted, result, lookup.incremental());
+          FetchResponseData response =
+              session.respond(wanted, denied.addTo(result), lookup.incremental());
           leaders.tell(request, response);
           request.answer(response);
         };
+    if (denied.areAll()) {
+      respond.accept(new FetchResult(List.of(), false));
+      return;
+    }
     request.whenAbandoned(
-        router.fetch(toFetch(data, request.header(), wanted), respond, request::onHandlerFailure));
+        router.fetch(
+            toFetch(data, request.header(), denied.others()), respond, request::onHandlerFailure));
   }
 
   private boolean isFromFollower(Request request, FetchRequestData data) {

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorEventProcessor;
@@ -21,6 +22,7 @@ import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorMetrics;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicsDelta;
+import org.apache.kafka.server.authorizer.Authorizer;
 import org.apache.kafka.server.share.persister.Persister;
 import org.apache.kafka.server.util.PartitionMetadataClient;
 import org.apache.kafka.server.util.timer.Timer;
@@ -62,7 +64,8 @@ public final class ShardGroupCoordinator {
       CoordinatorLoader<CoordinatorRecord> loader,
       GroupCoordinatorRecordSerde serializer,
       Persister persister,
-      PartitionMetadataClient partitionMetadata) {}
+      PartitionMetadataClient partitionMetadata,
+      Optional<Plugin<Authorizer>> authorizer) {}
 
   /** A coordinator that is not started. */
   public static ShardGroupCoordinator create(
@@ -85,7 +88,7 @@ public final class ShardGroupCoordinator {
             .withCoordinatorShardBuilderSupplier(
                 () ->
                     new GroupCoordinatorShard.Builder(config, groupConfigs)
-                        .withAuthorizerPlugin(Optional.empty()))
+                        .withAuthorizerPlugin(ports.authorizer()))
             .withWriteTimeout(Duration.ofMillis(config.offsetCommitTimeoutMs()))
             .withCoordinatorRuntimeMetrics(environment.runtimeMetrics())
             .withCoordinatorMetrics(environment.metrics())

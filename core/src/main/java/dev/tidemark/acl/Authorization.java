@@ -1,0 +1,185 @@
+package dev.tidemark.acl;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.env.Clock;
+import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.AuthorizerNotReadyException;
+import org.apache.kafka.common.internals.Plugin;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.network.ClientInformation;
+import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.RequestContext;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.image.AclsImage;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicsImage;
+import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
+import org.apache.kafka.server.authorizer.Action;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+import org.apache.kafka.server.authorizer.AuthorizationResult;
+import org.apache.kafka.server.authorizer.Authorizer;
+
+/**
+ * Kafka's {@link StandardAuthorizer}, kept up to date with a node's metadata. Its decisions are
+ * cached until the ACLs change, so a repeated check costs one hash lookup however many there are.
+ * Owned by one thread; a node without an authorizer has no instance.
+ */
+public final class Authorization {
+  /** Together with the next bound, at most some 20 MB. */
+  private static final int MAX_CACHED = 50_000;
+
+  /** As long as a topic name; group and transactional ids may have 32,767 bytes. */
+  private static final int MAX_CACHED_NAME_LENGTH = 249;
+
+  private final StandardAuthorizer authorizer = new StandardAuthorizer();
+  private final Plugin<Authorizer> plugin;
+  private final Supplier<MetadataImage> metadata;
+  private final BooleanSupplier caughtUp;
+  private final AuditLog audit;
+  private final Map<Check, Boolean> decisions = new HashMap<>();
+  private AclsImage applied = AclsImage.EMPTY;
+  private boolean loaded;
+
+  /**
+   * @param configs {@code node.id}, {@code super.users} and {@code allow.everyone.if.no.acl.found}
+   * @param caughtUp whether {@code metadata} has reached what was committed when the node started
+   */
+  public Authorization(
+      Map<String, String> configs,
+      Supplier<MetadataImage> metadata,
+      BooleanSupplier caughtUp,
+      Clock clock) {
+    this.metadata = metadata;
+    this.caughtUp = caughtUp;
+    this.audit = new AuditLog(clock);
+    authorizer.configure(configs);
+    // It fails without sensors to record in. Nothing reads them.
+    this.plugin = Plugin.wrapInstance(authorizer, new Metrics(), "authorizer.class.name");
+  }
+
+  /** {@code request} names the API or HTTP route in the audit log. */
+  public Permissions of(KafkaPrincipal principal, InetAddress address, String request) {
+    return new Caller(principal, address, request);
+  }
+
+  /** For the group coordinator, which resolves regular expressions to permitted topics. */
+  public Plugin<Authorizer> plugin() {
+    return plugin;
+  }
+
+  /** Applies changed ACLs. Every check does so too; {@link #plugin} sees only what was applied. */
+  @SuppressWarnings("ReferenceEquality") // an image without changes is the same object
+  public void refresh() {
+    // In this order, since the metadata may advance on another thread in between.
+    boolean completesLoad = !loaded && caughtUp.getAsBoolean();
+    AclsImage now = metadata.get().acls();
+    if (now != applied) {
+      applied.acls().keySet().stream()
+          .filter(id -> !now.acls().containsKey(id))
+          .forEach(authorizer::removeAcl);
+      now.acls().entrySet().stream()
+          .filter(acl -> !applied.acls().containsKey(acl.getKey()))
+          .forEach(acl -> authorizer.addAcl(acl.getKey(), acl.getValue()));
+      applied = now;
+      decisions.clear();
+    }
+    if (completesLoad) {
+      loaded = true;
+      authorizer.completeInitialLoad();
+    }
+  }
+
+  private boolean decide(Check check, String request) {
+    refresh();
+    Boolean known = decisions.get(check);
+    if (known != null) {
+      return known;
+    }
+    boolean allowed;
+    try {
+      allowed = ask(check) == AuthorizationResult.ALLOWED;
+    } catch (AuthorizerNotReadyException e) {
+      audit.notLoaded(check, request);
+      throw e;
+    }
+    if (check.name() == null || check.name().length() <= MAX_CACHED_NAME_LENGTH) {
+      if (decisions.size() >= MAX_CACHED) {
+        decisions.clear();
+      }
+      decisions.put(check, allowed);
+    }
+    return allowed;
+  }
+
+  private AuthorizationResult ask(Check check) {
+    AuthorizableRequestContext context =
+        new RequestContext(
+            new RequestHeader(ApiKeys.METADATA, (short) 0, "", 0),
+            "",
+            check.address(),
+            check.principal(),
+            new ListenerName(""),
+            SecurityProtocol.PLAINTEXT,
+            ClientInformation.EMPTY,
+            false); // StandardAuthorizer decides by principal and address alone
+    if (check.name() == null) {
+      return authorizer.authorizeByResourceType(context, check.operation(), check.type());
+    }
+    ResourcePattern resource = new ResourcePattern(check.type(), check.name(), PatternType.LITERAL);
+    return authorizer
+        .authorize(context, List.of(new Action(check.operation(), resource, 1, false, false)))
+        .get(0);
+  }
+
+  private final class Caller implements Permissions {
+    private final KafkaPrincipal principal;
+    private final InetAddress address;
+    private final String request;
+
+    Caller(KafkaPrincipal principal, InetAddress address, String request) {
+      this.principal = principal;
+      this.address = address;
+      this.request = request;
+    }
+
+    @Override
+    public boolean allows(AclOperation operation, ResourceType type, String name) {
+      // A missing name must not turn into the check for any resource.
+      return audited(new Check(principal, address, operation, type, requireNonNull(name)));
+    }
+
+    @Override
+    public boolean has(AclOperation operation, ResourceType type, String name) {
+      return decide(new Check(principal, address, operation, type, requireNonNull(name)), request);
+    }
+
+    @Override
+    public boolean allowsOnSomeTopic(AclOperation operation) {
+      return audited(new Check(principal, address, operation, ResourceType.TOPIC, null));
+    }
+
+    private boolean audited(Check check) {
+      boolean allowed = decide(check, request);
+      audit.decided(check, request, allowed);
+      return allowed;
+    }
+
+    @Override
+    public TopicsImage topics() {
+      return metadata.get().topics();
+    }
+  }
+}

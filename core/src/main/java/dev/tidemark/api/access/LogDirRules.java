@@ -1,0 +1,74 @@
+package dev.tidemark.api.access;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.apache.kafka.common.acl.AclOperation.ALTER;
+import static org.apache.kafka.common.acl.AclOperation.CLUSTER_ACTION;
+import static org.apache.kafka.common.acl.AclOperation.DELETE;
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
+import static org.apache.kafka.common.acl.AclOperation.READ;
+import static org.apache.kafka.common.resource.ResourceType.TOPIC;
+
+import dev.tidemark.acl.Permissions;
+import dev.tidemark.network.AccessRule;
+import dev.tidemark.network.Request;
+import dev.tidemark.protocol.LostTailField;
+import dev.tidemark.scrub.CheckField;
+import dev.tidemark.scrub.CheckQuery;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/**
+ * The rules of the log directory APIs. Their tagged fields carry Tidemark's own calls; those that
+ * return or destroy records need the permission on the topic besides the one on the cluster.
+ */
+final class LogDirRules {
+  private LogDirRules() {}
+
+  static boolean describe(Request request, Permissions caller) {
+    DescribeLogDirsRequestData data = request.data(DescribeLogDirsRequestData.class);
+    String lostTailCall = LostTailField.questionIn(data);
+    if (lostTailCall != null) {
+      return lostTails(request, caller, lostTailCall, DESCRIBE, READ);
+    }
+    CheckQuery check = CheckField.queryIn(data);
+    if (check != null && caller.hasOnCluster(CLUSTER_ACTION)) {
+      return true; // a broker that repairs its replica
+    }
+    // Checksums of single batches give their records away too.
+    return AccessRule.cluster(DESCRIBE).admit(request, caller)
+        && (check == null || Filter.require(request, caller.check(READ, TOPIC, check.topic())));
+  }
+
+  static boolean alter(Request request, Permissions caller) {
+    String lostTailCall = LostTailField.questionIn(request.body().data());
+    return lostTailCall == null
+        ? AccessRule.cluster(ALTER).admit(request, caller)
+        : lostTails(request, caller, lostTailCall, ALTER, DELETE);
+  }
+
+  /** Every call but {@code list} is about the records of the topic in its second word. */
+  private static boolean lostTails(
+      Request request,
+      Permissions caller,
+      String call,
+      AclOperation onCluster,
+      AclOperation onTopic) {
+    String[] words = call.split(" ", 3);
+    String missing;
+    if (!caller.allowsOnCluster(onCluster)) {
+      missing = onCluster + " permission on the cluster";
+    } else if (words.length > 1
+        && !words[0].equals("list")
+        && !caller.allows(onTopic, TOPIC, words[1])) {
+      missing = onTopic + " permission on topic " + words[1];
+    } else {
+      return true;
+    }
+    ApiMessage response = request.api().messageType.newResponse();
+    LostTailField.answer(
+        response, false, ("not authorized: this needs " + missing).getBytes(UTF_8));
+    request.answer(response);
+    return false;
+  }
+}

@@ -1,0 +1,68 @@
+package dev.tidemark.api.fetch;
+
+import static org.apache.kafka.common.acl.AclOperation.READ;
+import static org.apache.kafka.common.resource.ResourceType.TOPIC;
+
+import dev.tidemark.acl.Permissions;
+import dev.tidemark.partition.FetchResult;
+import dev.tidemark.partition.PartitionFetch;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The partitions of a consumer's fetch that it may not read. All those of its session are checked
+ * on every request, so that a revoked permission ends the reading.
+ *
+ * @param others the permitted partitions, in their order
+ * @param errors the denied ones, by their position in the whole fetch
+ */
+record DeniedPartitions(List<FetchedPartition> others, SortedMap<Integer, PartitionData> errors) {
+
+  /** {@code caller} is null without an authorizer. */
+  static DeniedPartitions among(List<FetchedPartition> wanted, @Nullable Permissions caller) {
+    if (caller == null) {
+      return new DeniedPartitions(wanted, Collections.emptySortedMap());
+    }
+    DeniedPartitions denied = new DeniedPartitions(new ArrayList<>(wanted.size()), new TreeMap<>());
+    for (int i = 0; i < wanted.size(); i++) {
+      PartitionFetch.Key key = wanted.get(i).key();
+      Errors error =
+          key.topic() == null
+              ? caller.checkTopic(READ, key.topicId())
+              : caller.check(READ, TOPIC, key.topic());
+      if (error == Errors.NONE) {
+        denied.others.add(wanted.get(i));
+      } else {
+        denied.errors.put(i, FetchResponse.partitionResponse(key.partition(), error));
+      }
+    }
+    return denied;
+  }
+
+  boolean areAll() {
+    return others.isEmpty() && !errors.isEmpty();
+  }
+
+  /** Turns the result for {@link #others} into that of the whole fetch. */
+  FetchResult addTo(FetchResult read) {
+    if (errors.isEmpty()) {
+      return read;
+    }
+    int size = others.size() + errors.size();
+    List<PartitionData> all = new ArrayList<>(size);
+    Iterator<PartitionData> permitted = read.partitions().iterator();
+    for (int i = 0; i < size; i++) {
+      PartitionData error = errors.get(i);
+      all.add(error == null ? permitted.next() : error);
+    }
+    return new FetchResult(all, read.needsLease());
+  }
+}

@@ -1,0 +1,102 @@
+package dev.tidemark.config;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Kafka's keys for authorization; a part of {@link SupportedConfigs}. */
+public final class AuthorizerConfigs {
+  public static final String STANDARD_AUTHORIZER =
+      "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
+
+  static final ConfigDefinition<String> CLASS_NAME =
+      new ConfigDefinition<>(
+          "authorizer.class.name",
+          "",
+          text -> checked(text, text.isEmpty() || text.equals(STANDARD_AUTHORIZER)),
+          "must be " + STANDARD_AUTHORIZER + " or empty; other authorizers are not supported");
+  static final ConfigDefinition<String> SUPER_USERS =
+      new ConfigDefinition<>(
+          "super.users",
+          "",
+          text -> checked(text, arePrincipals(text)),
+          "must be principals separated by semicolons, such as User:admin;User:CN=broker,O=Example");
+  static final ConfigDefinition<Boolean> ALLOW_EVERYONE =
+      ConfigDefinition.ofBoolean("allow.everyone.if.no.acl.found", false);
+  static final ConfigDefinition<List<String>> EARLY_START_LISTENERS =
+      ConfigDefinition.ofList("early.start.listeners", null);
+
+  static final List<ConfigDefinition<?>> ALL =
+      List.of(CLASS_NAME, SUPER_USERS, ALLOW_EVERYONE, EARLY_START_LISTENERS);
+
+  private AuthorizerConfigs() {}
+
+  public static boolean isEnabled(BrokerConfig config) {
+    return !config.get(CLASS_NAME).isEmpty();
+  }
+
+  /** The configs that StandardAuthorizer reads. */
+  public static Map<String, String> forAuthorizer(BrokerConfig config) {
+    Map<String, String> configs = new TreeMap<>();
+    configs.put(SupportedConfigs.NODE_ID.name(), Integer.toString(config.nodeId()));
+    configs.put(SUPER_USERS.name(), config.get(SUPER_USERS));
+    configs.put(ALLOW_EVERYONE.name(), config.get(ALLOW_EVERYONE).toString());
+    return configs;
+  }
+
+  /** Checks the keys against each other, and drops those without effect from {@code texts}. */
+  static void check(Map<String, String> texts, ListenerConfig listeners, List<String> warnings) {
+    if (texts.getOrDefault(CLASS_NAME.name(), "").isEmpty()) {
+      for (ConfigDefinition<?> key : ALL.subList(1, ALL.size())) {
+        if (texts.remove(key.name()) != null) {
+          warnings.add(key.name() + " is ignored: authorizer.class.name is not set.");
+        }
+      }
+      return;
+    }
+    if (texts.getOrDefault(SUPER_USERS.name(), "").isEmpty()
+        && !listeners.controllers().isEmpty()) {
+      warnings.add(
+          "super.users is empty, so no other node can join this controller; add the nodes' principals.");
+    }
+    if (texts.containsKey(SupportedConfigs.TIDEMARK_HTTP_LISTENER.name())) {
+      throw new InvalidConfigException(
+          "tidemark.http.listener is not supported with an authorizer.");
+    }
+    String early = texts.get(EARLY_START_LISTENERS.name());
+    if (early != null) {
+      checkEarlyStart(early, listeners);
+    }
+  }
+
+  /** A broker listener may be named, but has nothing to serve before the metadata are loaded. */
+  private static void checkEarlyStart(String text, ListenerConfig listeners) {
+    List<String> early = EARLY_START_LISTENERS.parse(text.toUpperCase(Locale.ROOT));
+    List<String> required = listeners.controllers().stream().map(ListenerAddress::name).toList();
+    List<String> known = new ArrayList<>(required);
+    listeners.clients().forEach(listener -> known.add(listener.name()));
+    if (!known.containsAll(early) || !early.containsAll(required)) {
+      throw InvalidConfigException.of(
+          EARLY_START_LISTENERS.name(),
+          text,
+          "must name only listeners of this node, and all its controller listeners, through which the ACLs are loaded");
+    }
+  }
+
+  /** A comma between principals would silently make one principal of them. */
+  private static boolean arePrincipals(String text) {
+    return Arrays.stream(text.split(";", -1))
+        .map(String::trim)
+        .allMatch(one -> one.isEmpty() || (one.contains(":") && !one.matches(".*,\\s*User:.*")));
+  }
+
+  private static String checked(String text, boolean valid) {
+    if (!valid) {
+      throw new IllegalArgumentException();
+    }
+    return text;
+  }
+}

@@ -1,0 +1,172 @@
+package dev.tidemark.controller;
+
+import dev.tidemark.env.Randomness;
+import dev.tidemark.metadata.RandomIds;
+import dev.tidemark.metadata.Refusal;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.message.CreateAclsRequestData;
+import org.apache.kafka.common.message.CreateAclsRequestData.AclCreation;
+import org.apache.kafka.common.message.CreateAclsResponseData;
+import org.apache.kafka.common.message.CreateAclsResponseData.AclCreationResult;
+import org.apache.kafka.common.message.DeleteAclsResponseData;
+import org.apache.kafka.common.message.DeleteAclsResponseData.DeleteAclsFilterResult;
+import org.apache.kafka.common.metadata.RemoveAccessControlEntryRecord;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
+import org.apache.kafka.common.requests.CreateAclsRequest;
+import org.apache.kafka.common.requests.DeleteAclsResponse;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourcePatternFilter;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.metadata.authorizer.StandardAcl;
+import org.apache.kafka.metadata.authorizer.StandardAclWithId;
+import org.apache.kafka.server.authorizer.internals.CidrUtils;
+import org.apache.kafka.server.common.ApiMessageAndVersion;
+import org.apache.kafka.server.common.MetadataVersion;
+
+/** Decides CreateAcls and DeleteAcls. The changes of one request commit together. */
+final class AclChanges {
+  /** Per request, as in Kafka. */
+  static final int MAX_CHANGES = 10_000;
+
+  /** Of all names in a request, so that its records fit into one batch. */
+  private static final int MAX_CHARACTERS = 2_000_000;
+
+  /** Every filter lists its matches, so overlapping filters could ask for a huge response. */
+  private static final int MAX_MATCHES = 10 * MAX_CHANGES;
+
+  private AclChanges() {}
+
+  static Decision<CreateAclsResponseData> create(
+      MetadataImage image, CreateAclsRequestData request, Randomness randomness) {
+    long characters =
+        request.creations().stream()
+            .mapToLong(
+                one -> one.resourceName().length() + one.principal().length() + one.host().length())
+            .sum();
+    if (request.creations().size() > MAX_CHANGES || characters > MAX_CHARACTERS) {
+      throw invalid(
+          "A request may create at most %d ACLs with %d characters; send several requests."
+              .formatted(MAX_CHANGES, MAX_CHARACTERS));
+    }
+    Set<StandardAcl> existing = new HashSet<>(image.acls().acls().values());
+    List<ApiMessageAndVersion> records = new ArrayList<>();
+    CreateAclsResponseData response = new CreateAclsResponseData();
+    for (AclCreation creation : request.creations()) {
+      AclCreationResult result = new AclCreationResult();
+      try {
+        StandardAcl acl = validated(creation, image.features().metadataVersionOrThrow());
+        if (existing.add(acl)) {
+          ApiMessage record = new StandardAclWithId(RandomIds.next(randomness), acl).toRecord();
+          records.add(new ApiMessageAndVersion(record, (short) 0));
+        }
+      } catch (Refusal e) {
+        result.setErrorCode(e.error().code()).setErrorMessage(e.message());
+      }
+      response.results().add(result);
+    }
+    return new Decision<>(records, response);
+  }
+
+  private static StandardAcl validated(AclCreation creation, MetadataVersion version) {
+    StandardAcl acl;
+    try {
+      acl = StandardAcl.fromAclBinding(CreateAclsRequest.aclBinding(creation));
+    } catch (IllegalArgumentException e) {
+      throw invalid("ANY and MATCH are for filters: " + e.getMessage());
+    }
+    if (acl.resourceName().isEmpty()) {
+      throw invalid("The resource name is empty; * stands for every resource.");
+    }
+    if (acl.resourceType() == ResourceType.CLUSTER
+        && !acl.resourceName().equals(Resource.CLUSTER_NAME)) {
+      throw invalid("The only valid name for the CLUSTER resource is " + Resource.CLUSTER_NAME);
+    }
+    if (!acl.principal().contains(":")) {
+      throw invalid(
+          "The principal '%s' must be TYPE:NAME, such as User:alice.".formatted(acl.principal()));
+    }
+    if (acl.host().isEmpty()) {
+      throw invalid("The host is empty; * stands for every host.");
+    }
+    if (acl.host().contains("/")) {
+      validateCidr(acl.host(), version);
+    }
+    return acl;
+  }
+
+  private static void validateCidr(String host, MetadataVersion version) {
+    if (!version.isCidrAclSupported()) {
+      throw new Refusal(
+          Errors.UNSUPPORTED_VERSION,
+          "Hosts in CIDR notation need metadata.version %s."
+              .formatted(MetadataVersion.IBP_4_4_IV1));
+    }
+    try {
+      CidrUtils.validate(host);
+    } catch (IllegalArgumentException e) {
+      throw invalid("The host '%s' is not valid CIDR notation: %s".formatted(host, e.getMessage()));
+    }
+  }
+
+  static Decision<DeleteAclsResponseData> delete(
+      MetadataImage image, List<AclBindingFilter> filters) {
+    if (filters.size() > MAX_CHANGES) {
+      throw tooManyDeletions();
+    }
+    List<Stored> all = new ArrayList<>();
+    image.acls().acls().forEach((id, acl) -> all.add(new Stored(id, acl.toBinding())));
+    Map<String, List<Stored>> byName =
+        all.stream().collect(Collectors.groupingBy(one -> one.acl().pattern().name()));
+    Set<Uuid> deleted = new LinkedHashSet<>();
+    DeleteAclsResponseData response = new DeleteAclsResponseData();
+    int matches = 0;
+    for (AclBindingFilter filter : filters) {
+      ResourcePatternFilter pattern = filter.patternFilter();
+      boolean byExactName = pattern.name() != null && pattern.patternType() != PatternType.MATCH;
+      DeleteAclsFilterResult result = new DeleteAclsFilterResult();
+      for (Stored one : byExactName ? byName.getOrDefault(pattern.name(), List.of()) : all) {
+        if (filter.matches(one.acl())) {
+          deleted.add(one.id());
+          result.matchingAcls().add(DeleteAclsResponse.matchingAcl(one.acl(), ApiError.NONE));
+          if (deleted.size() > MAX_CHANGES || ++matches > MAX_MATCHES) {
+            throw tooManyDeletions();
+          }
+        }
+      }
+      response.filterResults().add(result);
+    }
+    return new Decision<>(
+        deleted.stream()
+            .map(
+                id ->
+                    new ApiMessageAndVersion(
+                        new RemoveAccessControlEntryRecord().setId(id), (short) 0))
+            .toList(),
+        response);
+  }
+
+  private record Stored(Uuid id, AclBinding acl) {}
+
+  private static Refusal tooManyDeletions() {
+    return invalid(
+        "A request may delete at most %d ACLs; use fewer or narrower filters."
+            .formatted(MAX_CHANGES));
+  }
+
+  private static Refusal invalid(String message) {
+    return new Refusal(Errors.INVALID_REQUEST, message);
+  }
+}

@@ -1,0 +1,47 @@
+package dev.tidemark.network;
+
+import dev.tidemark.acl.Permissions;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * What an API requires of its caller. On a node with an authorizer, the rule sees each request
+ * before its handler does, and before it waits for a lease or is forwarded.
+ */
+public interface AccessRule {
+  /** For what a client needs before it is known who it is. */
+  AccessRule OPEN = new Open();
+
+  /**
+   * Returns whether the handler is to run; if not, the request has been answered. A rule may remove
+   * denied resources from the request, and report them through {@link Request#beforeAnswer}.
+   */
+  boolean admit(Request request, Permissions caller);
+
+  /** Fails the request with CLUSTER_AUTHORIZATION_FAILED unless the operation is allowed. */
+  static AccessRule cluster(AclOperation operation) {
+    return new OnCluster(operation);
+  }
+
+  /** See {@link #OPEN}. */
+  record Open() implements AccessRule {
+    @Override
+    public boolean admit(Request request, Permissions caller) {
+      return true;
+    }
+  }
+
+  /** See {@link #cluster}. */
+  record OnCluster(AclOperation operation) implements AccessRule {
+    @Override
+    public boolean admit(Request request, Permissions caller) {
+      boolean allowed = caller.allowsOnCluster(operation);
+      if (!allowed) {
+        request.fail(
+            Errors.CLUSTER_AUTHORIZATION_FAILED.exception(
+                "%s needs %s permission on the cluster.".formatted(request.api().name, operation)));
+      }
+      return allowed;
+    }
+  }
+}

@@ -1,0 +1,65 @@
+package dev.tidemark.cli;
+
+import java.util.Collection;
+import java.util.List;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.acl.AclBinding;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** {@code tidemark acl}. */
+@Command(
+    name = "acl",
+    description = "Lists, adds and removes ACLs.",
+    subcommands = {AclListCommand.class, AclCommand.Add.class, AclCommand.Remove.class})
+final class AclCommand implements Runnable {
+  @Spec CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public void run() {
+    throw new CommandLine.ParameterException(
+        spec.commandLine(), "one of list, add, remove is missing");
+  }
+
+  /** What adding and removing share. */
+  abstract static class Change extends AdminCommand {
+    @Mixin AclOptions options = new AclOptions();
+    @Mixin OutputOptions output = new OutputOptions();
+    List<AclBinding> acls = List.of();
+
+    @Override
+    void refuseMistakes() throws CommandFailure {
+      acls = options.acls();
+    }
+  }
+
+  @Command(
+      name = "add",
+      description = "Adds ACLs, and prints them. One that exists is left as it is.")
+  static final class Add extends Change {
+    @Override
+    void run(Admin admin) throws CommandFailure, InterruptedException {
+      await(admin.createAcls(acls).all());
+      AclListCommand.print(acls, output);
+    }
+  }
+
+  @Command(
+      name = "remove",
+      description = "Removes the ACLs that add makes of the same options, and prints them.")
+  static final class Remove extends Change {
+    @Override
+    void run(Admin admin) throws CommandFailure, InterruptedException {
+      Collection<AclBinding> removed =
+          await(admin.deleteAcls(acls.stream().map(AclBinding::toFilter).toList()).all());
+      if (removed.isEmpty()) {
+        throw CommandFailure.failed(
+            "there is no such ACL; pattern, host and permission must match too, see 'tidemark acl list'");
+      }
+      AclListCommand.print(removed, output);
+    }
+  }
+}
