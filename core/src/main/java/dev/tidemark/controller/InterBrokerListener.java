@@ -26,6 +26,11 @@ public final class InterBrokerListener {
                 .setMaxSupportedVersion((short) 1));
   }
 
+  /** Whether the broker has registered this listener as its inter-broker listener. */
+  public static boolean isOf(BrokerRegistration broker, String listenerName) {
+    return broker.supportedFeatures().containsKey(FEATURE_PREFIX + listenerName);
+  }
+
   /**
    * The listener's address; null if it is not known which one it is.
    *
@@ -35,10 +40,7 @@ public final class InterBrokerListener {
     Set<String> names = broker.listeners().keySet();
     String name =
         names.stream()
-            .filter(
-                one ->
-                    names.size() == 1
-                        || broker.supportedFeatures().containsKey(FEATURE_PREFIX + one))
+            .filter(one -> names.size() == 1 || isOf(broker, one))
             .findFirst()
             .orElse(configuredName);
     return broker.node(name).orElse(null);

@@ -32,7 +32,9 @@ import dev.tidemark.quorum.RaftMetadataLog;
 import dev.tidemark.quorum.SingleVoterLog;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
@@ -201,6 +203,10 @@ final class ControlSide {
         advertised.isEmpty()
             ? null
             : new QuorumAddress(advertised.get(0).host(), advertised.get(0).port());
+    Map<String, QuorumAddress> others = new TreeMap<>();
+    advertised.stream()
+        .skip(1)
+        .forEach(one -> others.put(one.name(), new QuorumAddress(one.host(), one.port())));
     return new QuorumSettings(
         settings.nodeId(),
         identity.directoryId(),
@@ -211,7 +217,8 @@ final class ControlSide {
         cluster.isController(),
         cluster.quorumTimeouts(),
         settings.metadataSnapshots(),
-        cluster.staticVoters());
+        cluster.staticVoters(),
+        others);
   }
 
   private ControllerConfig controllerSettings() {

@@ -1,6 +1,7 @@
 package dev.tidemark.quorum;
 
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  *     the only voter
  * @param canVote true for a controller, which may be made a voter
  * @param staticVoters controller.quorum.voters: the voters until the log names them
+ * @param otherListeners this node's further controller listeners, by name, so that the quorum can
+ *     move to another listener one node at a time
  */
 public record QuorumSettings(
     int nodeId,
@@ -27,7 +30,8 @@ public record QuorumSettings(
     boolean canVote,
     QuorumTimeouts timeouts,
     SnapshotSettings snapshots,
-    List<QuorumVoter> staticVoters) {
+    List<QuorumVoter> staticVoters,
+    Map<String, QuorumAddress> otherListeners) {
   public QuorumSettings {
     bootstrapServers = List.copyOf(bootstrapServers);
   }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData.Listener;
+import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -126,11 +127,17 @@ public final class RaftMetadataLog implements MetadataLog {
    *     the quorum before
    */
   public void handle(short version, ApiMessage request, Consumer<ApiMessage> answer) {
+    handle(ListenerName.normalised(settings.listenerName()), version, request, answer);
+  }
+
+  /** The same for a request that arrived on any of the controller's listeners. */
+  public void handle(
+      ListenerName listener, short version, ApiMessage request, Consumer<ApiMessage> answer) {
     RaftNode current = node;
     if (current == null) {
       answer.accept(RaftApis.refusal(request, Errors.BROKER_NOT_AVAILABLE));
     } else {
-      current.handle(version, request, answer);
+      current.handle(listener, version, request, answer);
     }
   }
 

@@ -267,15 +267,18 @@ final class RaftNode {
   /**
    * A request of a peer. The answer comes once, possibly before this returns; never when this node
    * ends before.
+   *
+   * @param listener where it arrived; the response names the leader's address on that listener
    */
-  void handle(short version, ApiMessage request, Consumer<ApiMessage> answer) {
+  void handle(
+      ListenerName listener, short version, ApiMessage request, Consumer<ApiMessage> answer) {
     QuorumConflictException conflict = standalone.conflictIn(request);
     if (conflict != null) {
       fail(conflict);
       return;
     }
     turnFollows = true;
-    take(requests++, version, request, answer);
+    take(requests++, listener, version, request, answer);
     turnFollows = false;
     turn();
     if (request.apiKey() == ApiKeys.UPDATE_RAFT_VOTER.id) {
@@ -308,10 +311,15 @@ final class RaftNode {
         settings, ids.stream().flatMap(id -> client.voterNode(id, listenerName).stream()).toList());
   }
 
-  private void take(long number, short version, ApiMessage request, Consumer<ApiMessage> answer) {
+  private void take(
+      long number,
+      ListenerName listener,
+      short version,
+      ApiMessage request,
+      Consumer<ApiMessage> answer) {
     var unused =
         client
-            .handle(new RaftRequest.Inbound(listenerName, 0, version, request, time.milliseconds()))
+            .handle(new RaftRequest.Inbound(listener, 0, version, request, time.milliseconds()))
             .whenComplete(
                 (response, failure) -> {
                   if (response != null) {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -50,10 +51,15 @@ final class RaftSettings {
 
   static Endpoints listeners(QuorumSettings settings) {
     QuorumAddress address = settings.address();
-    return address == null
-        ? Endpoints.empty()
-        : Endpoints.fromInetSocketAddresses(
-            Map.of(ListenerName.normalised(settings.listenerName()), address.unresolved()));
+    if (address == null) {
+      return Endpoints.empty();
+    }
+    Map<ListenerName, InetSocketAddress> all = new LinkedHashMap<>();
+    all.put(ListenerName.normalised(settings.listenerName()), address.unresolved());
+    settings
+        .otherListeners()
+        .forEach((name, other) -> all.put(ListenerName.normalised(name), other.unresolved()));
+    return Endpoints.fromInetSocketAddresses(all);
   }
 
   static Map<Integer, InetSocketAddress> staticVoters(QuorumSettings settings) {

@@ -1,6 +1,7 @@
 package dev.tidemark.replication;
 
 import dev.tidemark.config.ReplicationConfig;
+import dev.tidemark.controller.InterBrokerListener;
 import dev.tidemark.env.Background;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Directory;
@@ -22,6 +23,7 @@ import dev.tidemark.replica.fetch.ServedSession;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
+import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 
@@ -151,8 +153,15 @@ public final class Replication {
     losses.stop();
   }
 
-  /** True for the inter-broker listener, the only one on which followers may fetch. */
-  public boolean servesFollowersOn(String listenerName) {
-    return hasOthers() && settings.listener().equals(listenerName);
+  /**
+   * Followers may fetch only on the inter-broker listener: this broker's, or the one that they
+   * registered, which differs while a rolling restart changes it.
+   */
+  public boolean servesFollowersOn(int followerId, String listenerName) {
+    if (!hasOthers() || settings.listener().equals(listenerName)) {
+      return hasOthers();
+    }
+    BrokerRegistration follower = view.image().cluster().broker(followerId);
+    return follower != null && InterBrokerListener.isOf(follower, listenerName);
   }
 }

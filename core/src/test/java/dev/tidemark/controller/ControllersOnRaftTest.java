@@ -15,6 +15,7 @@ import dev.tidemark.virtual.Trace;
 import dev.tidemark.virtual.VirtualNetwork;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -84,7 +85,8 @@ class ControllersOnRaftTest {
                   true,
                   QuorumTimeouts.DEFAULTS,
                   SnapshotSettings.DEFAULTS,
-                  List.of())));
+                  List.of(),
+                  Map.of())));
     }
     nodes.forEach(ControllerNode::start);
   }

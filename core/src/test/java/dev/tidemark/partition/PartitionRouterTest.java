@@ -63,7 +63,7 @@ class PartitionRouterTest {
                     shard.randomness(),
                     1000,
                     1,
-                    listener -> false,
+                    (follower, listener) -> false,
                     leaders,
                     request -> null));
     connection =

@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.metadata.TopicRecord;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +62,8 @@ class LoneRaftVoterTest {
               true,
               QuorumTimeouts.DEFAULTS,
               snapshots,
-              List.of());
+              List.of(),
+              Map.of());
       log =
           new RaftMetadataLog(
               machine.disk().root(), settings, (Shard) shard, new VirtualDialer(shard));

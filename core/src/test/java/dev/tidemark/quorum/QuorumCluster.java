@@ -7,6 +7,7 @@ import dev.tidemark.virtual.VirtualNetwork;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +61,8 @@ final class QuorumCluster {
               votes,
               QuorumTimeouts.DEFAULTS,
               snapshots,
-              List.of());
+              List.of(),
+              Map.of());
       QuorumMember member = new QuorumMember(machine, network, settings, truth);
       member.folder().create();
       if (votes) {

@@ -14,6 +14,7 @@ import dev.tidemark.virtual.VirtualDialer;
 import dev.tidemark.virtual.VirtualNetwork;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.VoteRequestData;
@@ -48,7 +49,8 @@ class RaftChannelTest {
               true,
               QuorumTimeouts.DEFAULTS,
               SnapshotSettings.DEFAULTS,
-              List.of()));
+              List.of(),
+              Map.of()));
 
   /** Lets fetches wait and answers votes. */
   private static final class Server implements Connection.Listener {

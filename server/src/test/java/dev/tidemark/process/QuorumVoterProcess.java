@@ -32,6 +32,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -107,7 +108,8 @@ final class QuorumVoterProcess implements MetadataLog.Listener {
             true,
             new QuorumTimeouts(1000, 1000, 2000, 2000, 20, 500), // for slow machines
             SnapshotSettings.DEFAULTS,
-            List.of());
+            List.of(),
+            Map.of());
     onShard(
         () -> {
           RaftMetadataLog started = new RaftMetadataLog(folder(), settings, shard, dialer);

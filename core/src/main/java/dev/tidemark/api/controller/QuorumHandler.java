@@ -16,6 +16,7 @@ public final class QuorumHandler implements RequestHandler {
   @Override
   public void handle(Request request) {
     log.handle(
+        request.client().listenerName(),
         request.version(),
         request.body().data(),
         response -> {

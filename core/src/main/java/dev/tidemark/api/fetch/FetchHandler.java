@@ -13,10 +13,10 @@ import dev.tidemark.partition.PartitionFetch;
 import dev.tidemark.partition.PartitionRouter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -34,7 +34,7 @@ public final class FetchHandler implements RequestHandler {
   private final PartitionRouter router;
   private final FetchSessions sessions;
   private final int maxBytes;
-  private final Predicate<String> servesFollowersOn;
+  private final BiPredicate<Integer, String> servesFollowersOn;
   private final CurrentLeaders leaders;
   private final Function<Request, @Nullable Permissions> permissions;
   private final BooleanSupplier mayServe; // one for all requests
@@ -42,7 +42,7 @@ public final class FetchHandler implements RequestHandler {
   /**
    * @param maxBytes no answer is larger, but for a first batch ({@code fetch.max.bytes})
    * @param maxSessions {@code max.incremental.fetch.session.cache.slots}
-   * @param servesFollowersOn whether followers may fetch on the listener with a given name
+   * @param servesFollowersOn whether a broker may fetch as a follower on a listener
    * @param leaders whom those who ask the wrong broker are told of
    * @param permissions gives null without an authorizer
    */
@@ -52,7 +52,7 @@ public final class FetchHandler implements RequestHandler {
       Randomness randomness,
       int maxBytes,
       int maxSessions,
-      Predicate<String> servesFollowersOn,
+      BiPredicate<Integer, String> servesFollowersOn,
       CurrentLeaders leaders,
       Function<Request, @Nullable Permissions> permissions) {
     this.permissions = permissions;
@@ -110,7 +110,8 @@ public final class FetchHandler implements RequestHandler {
   private boolean isFromFollower(Request request, FetchRequestData data) {
     return data.replicaState().replicaId() >= 0
         && request.version() >= FIRST_VERSION_WITH_EPOCH
-        && servesFollowersOn.test(request.client().listenerName().value());
+        && servesFollowersOn.test(
+            data.replicaState().replicaId(), request.client().listenerName().value());
   }
 
   private ConsumerFetch toFetch(
