@@ -117,6 +117,11 @@ public final class BrokerConfig implements ConfigValues {
     return Optional.ofNullable(find(SupportedConfigs.TIDEMARK_HTTP_LISTENER));
   }
 
+  /** Whether there is an HTTP listener that uses TLS. */
+  public boolean usesHttps() {
+    return httpListener().isPresent() && get(SupportedConfigs.TIDEMARK_HTTP_SSL_ENABLE);
+  }
+
   public int socketRequestMaxBytes() {
     return get(SupportedConfigs.SOCKET_REQUEST_MAX_BYTES);
   }

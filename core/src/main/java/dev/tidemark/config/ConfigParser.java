@@ -59,6 +59,12 @@ public final class ConfigParser {
   }
 
   private void warnIfIgnored(String securityKey) {
+    if (Boolean.TRUE.equals(value(SupportedConfigs.TIDEMARK_HTTP_SSL_ENABLE))
+        && (securityKey.startsWith("ssl.")
+            || securityKey.startsWith(
+                SecurityConfigs.prefixOf(SecurityConfigs.HTTP_LISTENER) + "ssl."))) {
+      return;
+    }
     String why = SecurityConfigs.whyIgnored(securityKey, listeners);
     if (why != null) {
       warnings.add(securityKey + " is ignored: " + why + ".");

@@ -68,9 +68,6 @@ public record ListenerProtocols(Map<String, String> byListener) {
   /** Throws {@link InvalidConfigException} for a protocol that a node cannot enforce. */
   static void requireSupported(String listener, String protocol) {
     String key = SupportedConfigs.LISTENER_SECURITY_PROTOCOL_MAP.name();
-    if (usesTls(protocol)) {
-      throw InvalidConfigException.of(key, listener + ":" + protocol, "TLS is not supported yet");
-    }
     // A node also connects to listeners that it does not have itself, so this covers them too.
     if (usesSasl(protocol)) {
       throw InvalidConfigException.of(key, listener + ":" + protocol, "SASL is not supported yet");

@@ -24,6 +24,9 @@ public final class SecurityConfigs {
           "super.users",
           "allow.everyone.if.no.acl.found");
 
+  /** The name that stands for tidemark.http.listener in {@code listener.name.NAME.} keys. */
+  public static final String HTTP_LISTENER = "HTTP";
+
   private static final String LISTENER_PREFIX = "listener.name.";
 
   private final Map<String, String> texts;

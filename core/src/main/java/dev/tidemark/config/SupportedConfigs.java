@@ -80,6 +80,10 @@ public final class SupportedConfigs {
 
   public static final ConfigDefinition<HostPort> TIDEMARK_HTTP_LISTENER =
       add(ConfigDefinition.ofHostPort("tidemark.http.listener"));
+  public static final ConfigDefinition<Boolean> TIDEMARK_HTTP_SSL_ENABLE =
+      add(ConfigDefinition.ofBoolean("tidemark.http.ssl.enable", false));
+  public static final ConfigDefinition<Long> TIDEMARK_SSL_RELOAD_INTERVAL_MS =
+      add(ConfigDefinition.ofLong("tidemark.ssl.reload.interval.ms", 5_000L, 0));
 
   // The quorum of controllers
   public static final ConfigDefinition<List<String>> CONTROLLER_QUORUM_BOOTSTRAP_SERVERS =

@@ -143,7 +143,8 @@ public final class ConfigRules {
     if (fixed && DynamicKeys.isOfUnsupportedFeature(key)) {
       throw new Refusal(
           Errors.INVALID_REQUEST,
-          key + " cannot be set: security, tiered storage and plugins are not supported yet.");
+          key
+              + " cannot be set: tiered storage and plugins are not supported, and security keys belong in server.properties. Key stores and trust stores are reloaded when their files change.");
     }
     if (fixed) {
       throw new Refusal(

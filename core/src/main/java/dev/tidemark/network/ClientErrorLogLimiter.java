@@ -25,6 +25,7 @@ public final class ClientErrorLogLimiter {
     BAD_REQUEST("closed connections after requests that cannot be read or answered"),
     REQUEST_SIZE("closed connections after requests of a size that is not allowed"),
     CONNECTION_REFUSED("refused connections"),
+    TLS_FAILED("connections on which TLS failed"),
     MEMORY_HELD("closed connections that held the memory of requests"),
     ANSWERS_NOT_READ("closed connections that did not read their answers"),
     FAILED_REQUEST("requests that failed"),

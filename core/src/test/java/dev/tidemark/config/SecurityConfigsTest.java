@@ -29,8 +29,7 @@ class SecurityConfigsTest {
     "alter.config.policy.class.name, com.example.Policy",
     "principal.builder.class, com.example.Principals",
     "listener.name.plaintext.principal.builder.class, com.example.Principals",
-    "client.quota.callback.class, com.example.Quotas",
-    "listener.security.protocol.map, 'PLAINTEXT:PLAINTEXT,CONTROLLER:SSL'"
+    "client.quota.callback.class, com.example.Quotas"
   })
   void aDemandForSecurityStopsTheStart(String key, String value) {
     assertThatThrownBy(() -> brokerWith(key, value))

@@ -1,11 +1,17 @@
 package dev.tidemark.cli;
 
 import dev.tidemark.cli.survey.ClusterCalls;
+import dev.tidemark.server.Caller;
+import dev.tidemark.server.SettingsFile;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.Properties;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Which broker a client command talks to. */
@@ -14,12 +20,59 @@ final class BootstrapOptions {
       names = {"-b", "--bootstrap-server"},
       paramLabel = "HOST:PORT",
       description =
-          "The broker, or several separated by commas. Default: the environment variable TIDEMARK_BOOTSTRAP_SERVER, or localhost:9092.")
-  String servers = defaultServers();
+          "The broker, or several separated by commas. Default: bootstrap.servers of --command-config, the environment variable TIDEMARK_BOOTSTRAP_SERVER, or localhost:9092.")
+  @Nullable String servers;
+
+  @Option(
+      names = "--command-config",
+      paramLabel = "FILE",
+      description =
+          "A properties file with a Kafka client's connection configs, such as security.protocol, ssl.* and sasl.*. Default: the environment variable TIDEMARK_COMMAND_CONFIG.")
+  @Nullable String commandConfig;
+
+  private @Nullable Map<String, String> configs;
+  private @Nullable Caller caller;
+
+  private static String variable(String name, String otherwise) {
+    String value = System.getenv(name);
+    return value == null || value.isBlank() ? otherwise : value;
+  }
+
+  private String servers() throws CommandFailure {
+    return servers != null
+        ? servers
+        : configs().getOrDefault("bootstrap.servers", defaultServers());
+  }
 
   private static String defaultServers() {
-    String variable = System.getenv("TIDEMARK_BOOTSTRAP_SERVER");
-    return variable == null || variable.isBlank() ? "localhost:9092" : variable;
+    return variable("TIDEMARK_BOOTSTRAP_SERVER", "localhost:9092");
+  }
+
+  /** Without producer and consumer configs, which would override a command's own options. */
+  private Map<String, String> configs() throws CommandFailure {
+    if (configs == null) {
+      String file = commandConfig != null ? commandConfig : variable("TIDEMARK_COMMAND_CONFIG", "");
+      try {
+        configs = file.isEmpty() ? new HashMap<>() : SettingsFile.read(Path.of(file), Map.of());
+      } catch (IOException e) {
+        throw CommandFailure.failed("--command-config: " + FailureText.of(e));
+      }
+      configs
+          .keySet()
+          .removeIf(
+              key ->
+                  !key.matches("(ssl|sasl|config\\.providers)\\..*")
+                      && !AdminClientConfig.configNames().contains(key));
+    }
+    return configs;
+  }
+
+  /** For requests that Kafka's clients cannot send. */
+  Caller caller() throws CommandFailure {
+    if (caller == null) {
+      caller = Caller.of(configs());
+    }
+    return caller;
   }
 
   /**
@@ -27,51 +80,56 @@ final class BootstrapOptions {
    * as a broker does: another one may hang, and the client would wait half a minute for it.
    */
   Properties clientProperties() throws CommandFailure {
-    return properties(requireBroker(false, true).toString());
+    return properties(requireBroker(caller()).toString());
   }
 
   /**
    * Those of a client that runs on, of all servers, with what the user gave besides, which wins.
    */
   Properties clientProperties(Properties given) throws CommandFailure {
-    String protocol = given.getProperty("security.protocol", "PLAINTEXT").toUpperCase(Locale.ROOT);
-    ServerAddress unused = requireBroker(protocol.endsWith("SSL"), protocol.equals("PLAINTEXT"));
-    Properties properties = properties(servers.replaceAll("\\s", ""));
+    Properties properties = properties(servers().replaceAll("\\s", ""));
     properties.putAll(given);
+    Map<String, String> all = new HashMap<>();
+    properties.forEach((key, value) -> all.put(key.toString(), value.toString()));
+    try (Caller withGiven = Caller.of(all)) {
+      ServerAddress unused = requireBroker(withGiven);
+    }
     return properties;
   }
 
   /** Direct requests, beginning with the first server that responds. */
   ClusterCalls calls() throws CommandFailure {
-    ServerAddress address = requireBroker(false, true);
-    return new ClusterCalls(address.host(), address.port());
+    ServerAddress address = requireBroker(caller());
+    return new ClusterCalls(caller(), address.host(), address.port());
   }
 
-  /** This option for a suggested command, so that it reaches the same cluster. */
+  /** These options for a suggested command, so that it reaches the same cluster. */
   String asOption() {
-    return servers.equals(defaultServers())
-        ? ""
-        : " --bootstrap-server " + CommandText.quote(servers);
+    boolean isDefault =
+        servers == null || (commandConfig == null && servers.equals(defaultServers()));
+    return (isDefault ? "" : " --bootstrap-server " + CommandText.quote(String.valueOf(servers)))
+        + (commandConfig == null ? "" : " --command-config " + CommandText.quote(commandConfig));
   }
 
-  private static Properties properties(String servers) {
+  private Properties properties(String addresses) throws CommandFailure {
     Properties properties = new Properties();
-    properties.setProperty("bootstrap.servers", servers);
     properties.setProperty("client.id", "tidemark-cli");
     properties.setProperty("enable.metrics.push", "false");
+    properties.putAll(configs());
+    properties.setProperty("bootstrap.servers", addresses);
     return properties;
   }
 
   /** The first that answers. */
-  private ServerAddress requireBroker(boolean encrypted, boolean anonymous) throws CommandFailure {
+  private ServerAddress requireBroker(Caller greeter) throws CommandFailure {
     List<ServerAddress> addresses = new ArrayList<>();
-    for (String server : servers.split(",", -1)) {
+    for (String server : servers().split(",", -1)) {
       addresses.add(ServerAddress.parse(server.strip()));
     }
     List<String> reasons = new ArrayList<>();
     for (ServerAddress address : addresses) {
       try {
-        BrokerGreeting.exchange(address, encrypted, anonymous);
+        BrokerGreeting.exchange(address, greeter);
         return address;
       } catch (IOException e) {
         reasons.add(address + " (" + FailureText.of(e) + ")");

@@ -2,6 +2,7 @@ package dev.tidemark.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.tidemark.server.Caller;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import javax.security.sasl.AuthenticationException;
 
 /**
  * The first words with a server: whether somebody listens there, speaks Kafka's protocol, and sends
@@ -30,6 +32,9 @@ final class BrokerGreeting {
   /** So long brokers are tried in all, of which each that is silent takes a connect's time. */
   private static final int REACH_TIMEOUT_MS = 2 * CONNECT_TIMEOUT_MS;
 
+  /** The first two bytes of what a TLS listener may respond to plaintext. */
+  private static final int TLS_ALERT = 0x1503;
+
   private static final short METADATA = 3;
   private static final short METADATA_VERSION = 1;
   private static final short API_VERSIONS = 18;
@@ -42,23 +47,32 @@ final class BrokerGreeting {
   /**
    * Returns when clients can work with this server.
    *
-   * @param encrypted whether the server wants TLS: then only that somebody listens is looked at
-   * @param anonymous whether it tells brokers' addresses without a login
    * @throws IOException why no broker answers, without the name of the server
    * @throws CommandFailure when a broker does, but clients could not use it
    */
-  static void exchange(ServerAddress server, boolean encrypted, boolean anonymous)
-      throws IOException, CommandFailure {
+  static void exchange(ServerAddress server, Caller caller) throws IOException, CommandFailure {
+    byte[] noTopics = new byte[4];
+    ByteBuffer metadata;
     try (Socket socket = connect(server)) {
-      if (encrypted) {
-        return;
+      if (caller.equals(Caller.PLAINTEXT)) {
+        ask(socket, API_VERSIONS, (short) 0, new byte[0]);
+        metadata = ask(socket, METADATA, METADATA_VERSION, noTopics);
+      } else {
+        ByteBuffer request = request(METADATA, METADATA_VERSION, noTopics);
+        metadata = caller.send(server.host(), server.port(), request).position(Integer.BYTES);
       }
-      ask(socket, API_VERSIONS, (short) 0, new byte[0]);
-      if (anonymous) {
-        byte[] noTopics = new byte[4];
-        requireOneReachable(server, brokers(ask(socket, METADATA, METADATA_VERSION, noTopics)));
-      }
+    } catch (AuthenticationException e) {
+      throw CommandFailure.failed("cannot connect to " + server + ": " + e.getMessage());
     }
+    requireOneReachable(server, brokers(metadata));
+  }
+
+  private static ByteBuffer request(short api, short version, byte[] body) {
+    byte[] client = "tidemark-cli".getBytes(UTF_8);
+    ByteBuffer request = ByteBuffer.allocate(4 + 10 + client.length + body.length);
+    request.putInt(request.capacity() - 4);
+    request.putShort(api).putShort(version).putInt(CORRELATION_ID);
+    return request.putShort((short) client.length).put(client).put(body).flip();
   }
 
   private static Socket connect(ServerAddress server) throws IOException {
@@ -83,16 +97,14 @@ final class BrokerGreeting {
   private static ByteBuffer ask(Socket socket, short api, short version, byte[] body)
       throws IOException {
     try {
-      byte[] client = "tidemark-cli".getBytes(UTF_8);
-      ByteBuffer request = ByteBuffer.allocate(4 + 10 + client.length + body.length);
-      request.putInt(request.capacity() - 4);
-      request.putShort(api).putShort(version).putInt(CORRELATION_ID);
-      request.putShort((short) client.length).put(client).put(body);
       DataOutputStream out = new DataOutputStream(socket.getOutputStream());
-      out.write(request.array());
+      out.write(request(api, version, body).array());
       out.flush();
       DataInputStream in = new DataInputStream(socket.getInputStream());
       int bytes = in.readInt();
+      if (bytes >>> Short.SIZE == TLS_ALERT) {
+        throw new EOFException();
+      }
       if (bytes < 4 || bytes > MAX_ANSWER_BYTES || in.readInt() != CORRELATION_ID) {
         throw noKafka("it answered something else");
       }
@@ -105,7 +117,8 @@ final class BrokerGreeting {
               + ANSWER_TIMEOUT_MS / 1000
               + " s, like a broker that still starts or hangs");
     } catch (EOFException e) {
-      throw noKafka("it closed the connection, like a broker that wants encryption");
+      throw noKafka(
+          "it closed the connection, like a broker that wants encryption or a login; set security.protocol in a file for --command-config");
     }
   }
 

@@ -109,7 +109,7 @@ final class CatchUpCommand implements Callable<Integer> {
     Thread.sleep(sample.toMillis());
     Survey last = Survey.take(calls);
     Predicate<String> selected = name -> topic == null || topic.equals(name);
-    ApplyCapacity capacity = new ApplyCapacity(last);
+    ApplyCapacity capacity = new ApplyCapacity(bootstrap.caller(), last);
     List<CatchUp> followers = new ArrayList<>();
     for (FollowerLoad load : FollowerLoad.between(first, last, selected)) {
       if (only == null || only.id() == load.broker()) {

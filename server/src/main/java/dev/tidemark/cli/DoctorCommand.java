@@ -43,7 +43,9 @@ final class DoctorCommand implements Callable<Integer> {
     List<Finding> everything =
         Doctor.examine(
             survey,
-            survey.tidemark() ? LostTailCalls.listAll(survey, unknown::add) : Map.of(),
+            survey.tidemark()
+                ? new LostTailCalls(calls.caller()).listAll(survey, unknown::add)
+                : Map.of(),
             hanging(calls, survey, unknown));
     List<Finding> findings =
         everything.stream()

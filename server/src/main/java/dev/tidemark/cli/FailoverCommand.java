@@ -155,7 +155,8 @@ final class FailoverCommand implements Callable<Integer> {
             .collect(
                 Collectors.toMap(
                     FailoverPlan.Move::partition, move -> move.before().leaderEpoch()));
-    Map<String, LostTailEntry> tails = LostTailCalls.listAll(after, System.err::println);
+    Map<String, LostTailEntry> tails =
+        new LostTailCalls(calls.caller()).listAll(after, System.err::println);
     tails
         .values()
         .removeIf(

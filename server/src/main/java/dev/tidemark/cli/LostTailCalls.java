@@ -5,7 +5,7 @@ import dev.tidemark.partition.LostTailAccess;
 import dev.tidemark.protocol.LostTailField.Answer;
 import dev.tidemark.protocol.LostTailField.Call;
 import dev.tidemark.replica.LostTailEntry;
-import dev.tidemark.server.LoneCall;
+import dev.tidemark.server.Caller;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -23,17 +23,18 @@ import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.common.Node;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Asks brokers for their lost tails. Kafka's client has no call for that, so each question goes
- * over a connection of its own.
- */
+/** Asks brokers for their lost tails. Kafka's client has no call for that. */
 final class LostTailCalls {
   private static final String CLIENT_ID = "tidemark-cli";
 
   /** Arbitrary; each connection has one question. */
   private static final int CORRELATION_ID = 0x7a11;
 
-  private LostTailCalls() {}
+  private final Caller caller;
+
+  LostTailCalls(Caller caller) {
+    this.caller = caller;
+  }
 
   /**
    * What a broker lists.
@@ -63,7 +64,7 @@ final class LostTailCalls {
   }
 
   /** What one broker lists, of one topic or of all. */
-  static Listed list(Node broker, @Nullable String topic) throws CommandFailure {
+  Listed list(Node broker, @Nullable String topic) throws CommandFailure {
     String text = ask(broker, Call.READ, topic == null ? "list" : "list " + topic).text();
     List<String> lines = text.lines().toList();
     List<LostTailEntry> entries = new ArrayList<>();
@@ -79,7 +80,7 @@ final class LostTailCalls {
   }
 
   /** The batches that are kept of one. */
-  static ByteBuffer read(Node broker, LostTailId id) throws CommandFailure {
+  ByteBuffer read(Node broker, LostTailId id) throws CommandFailure {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     while (true) {
       ByteBuffer part = ask(broker, Call.READ, "read " + words(id) + " " + all.size()).content();
@@ -91,7 +92,7 @@ final class LostTailCalls {
   }
 
   /** Has its broker forget one. */
-  static void drop(Node broker, LostTailId id) throws CommandFailure {
+  void drop(Node broker, LostTailId id) throws CommandFailure {
     Answer unused = ask(broker, Call.CHANGE, "drop " + words(id));
   }
 
@@ -99,11 +100,11 @@ final class LostTailCalls {
     return id.topic() + " " + id.partition() + " " + id.name();
   }
 
-  private static Answer ask(Node broker, Call call, String question) throws CommandFailure {
+  private Answer ask(Node broker, Call call, String question) throws CommandFailure {
     Answer answer;
     try {
       ByteBuffer frame = call.frame(question, CLIENT_ID, CORRELATION_ID);
-      answer = call.answer(LoneCall.send(broker.host(), broker.port(), frame));
+      answer = call.answer(caller.send(broker.host(), broker.port(), frame));
     } catch (EOFException e) {
       throw cannotBeAsked(broker, "it closed the connection; see its log", e);
     } catch (SocketTimeoutException e) {
@@ -129,7 +130,7 @@ final class LostTailCalls {
   }
 
   /** The lost tails on all surveyed brokers, by id. What cannot be listed goes to {@code gaps}. */
-  static Map<String, LostTailEntry> listAll(Survey survey, Consumer<String> gaps) {
+  Map<String, LostTailEntry> listAll(Survey survey, Consumer<String> gaps) {
     Map<String, LostTailEntry> tails = new TreeMap<>();
     survey
         .reports()

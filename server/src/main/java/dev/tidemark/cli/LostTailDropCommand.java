@@ -25,7 +25,7 @@ final class LostTailDropCommand extends AdminCommand {
   void run(Admin admin) throws CommandFailure, InterruptedException {
     for (String name : names) {
       LostTailId id = LostTailId.parse(name);
-      LostTailCalls.drop(LostTailCalls.broker(admin, id), id);
+      new LostTailCalls(bootstrap.caller()).drop(LostTailCalls.broker(admin, id), id);
       System.out.println("Dropped " + id + ".");
     }
   }

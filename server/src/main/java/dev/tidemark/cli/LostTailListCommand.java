@@ -77,7 +77,7 @@ final class LostTailListCommand extends AdminCommand {
   private void ask(Node broker) {
     int id = broker.id();
     try {
-      LostTailCalls.Listed listed = LostTailCalls.list(broker, topic);
+      LostTailCalls.Listed listed = new LostTailCalls(bootstrap.caller()).list(broker, topic);
       listed.entries().forEach(entry -> found.add(new Found(LostTailId.of(id, entry), entry)));
       int more = listed.count() - listed.entries().size();
       if (more > 0) {

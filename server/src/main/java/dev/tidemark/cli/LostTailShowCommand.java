@@ -52,9 +52,10 @@ final class LostTailShowCommand extends AdminCommand {
                   + " had is not known before it comes back; start it, then list again. If its replica was"
                   + " moved away nobody can tell any more: drop the entry");
     }
-    List<Stored> records = StoredRecords.of(LostTailCalls.read(broker, id));
+    List<Stored> records = StoredRecords.of(new LostTailCalls(bootstrap.caller()).read(broker, id));
     ResentRecords resent =
-        ResentRecords.find(admin, new TopicPartition(id.topic(), id.partition()), records);
+        ResentRecords.find(
+            admin, bootstrap.caller(), new TopicPartition(id.topic(), id.partition()), records);
     output.print(
         records.stream().map(record -> document(record, resent)).toList(),
         () -> printText(records, resent));
@@ -74,8 +75,9 @@ final class LostTailShowCommand extends AdminCommand {
     }
   }
 
-  private static LostTailEntry entry(Node broker, LostTailId id) throws CommandFailure {
-    for (LostTailEntry entry : LostTailCalls.list(broker, id.topic()).entries()) {
+  private LostTailEntry entry(Node broker, LostTailId id) throws CommandFailure {
+    for (LostTailEntry entry :
+        new LostTailCalls(bootstrap.caller()).list(broker, id.topic()).entries()) {
       if (id.names(entry)) {
         return entry;
       }

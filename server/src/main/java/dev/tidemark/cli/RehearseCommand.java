@@ -100,7 +100,7 @@ final class RehearseCommand implements Callable<Integer> {
         new Rehearsal(
                 calls,
                 options,
-                now -> LostTailCalls.listAll(now, System.err::println).values(),
+                now -> new LostTailCalls(calls.caller()).listAll(now, System.err::println).values(),
                 System.err::println)
             .run();
     output.print(

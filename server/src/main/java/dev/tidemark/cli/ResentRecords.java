@@ -6,6 +6,7 @@ import dev.tidemark.cli.survey.BatchFetch;
 import dev.tidemark.protocol.StoredRecords;
 import dev.tidemark.protocol.StoredRecords.ProducerSequence;
 import dev.tidemark.protocol.StoredRecords.Stored;
+import dev.tidemark.server.Caller;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -33,7 +34,7 @@ final class ResentRecords {
   /**
    * Searches the partition's committed records. Says on standard error if the search is incomplete.
    */
-  static ResentRecords find(Admin admin, TopicPartition partition, List<Stored> lost)
+  static ResentRecords find(Admin admin, Caller caller, TopicPartition partition, List<Stored> lost)
       throws InterruptedException {
     ResentRecords resent = new ResentRecords();
     for (Stored record : lost) {
@@ -43,7 +44,7 @@ final class ResentRecords {
     }
     try {
       if (!resent.wanted.isEmpty()) {
-        resent.search(leader(admin, partition), partition, lost.get(0).offset());
+        resent.search(caller, leader(admin, partition), partition, lost.get(0).offset());
       }
     } catch (IOException | CommandFailure e) {
       System.err.println("Unmarked records may have been resent too: " + e.getMessage());
@@ -73,13 +74,14 @@ final class ResentRecords {
     return leader;
   }
 
-  private void search(Node leader, TopicPartition partition, long startOffset) throws IOException {
+  private void search(Caller caller, Node leader, TopicPartition partition, long startOffset)
+      throws IOException {
     long offset = startOffset;
     for (int fetches = 0; !wanted.isEmpty(); fetches++) {
       if (fetches == MAX_FETCHES) {
         throw new IOException("the search stopped at offset " + offset + ".");
       }
-      ByteBuffer batches = BatchFetch.from(leader, partition, offset);
+      ByteBuffer batches = BatchFetch.from(caller, leader, partition, offset);
       if (batches == null) {
         return;
       }

@@ -60,7 +60,9 @@ final class VerifyCommand implements Callable<Integer> {
     Survey survey = Survey.take(bootstrap.calls());
     survey.requireSnapshots("verify");
     List<PartitionVerdict> verdicts =
-        new ClusterVerification(survey, select(survey), bytesPerSecond, System.err::println).run();
+        new ClusterVerification(
+                bootstrap.caller(), survey, select(survey), bytesPerSecond, System.err::println)
+            .run();
     Report report =
         new Report(
             verdicts.stream().allMatch(one -> one.status() == Status.OK),

@@ -13,6 +13,7 @@ import dev.tidemark.node.Broker;
 import dev.tidemark.node.NodeControls;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.server.dashboard.DevControls;
+import dev.tidemark.server.tls.NodeTls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,6 +60,8 @@ public final class BrokerProcess {
   private final BrokerOutcome startOutcome = new BrokerOutcome();
   private final BackgroundPool pool;
   private final BrokerConfig settings;
+  private final NodeTls tls;
+  private final NodeCallers callers;
   private final NettyShard data;
   private final NettyShard control;
   private final ProcessProbe probe;
@@ -71,6 +74,8 @@ public final class BrokerProcess {
   private BrokerProcess(BrokerConfig settings, Embedding embedding) {
     this.settings = settings;
     this.embedding = embedding;
+    this.tls = new NodeTls(settings); // first, because it may reject the configs
+    this.callers = new NodeCallers(settings);
     this.files = new OpenFiles(embedding);
     int furtherFolders = settings.logDirs().size() - 1;
     this.pool =
@@ -190,8 +195,9 @@ public final class BrokerProcess {
         control.execute(() -> reserve.maintain(control));
       }
     }
+    tls.watch(control);
     openHttp();
-    NodeNetwork sockets = new NodeNetwork(settings, data, control, embedding);
+    NodeNetwork sockets = new NodeNetwork(settings, data, control, tls, embedding);
     network = sockets;
     Broker started =
         new Broker(
@@ -227,8 +233,8 @@ public final class BrokerProcess {
   /** Before the broker starts, which may take long: it is asked how far it is. */
   private void openHttp() throws IOException, InterruptedException {
     if (settings.httpListener().isPresent()) {
-      http = new NodeHttp(settings, newShard("http", data.io()), data, probe);
-      http.bind();
+      http = new NodeHttp(settings, callers, newShard("http", data.io()), data, probe);
+      http.bind(tls.ofHttp());
     }
   }
 
@@ -249,6 +255,11 @@ public final class BrokerProcess {
 
   private NodeNetwork network() {
     return requireNonNull(network, "the process has not started");
+  }
+
+  /** For requests to this node and to others, with this node's credentials. */
+  public NodeCallers callers() {
+    return callers;
   }
 
   /** The port of the HTTP listener; 0 without one. */
@@ -326,6 +337,8 @@ public final class BrokerProcess {
     if (open != null) {
       steps.add(open::close);
     }
+    steps.add(callers::close);
+    steps.add(tls::close);
     Collections.reverse(locks);
     locks.forEach(lock -> steps.add(lock::close));
     runAll(steps.iterator());
@@ -381,6 +394,8 @@ public final class BrokerProcess {
     if (open != null) {
       steps.add(open::close);
     }
+    steps.add(callers::close);
+    steps.add(tls::close);
     steps.add(files::close);
     locks.forEach(lock -> steps.add(lock::close));
     runAll(steps.iterator());

@@ -2,7 +2,6 @@ package dev.tidemark.server;
 
 import dev.tidemark.env.Connection;
 import io.netty.buffer.ByteBuf;
-import org.jspecify.annotations.Nullable;
 
 /** Where a connection comes from: a listener, or this node's own call. Used on the shard only. */
 interface ConnectionOwner {
@@ -14,8 +13,11 @@ interface ConnectionOwner {
 
   ShardNetwork network();
 
-  /** It stands; who hears of it, or null when it was closed at once. */
-  Connection.@Nullable Listener accepted(NettyConnection connection);
+  /** Counts a TCP connection, before any handshake; false when it was closed at once. */
+  boolean admit(NettyConnection connection);
+
+  /** It can carry frames; returns who hears of it. */
+  Connection.Listener accepted(NettyConnection connection);
 
   /** True when this node opened the connection, so that it receives responses. */
   boolean isOutbound();

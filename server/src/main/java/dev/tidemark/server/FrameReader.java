@@ -6,6 +6,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.util.UncheckedBooleanSupplier;
+import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,9 +19,11 @@ import org.jspecify.annotations.Nullable;
  *   <li>within a frame of which a part is missing straight into that frame's memory.
  * </ul>
  *
- * A frame begins when {@link FrameMemory} has room for all of it; until then what was read behind
- * its size is held, and nothing more is read. A big one gets its whole memory once the first {@link
- * FrameMemory#BIG_ABOVE_BYTES} have arrived: who only announces costs little.
+ * With TLS, Netty reads into its own buffers, and decrypted bytes are copied to the same places.
+ *
+ * <p>A frame begins when {@link FrameMemory} has room for all of it; until then what was read
+ * behind its size is held, and nothing more is read. A big one gets its whole memory once the first
+ * {@link FrameMemory#BIG_ABOVE_BYTES} have arrived: who only announces costs little.
  */
 final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.ExtendedHandle {
   /** The size of the shard's scratch buffer. */
@@ -33,6 +36,7 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
 
   private final Sink sink;
   private final ByteBuf scratch;
+  private final ArrayDeque<ByteBuf> decrypted = new ArrayDeque<>(0);
   private FrameMemory memory;
   private int maxFrameBytes;
   private int limitedFrameBytes = Integer.MAX_VALUE;
@@ -112,6 +116,25 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
     }
   }
 
+  /** Takes over decrypted bytes. They wait while the sink wants no more. */
+  void onDecrypted(ByteBuf bytes) {
+    receivedBytes += bytes.readableBytes();
+    decrypted.add(bytes);
+    readDecrypted();
+  }
+
+  private void readDecrypted() {
+    while (!decrypted.isEmpty() && held == null && rest == null && sink.wantsMore()) {
+      ByteBuf source = decrypted.element();
+      ByteBuf target = allocate(memory.allocator());
+      target.writeBytes(source, Math.min(target.writableBytes(), source.readableBytes()));
+      if (!source.isReadable()) {
+        decrypted.remove().release();
+      }
+      onRead(target);
+    }
+  }
+
   /** There is room for the frame that waits; goes on with it and with what was read behind it. */
   void onMemoryFree() {
     ByteBuf rest = held;
@@ -157,7 +180,7 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
 
   /** True if bytes that were read wait until the sink wants more. */
   boolean hasRest() {
-    return rest != null;
+    return rest != null || !decrypted.isEmpty();
   }
 
   /** The sink wants more again: goes on with what was read before. */
@@ -167,6 +190,7 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
       rest = null;
       readFrames(read);
     }
+    readDecrypted();
   }
 
   /** Completes the size prefix; false when more bytes are needed or the size is refused. */
@@ -224,6 +248,8 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
   void close() {
     held = null;
     rest = null;
+    decrypted.forEach(ByteBuf::release);
+    decrypted.clear();
     ByteBuf begun = frame;
     if (begun != null) {
       frame = null;

@@ -1,20 +1,17 @@
 package dev.tidemark.server;
 
+import dev.tidemark.config.ListenerProtocols;
 import dev.tidemark.env.Connection;
-import dev.tidemark.env.FileSlice;
 import dev.tidemark.env.OutboundFrame;
 import dev.tidemark.network.ClientErrorLogLimiter;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.SocketChannel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -32,11 +29,11 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
     implements Connection, FrameReader.Sink, HeldFrames.Holder {
   private static final Logger LOG = LoggerFactory.getLogger(NettyConnection.class);
 
-  /** A frame up to this size is gathered into one buffer: one write instead of a sendfile each. */
-  private static final int GATHER_UP_TO_BYTES = 16 << 10;
-
   /** A peer that leaves more of its answers than this unread is not read from until they left. */
   private static final long MAX_UNSENT_BYTES = 256 << 10;
+
+  /** The first two bytes that a TLS client sends. */
+  private static final int TLS_HANDSHAKE_RECORD = 0x1603;
 
   private static final int PAUSED_BY_LISTENER = 1;
   private static final int PAUSED_BY_MEMORY = 2;
@@ -48,6 +45,9 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
   private final String id;
   private final InetSocketAddress remote;
   private final FrameReader reader;
+  private final FrameWriter writer;
+  private final boolean encrypted;
+  private Optional<String> tlsPrincipal = Optional.empty();
   private @Nullable Listener listener;
 
   private ShardNetwork network;
@@ -73,6 +73,13 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
     this.reader =
         new FrameReader(
             this, network.memory(), network.scratch(), network.settings().maxRequestBytes());
+    this.encrypted = ListenerProtocols.usesTls(owner.securityProtocol());
+    if (encrypted) {
+      this.writer = new ChunkedFrameWriter(channel, this::onUnwritable);
+    } else {
+      this.writer = new PlainFrameWriter(channel);
+      channel.config().setRecvByteBufAllocator(reader);
+    }
   }
 
   private static String address(InetSocketAddress address) {
@@ -110,7 +117,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public Optional<String> tlsPrincipal() {
-    return Optional.empty();
+    return tlsPrincipal;
   }
 
   @Override
@@ -126,105 +133,50 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
       frame.release();
       return;
     }
-    if (frame.length() <= GATHER_UP_TO_BYTES) {
-      sendGathered(frame);
-    } else {
-      sendParts(frame);
+    try {
+      writer.write(frame);
+    } catch (IOException | OutOfMemoryError e) {
+      onUnwritable(e);
+      return;
     }
-    if (inBurst && unsentBytes() <= MAX_UNSENT_BYTES) {
+    if (inBurst && writer.unsentBytes() <= MAX_UNSENT_BYTES) {
       needsFlush = true;
     } else {
       flush();
     }
   }
 
-  private long unsentBytes() {
-    ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
-    return unsent == null ? 0 : unsent.totalPendingWriteBytes();
-  }
-
-  private void sendGathered(OutboundFrame frame) {
-    int length = frame.length();
-    ByteBuf gathered = Unpooled.EMPTY_BUFFER;
-    try {
-      gathered = network.memory().allocator().directBuffer(length, length);
-      for (OutboundFrame.Part part : frame.parts()) {
-        if (part instanceof OutboundFrame.Bytes bytes) {
-          gathered.writeBytes(bytes.buffer().duplicate());
-        } else if (part instanceof OutboundFrame.Slice slice) {
-          read(slice.slice(), gathered);
-        }
-      }
-    } catch (IOException | OutOfMemoryError e) {
-      gathered.release();
-      LOG.error("Closing connection {}: an answer could not be built: {}", id, e.getMessage());
-      close();
-      return;
-    } finally {
-      frame.release();
-    }
-    channel.write(gathered, channel.voidPromise());
-  }
-
-  private static void read(FileSlice slice, ByteBuf target) throws IOException {
-    int length = slice.length();
-    ByteBuffer room = target.internalNioBuffer(target.writerIndex(), length);
-    int count = slice.read(room, 0);
-    if (count < length) {
-      throw new IOException(
-          "a slice of " + length + " bytes ends after " + count + "; the file was cut meanwhile");
-    }
-    target.writerIndex(target.writerIndex() + length);
-  }
-
-  private void sendParts(OutboundFrame frame) {
-    for (OutboundFrame.Part part : frame.parts()) {
-      if (part instanceof OutboundFrame.Bytes bytes) {
-        channel.write(Unpooled.wrappedBuffer(bytes.buffer()), channel.voidPromise());
-      } else if (part instanceof OutboundFrame.Slice slice) {
-        channel.write(SliceRegion.of((ChannelSlice) slice.slice()), channel.voidPromise());
-      }
-    }
+  private void onUnwritable(Throwable cause) {
+    LOG.error("Closing connection {}: a response could not be built: {}", id, cause.getMessage());
+    close();
   }
 
   private void flush() {
     needsFlush = false;
-    channel.flush();
-    ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
-    if (unsent == null) {
-      return; // closed meanwhile
+    writer.flush();
+    if (isClosed()) {
+      return;
     }
-    if (unsent.isEmpty()) {
+    if (writer.isEmpty()) {
       onDrained();
       return;
     }
-    if (unsent.totalPendingWriteBytes() > MAX_UNSENT_BYTES) {
+    if (writer.unsentBytes() > MAX_UNSENT_BYTES) {
       pause(PAUSED_BY_UNSENT);
     }
     awaitDrain();
     network.unsent().update(this, unsentBytesInMemory()); // last: it may close this connection
   }
 
-  /** What waits for the peer now, without slices of files. */
-  long unsentBytesInMemory() {
-    ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
-    long[] bytes = new long[1];
-    if (unsent == null) {
-      return 0; // closed
-    }
-    try {
-      unsent.forEachFlushedMessage(
-          message -> {
-            bytes[0] += message instanceof ByteBuf buffer ? buffer.readableBytes() : 0;
-            return true;
-          });
-    } catch (Exception e) { // declared for other visitors
-      throw new IllegalStateException(e);
-    }
-    return bytes[0];
+  private boolean isClosed() {
+    return channel.unsafe().outboundBuffer() == null;
   }
 
-  /** Sends nothing behind all that waits, to hear when it has left. */
+  /** What waits for the peer now, without slices of files. */
+  long unsentBytesInMemory() {
+    return writer.unsentBytesInMemory();
+  }
+
   private void awaitDrain() {
     if (awaitsDrain) {
       return;
@@ -234,19 +186,18 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
     left.addListener(
         result -> {
           awaitsDrain = false;
-          ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
-          if (!result.isSuccess() || unsent == null) {
-            return; // closed; channelInactive says so
+          if (!result.isSuccess() || isClosed()) {
+            return; // channelInactive says so
           }
           lastActiveNs = System.nanoTime();
-          if (unsent.isEmpty()) {
+          if (writer.isEmpty()) {
             onDrained();
           } else {
             network.unsent().onProgress(this);
             awaitDrain();
           }
         });
-    channel.writeAndFlush(Unpooled.EMPTY_BUFFER, left);
+    writer.awaitProgress(left);
   }
 
   private void onDrained() {
@@ -349,8 +300,24 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
-    listener = owner.accepted(this);
+    if (owner.admit(this) && !encrypted) {
+      listener = owner.accepted(this);
+    }
     armIdleTimer(network.settings().maxIdleMs());
+  }
+
+  /** The TLS handshake is complete; only now does anybody hear of the connection. */
+  void onSecured(Optional<String> principal) {
+    tlsPrincipal = principal;
+    if (!closing && !network.shard().hasCrashed()) {
+      listener = owner.accepted(this);
+    }
+  }
+
+  void onTlsFailure(String why) {
+    closeFor(
+        ClientErrorLogLimiter.Kind.TLS_FAILED,
+        "TLS failed on listener " + owner.name() + ": " + why);
   }
 
   @Override
@@ -362,7 +329,11 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
       reader.limitBy(network.memory(), network.settings().maxRequestBytes());
     }
     inBurst = true;
-    reader.onRead(bytes);
+    if (encrypted) {
+      reader.onDecrypted(bytes);
+    } else {
+      reader.onRead(bytes);
+    }
   }
 
   @Override
@@ -402,6 +373,13 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public void onBadSize(int bytes) {
+    if (!encrypted && bytes >>> Short.SIZE == TLS_HANDSHAKE_RECORD) {
+      closeFor(
+          ClientErrorLogLimiter.Kind.REQUEST_SIZE,
+          "the peer speaks TLS, but listener %s is %s. Change the peer's security.protocol or port."
+              .formatted(owner.name(), owner.securityProtocol()));
+      return;
+    }
     String why =
         owner.isOutbound()
             ? "it announced a response of %d bytes, allowed are 0 to %d (-XX:MaxDirectMemorySize). Is the peer a node of this cluster?"
@@ -513,6 +491,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
       idleTimer.cancel(false); // it would keep this connection in memory until it is due
     }
     reader.close();
+    writer.close();
     network.memory().forget(this);
     network.unsent().forget(this);
     owner.closed(this);

@@ -2,6 +2,8 @@ package dev.tidemark.server;
 
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.Dialer;
+import dev.tidemark.network.ClientErrorLogLimiter;
+import dev.tidemark.server.tls.ListenerTls;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -17,14 +19,19 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Connections of this node to others, on one shard. What they receive is not counted against the
  * memory for clients' requests, for clients may wait for it.
  */
 public final class NettyDialer implements Dialer {
+  private static final Logger LOG = LoggerFactory.getLogger(NettyDialer.class);
+
   /** The listener's name of connections that no listener accepted. */
   static final String NAME = "OUTBOUND";
 
@@ -43,6 +50,16 @@ public final class NettyDialer implements Dialer {
 
   @Override
   public void connect(String host, int port, long timeoutMs, Attempt attempt) {
+    resolve(host, port, null, timeoutMs, attempt);
+  }
+
+  /** A dialer for one listener of other nodes; the timeout includes the handshake. */
+  Dialer with(@Nullable ListenerTls tls) {
+    return (host, port, timeoutMs, attempt) -> resolve(host, port, tls, timeoutMs, attempt);
+  }
+
+  private void resolve(
+      String host, int port, @Nullable ListenerTls tls, long timeoutMs, Attempt attempt) {
     NettyShard shard = network.shard();
     shard
         .background()
@@ -53,20 +70,25 @@ public final class NettyDialer implements Dialer {
               if (addresses == null) {
                 attempt.onUnreachable(String.valueOf(failure));
               } else {
-                connect(host, addresses, port, timeoutMs, attempt);
+                connect(host, addresses, port, tls, timeoutMs, attempt);
               }
             });
   }
 
   /** Connects to a host that is resolved, beginning with the address that worked last. */
   void connect(
-      String host, List<InetAddress> addresses, int port, long timeoutMs, Attempt attempt) {
+      String host,
+      List<InetAddress> addresses,
+      int port,
+      @Nullable ListenerTls tls,
+      long timeoutMs,
+      Attempt attempt) {
     ArrayDeque<InetAddress> ordered = new ArrayDeque<>(addresses);
     InetAddress preferred = lastConnected.get(host);
     if (preferred != null && ordered.remove(preferred)) {
       ordered.addFirst(preferred);
     }
-    new Call(host, ordered, port, nowMs() + timeoutMs, attempt).tryNext();
+    new Call(host, ordered, port, tls, nowMs() + timeoutMs, attempt).tryNext();
   }
 
   private long nowMs() {
@@ -78,6 +100,7 @@ public final class NettyDialer implements Dialer {
     private final String host;
     private final ArrayDeque<InetAddress> addresses;
     private final int port;
+    private final @Nullable ListenerTls tls;
     private final long deadlineMs;
     private final Attempt attempt;
     private @Nullable String unreachable;
@@ -86,11 +109,13 @@ public final class NettyDialer implements Dialer {
         String host,
         ArrayDeque<InetAddress> addresses,
         int port,
+        @Nullable ListenerTls tls,
         long deadlineMs,
         Attempt attempt) {
       this.host = host;
       this.addresses = addresses;
       this.port = port;
+      this.tls = tls;
       this.deadlineMs = deadlineMs;
       this.attempt = attempt;
     }
@@ -174,6 +199,8 @@ public final class NettyDialer implements Dialer {
   private final class Calling extends ChannelInboundHandlerAdapter implements ConnectionOwner {
     private final SocketChannel channel;
     private final Call call;
+    private boolean reported;
+    private @Nullable String failure;
 
     Calling(SocketChannel channel, Call call) {
       this.channel = channel;
@@ -188,9 +215,24 @@ public final class NettyDialer implements Dialer {
         return;
       }
       NettyConnection connection = new NettyConnection(channel, this, connectionCounter++);
-      channel.config().setRecvByteBufAllocator(connection.reader());
       channel.pipeline().replace(this, "connection", connection);
       connection.channelActive(channel.pipeline().context(connection));
+      if (call.tls != null) {
+        call.tls.connect(
+            channel,
+            call.host,
+            call.port,
+            Math.max(1, call.deadlineMs - nowMs()),
+            () -> connection.onSecured(Optional.empty()),
+            this::onTlsFailure);
+      }
+    }
+
+    private void onTlsFailure(String why) {
+      failure = why;
+      if (network.mistakes().mayTell(ClientErrorLogLimiter.Kind.TLS_FAILED)) {
+        LOG.warn("TLS to the node at {}:{} failed: {}", call.host, call.port, why);
+      }
     }
 
     /**
@@ -208,7 +250,7 @@ public final class NettyDialer implements Dialer {
 
     @Override
     public String securityProtocol() {
-      return "PLAINTEXT";
+      return call.tls == null ? "PLAINTEXT" : "SSL";
     }
 
     @Override
@@ -222,14 +264,28 @@ public final class NettyDialer implements Dialer {
     }
 
     @Override
-    public Connection.@Nullable Listener accepted(NettyConnection connection) {
+    public boolean admit(NettyConnection connection) {
       connections.add(connection);
+      return true;
+    }
+
+    @Override
+    public Connection.Listener accepted(NettyConnection connection) {
+      reported = true;
       return call.connected(connection);
     }
 
     @Override
     public void closed(NettyConnection connection) {
       connections.remove(connection);
+      if (!reported && !network.shard().hasCrashed()) {
+        if (failure == null && !closed) {
+          onTlsFailure(
+              "it closed the connection during the handshake. If it runs, check that its listener uses TLS.");
+        }
+        // Never a refusal: a process has accepted the connection, and may still be serving.
+        call.attempt.onUnreachable("TLS failed: " + failure);
+      }
     }
   }
 }

@@ -1,7 +1,9 @@
 package dev.tidemark.server;
 
+import dev.tidemark.config.ListenerProtocols;
 import dev.tidemark.env.Connection;
 import dev.tidemark.metrics.MetricVisitor;
+import dev.tidemark.server.tls.ListenerTls;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
@@ -22,6 +24,7 @@ public final class NettyListener {
 
   private final ShardNetwork network;
   private final ConnectionAdmission admission;
+  private final @Nullable ListenerTls tls;
   private final String name;
   private final String securityProtocol;
   private final Connection.Acceptor onAccept;
@@ -41,9 +44,14 @@ public final class NettyListener {
       ConnectionAdmission admission,
       String name,
       String securityProtocol,
+      @Nullable ListenerTls tls,
       Connection.Acceptor onAccept) {
     this.admission = admission;
     this.network = admission.clients();
+    if (ListenerProtocols.usesTls(securityProtocol) != (tls != null)) {
+      throw new IllegalArgumentException("TLS does not match " + name + ":" + securityProtocol);
+    }
+    this.tls = tls;
     this.name = name;
     this.securityProtocol = securityProtocol;
     this.onAccept = onAccept;
@@ -103,8 +111,10 @@ public final class NettyListener {
 
   private void initialise(SocketChannel channel) {
     NettyConnection connection = new NettyConnection(channel, owner, connectionCounter++);
-    channel.config().setRecvByteBufAllocator(connection.reader());
     channel.pipeline().addLast(connection);
+    if (tls != null) {
+      tls.accept(channel, connection::onSecured, connection::onTlsFailure);
+    }
   }
 
   /** Stops accepting and closes every connection; callable anywhere, once. */
@@ -155,9 +165,14 @@ public final class NettyListener {
     }
 
     @Override
-    public Connection.@Nullable Listener accepted(NettyConnection connection) {
+    public boolean admit(NettyConnection connection) {
       connections.add(connection);
-      return admission.onAccepted(connection) ? onAccept.onConnected(connection) : null;
+      return admission.onAccepted(connection);
+    }
+
+    @Override
+    public Connection.Listener accepted(NettyConnection connection) {
+      return onAccept.onConnected(connection);
     }
 
     @Override

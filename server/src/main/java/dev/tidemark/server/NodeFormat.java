@@ -63,11 +63,14 @@ final class NodeFormat {
       id = LogDirectories.newClusterId(randomness);
     } else if (voters instanceof InitialVoters.Itself self
         && LogDirectories.areUnformatted(folders.subList(0, 1))) {
-      StandaloneFormatCheck.run(
-          id,
-          cluster.bootstrapServers().stream()
-              .filter(server -> !server.equals(self.address()))
-              .toList());
+      try (NodeCallers callers = new NodeCallers(settings)) {
+        StandaloneFormatCheck.run(
+            callers.controllers(),
+            id,
+            cluster.bootstrapServers().stream()
+                .filter(server -> !server.equals(self.address()))
+                .toList());
+      }
     }
     LogDirectories.format(folders, id, settings.nodeId(), voters, randomness, SystemClock.INSTANCE);
     return new Formatted(id, List.copyOf(paths), already);

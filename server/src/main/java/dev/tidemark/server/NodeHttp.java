@@ -9,10 +9,12 @@ import dev.tidemark.server.dashboard.DashboardRoutes;
 import dev.tidemark.server.dashboard.DevControls;
 import dev.tidemark.server.http.HttpAddresses;
 import dev.tidemark.server.http.HttpEndpoint;
+import dev.tidemark.server.http.Https;
 import dev.tidemark.server.http.LocalBroker;
 import dev.tidemark.server.http.Route;
 import dev.tidemark.server.http.Router;
 import dev.tidemark.server.records.RecordRoutes;
+import dev.tidemark.server.tls.ListenerTls;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
@@ -48,7 +50,8 @@ final class NodeHttp {
   private int port;
   private volatile @Nullable DevControls controls;
 
-  NodeHttp(BrokerConfig config, NettyShard loop, Shard data, ProcessProbe probe) {
+  NodeHttp(
+      BrokerConfig config, NodeCallers callers, NettyShard loop, Shard data, ProcessProbe probe) {
     HostPort where = config.httpListener().orElseThrow();
     this.address =
         where.host().isEmpty()
@@ -56,16 +59,19 @@ final class NodeHttp {
             : new InetSocketAddress(where.host(), where.port());
     this.loop = loop;
     this.probe = probe;
-    this.local = new LocalBroker(config, data, loop.loop());
+    this.local = new LocalBroker(config, callers, data, loop.loop());
   }
 
-  void bind() throws IOException, InterruptedException {
+  void bind(@Nullable ListenerTls tls) throws IOException, InterruptedException {
     ServerBootstrap bootstrap =
         new ServerBootstrap()
             .group(loop.loop())
             .channelFactory(() -> loop.io().newServerChannel())
             .childOption(ChannelOption.ALLOCATOR, loop.frames());
-    ChannelFuture bound = new HttpEndpoint(this::router).bind(bootstrap, address).await();
+    ChannelFuture bound =
+        new HttpEndpoint(this::router, tls == null ? channel -> {} : new Https(tls, loop))
+            .bind(bootstrap, address)
+            .await();
     if (!bound.isSuccess()) {
       throw new BindFailure(SupportedConfigs.TIDEMARK_HTTP_LISTENER.name(), address, bound.cause());
     }
@@ -116,7 +122,9 @@ final class NodeHttp {
   /** The endpoint that other brokers redirect to; only a loopback listener serves records. */
   Optional<BrokerIncarnation.Listener> advertised() {
     return address.getAddress().isLoopbackAddress()
-        ? Optional.of(HttpAddresses.endpoint(new InetSocketAddress(address.getAddress(), port)))
+        ? Optional.of(
+            HttpAddresses.endpoint(
+                new InetSocketAddress(address.getAddress(), port), local.config().usesHttps()))
         : Optional.empty();
   }
 

@@ -5,9 +5,10 @@ import dev.tidemark.config.ListenerAddress;
 import dev.tidemark.controller.BrokerIncarnation;
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.ConnectionBounds;
-import dev.tidemark.env.Dialer;
 import dev.tidemark.node.Broker;
 import dev.tidemark.node.NodeDialers;
+import dev.tidemark.server.tls.ListenerTls;
+import dev.tidemark.server.tls.NodeTls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -28,6 +29,7 @@ final class NodeNetwork {
   private final BrokerConfig settings;
   private final NettyShard data;
   private final NettyShard control;
+  private final NodeTls tls;
   private final Embedding embedding;
   private final ShardNetwork clients;
   private final List<ShardNetwork> others = new ArrayList<>();
@@ -37,7 +39,13 @@ final class NodeNetwork {
   private final List<InetSocketAddress> addresses = new ArrayList<>();
   private final List<InetSocketAddress> controllerAddresses = new ArrayList<>();
 
-  NodeNetwork(BrokerConfig settings, NettyShard data, NettyShard control, Embedding embedding) {
+  NodeNetwork(
+      BrokerConfig settings,
+      NettyShard data,
+      NettyShard control,
+      NodeTls tls,
+      Embedding embedding) {
+    this.tls = tls;
     this.embedding = embedding;
     this.settings = settings;
     this.data = data;
@@ -55,14 +63,22 @@ final class NodeNetwork {
     if (settings.cluster().isAlone()) {
       return NodeDialers.none(data, control);
     }
-    return new NodeDialers(dialer(data), dialer(control));
+    NettyDialer ofData = dialer(data);
+    NettyDialer ofControl = dialer(control);
+    ListenerTls toBrokers = tls.of(settings.cluster().interBrokerListener());
+    ListenerTls toControllers = tls.of(settings.cluster().controllerListener());
+    return new NodeDialers(
+        embedding.calls(data, ofData.with(toBrokers)),
+        embedding.calls(data, ofData.with(toControllers)),
+        embedding.calls(control, ofControl.with(toControllers)),
+        embedding.calls(control, ofControl));
   }
 
   /** Its memory is apart from that for clients, who may wait for what it brings. */
-  private Dialer dialer(NettyShard shard) {
+  private NettyDialer dialer(NettyShard shard) {
     NettyDialer dialer = new NettyDialer(network(shard, clients.settings().forResponses()));
     dialers.add(dialer);
-    return embedding.calls(shard, dialer);
+    return dialer;
   }
 
   private ShardNetwork network(NettyShard shard, NetworkSettings limits) {
@@ -100,7 +116,7 @@ final class NodeNetwork {
     return new ConnectionAdmission(clients, nodes, settings.listeners().size() > 1);
   }
 
-  private static void bind(
+  private void bind(
       ListenerAddress address,
       ConnectionAdmission admission,
       Connection.Acceptor acceptor,
@@ -108,7 +124,12 @@ final class NodeNetwork {
       List<InetSocketAddress> bound)
       throws IOException, InterruptedException {
     NettyListener listener =
-        new NettyListener(admission, address.name(), address.securityProtocol(), acceptor);
+        new NettyListener(
+            admission,
+            address.name(),
+            address.securityProtocol(),
+            tls.of(address.name()),
+            acceptor);
     to.add(listener);
     bound.add(listener.bind(bindAddress(address)));
   }
@@ -122,7 +143,7 @@ final class NodeNetwork {
     if (ip != null && !ip.isLoopbackAddress() && address.securityProtocol().equals("PLAINTEXT")) {
       LOG.warn(
           "Listener {} is reachable from other machines without encryption or login; bind it to"
-              + " 127.0.0.1, or see to it that only trusted machines reach the port.",
+              + " 127.0.0.1, or secure it as docs/tls.md describes.",
           address);
     }
     return where;

@@ -18,21 +18,21 @@ public final class SnapshotCall {
   private SnapshotCall() {}
 
   /** Fetches all replicas and events; empty from Apache Kafka and from Tidemark 0.1.0. */
-  public static Optional<ReplicationSnapshot> fetch(Node broker) throws IOException {
-    return fetch(broker, SnapshotQuery.ALL, TIMEOUT_MS);
+  public static Optional<ReplicationSnapshot> fetch(Caller caller, Node broker) throws IOException {
+    return fetch(caller, broker, SnapshotQuery.ALL, TIMEOUT_MS);
   }
 
   /** Fetches all pages of a query, waiting up to {@code timeoutMs} for each. */
-  public static Optional<ReplicationSnapshot> fetch(Node broker, SnapshotQuery query, int timeoutMs)
-      throws IOException {
-    ReplicationSnapshot first = page(broker, query, timeoutMs);
+  public static Optional<ReplicationSnapshot> fetch(
+      Caller caller, Node broker, SnapshotQuery query, int timeoutMs) throws IOException {
+    ReplicationSnapshot first = page(caller, broker, query, timeoutMs);
     if (first == null) {
       return Optional.empty();
     }
     List<ReplicaStatus> replicas = new ArrayList<>(first.replicas());
     ReplicationSnapshot page = first;
     while (page.hasMore()) {
-      page = page(broker, query.next(page), timeoutMs);
+      page = page(caller, broker, query.next(page), timeoutMs);
       if (page == null) {
         throw new IOException("its snapshot is incomplete; see its log");
       }
@@ -41,10 +41,10 @@ public final class SnapshotCall {
     return Optional.of(first.withReplicas(replicas));
   }
 
-  private static @Nullable ReplicationSnapshot page(Node broker, SnapshotQuery query, int timeoutMs)
-      throws IOException {
+  private static @Nullable ReplicationSnapshot page(
+      Caller caller, Node broker, SnapshotQuery query, int timeoutMs) throws IOException {
     return SnapshotField.snapshotIn(
-        LoneCall.call(
+        caller.call(
             broker.host(),
             broker.port(),
             SnapshotField.request(query),

@@ -24,9 +24,9 @@ final class StandaloneFormatCheck {
    * Throws {@link IllegalArgumentException} if one of the other controllers knows voters of this
    * cluster.
    */
-  static void run(String clusterId, List<QuorumAddress> others) {
+  static void run(Caller caller, String clusterId, List<QuorumAddress> others) {
     for (QuorumAddress other : others) {
-      if (knowsVoters(other, clusterId)) {
+      if (knowsVoters(caller, other, clusterId)) {
         throw new IllegalArgumentException(
             "cluster %s already has a quorum, says the controller at %s:%d, and --standalone would start a second one: use --no-initial-controllers; %s"
                 .formatted(clusterId, other.host(), other.port(), QuorumBootstrap.SEE_RUNBOOK));
@@ -39,10 +39,10 @@ final class StandaloneFormatCheck {
     }
   }
 
-  private static boolean knowsVoters(QuorumAddress controller, String clusterId) {
+  private static boolean knowsVoters(Caller caller, QuorumAddress controller, String clusterId) {
     try {
       ApiMessage response =
-          LoneCall.call(
+          caller.call(
               controller.host(),
               controller.port(),
               new DescribeClusterRequestData().setEndpointType(CONTROLLER_ENDPOINTS),

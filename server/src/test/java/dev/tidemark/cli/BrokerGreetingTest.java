@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.tidemark.server.Caller;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -56,7 +57,8 @@ class BrokerGreetingTest {
     Thread serving = new Thread(() -> serve(server, metadata), "broker");
     serving.start();
     try {
-      BrokerGreeting.exchange(new ServerAddress("127.0.0.1", server.getLocalPort()), false, true);
+      BrokerGreeting.exchange(
+          new ServerAddress("127.0.0.1", server.getLocalPort()), Caller.PLAINTEXT);
     } finally {
       serving.join();
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.tidemark.config.HostPort;
-import dev.tidemark.server.LoneCall;
+import dev.tidemark.server.Caller;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -96,7 +96,8 @@ class LostTailIT {
                 .setName(TOPIC)
                 .setPartitionData(List.of(new PartitionProduceData().setRecords(batch))));
     HostPort address = HostPort.parse(leader.bootstrap());
-    var response = (ProduceResponseData) LoneCall.call(address.host(), address.port(), request, 9);
+    var response =
+        (ProduceResponseData) Caller.PLAINTEXT.call(address.host(), address.port(), request, 9);
     assertThat(response.responses().iterator().next().partitionResponses().get(0).errorCode())
         .isZero();
   }

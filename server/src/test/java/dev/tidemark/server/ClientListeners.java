@@ -9,6 +9,6 @@ public final class ClientListeners {
   public static NettyListener create(
       ShardNetwork network, String name, Connection.Acceptor acceptor) {
     return new NettyListener(
-        new ConnectionAdmission(network, null, false), name, "PLAINTEXT", acceptor);
+        new ConnectionAdmission(network, null, false), name, "PLAINTEXT", null, acceptor);
   }
 }

@@ -79,7 +79,7 @@ class InterBrokerListenerTest {
         new FetchRequestData()
             .setSessionEpoch(0)
             .setReplicaState(new ReplicaState().setReplicaId(3).setReplicaEpoch(1));
-    return (FetchResponseData) LoneCall.call("127.0.0.1", port, request, 15);
+    return (FetchResponseData) Caller.PLAINTEXT.call("127.0.0.1", port, request, 15);
   }
 
   @Test

@@ -198,12 +198,13 @@ class NettyDialerTest {
                               heard.add("the request timed out");
                             }
                           });
-                  dialer.connect("host", addresses, port(), 2_000, new Caller());
+                  dialer.connect("host", addresses, port(), null, 2_000, new Caller());
                 });
         assertThat(next()).isEqualTo("connected");
         assertThat(connection.remoteAddress()).isNotEqualTo(silent);
 
-        shard().execute(() -> dialer.connect("host", addresses, port(), 600_000, new Caller()));
+        shard()
+            .execute(() -> dialer.connect("host", addresses, port(), null, 600_000, new Caller()));
         assertThat(next()).isEqualTo("connected");
       }
     }

@@ -36,8 +36,10 @@ class SnapshotCallTest {
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + broker.port()))) {
       admin.createTopics(List.of(new NewTopic("wide", 1_005, (short) 1))).all().get();
       Await.until(
-          "all replicas", () -> SnapshotCall.fetch(node).orElseThrow().replicas().size() >= 1_005);
-      assertThat(SnapshotCall.fetch(node).orElseThrow().replicas())
+          "all replicas",
+          () ->
+              SnapshotCall.fetch(Caller.PLAINTEXT, node).orElseThrow().replicas().size() >= 1_005);
+      assertThat(SnapshotCall.fetch(Caller.PLAINTEXT, node).orElseThrow().replicas())
           .extracting(ReplicaStatus::partition)
           .isEqualTo(IntStream.range(0, 1_005).boxed().toList());
 
@@ -49,7 +51,8 @@ class SnapshotCallTest {
       SnapshotQuery query =
           new SnapshotQuery(
               List.of(seventh, seventh, new TopicPartition("absent", 0)), null, 0, true);
-      ReplicationSnapshot selected = SnapshotCall.fetch(node, query, 10_000).orElseThrow();
+      ReplicationSnapshot selected =
+          SnapshotCall.fetch(Caller.PLAINTEXT, node, query, 10_000).orElseThrow();
       assertThat(selected.replicas())
           .extracting(ReplicaStatus::topicPartition)
           .containsExactly(seventh);

@@ -4,7 +4,6 @@ import dev.tidemark.replica.FetchHold;
 import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.server.BrokerProcess;
-import dev.tidemark.server.LoneCall;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -70,7 +69,10 @@ record DevReplica(BrokerProcess broker, TopicPartition partition) {
                             .setCurrentLeaderEpoch(leaderEpoch))));
     var response =
         (OffsetForLeaderEpochResponseData)
-            LoneCall.call("127.0.0.1", broker.port(), request, request.highestSupportedVersion());
+            broker
+                .callers()
+                .brokers()
+                .call("127.0.0.1", broker.port(), request, request.highestSupportedVersion());
     return Errors.forCode(
         response.topics().find(partition.topic()).partitions().get(0).errorCode());
   }

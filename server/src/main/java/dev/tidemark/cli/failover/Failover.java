@@ -162,6 +162,7 @@ public final class Failover {
   private List<ReplicaStatus> replicasOn(int broker, List<TopicPartition> partitions) {
     try {
       return SnapshotCall.fetch(
+              calls.caller(),
               survey.broker(broker),
               new SnapshotQuery(partitions, null, Long.MAX_VALUE, false),
               ClusterCalls.TIMEOUT_MS)

@@ -5,6 +5,7 @@ import dev.tidemark.cli.survey.BrokerReport;
 import dev.tidemark.cli.survey.Survey;
 import dev.tidemark.monitor.ReplicaStatus;
 import dev.tidemark.protocol.StoredRecords;
+import dev.tidemark.server.Caller;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -21,10 +22,12 @@ public final class ApplyCapacity {
   private static final int MAX_FETCHES = 64;
   private static final long MAX_PROBE_NS = 1_000_000_000;
 
+  private final Caller caller;
   private final Survey survey;
   private final Map<TopicPartition, Double> probed = new HashMap<>();
 
-  public ApplyCapacity(Survey survey) {
+  public ApplyCapacity(Caller caller, Survey survey) {
+    this.caller = caller;
     this.survey = survey;
   }
 
@@ -82,7 +85,7 @@ public final class ApplyCapacity {
     Node leader = survey.broker(replica.leaderId());
     long offset = replica.logStartOffset();
     // Untimed, because the first fetch loads classes.
-    if (BatchFetch.from(leader, replica.topicPartition(), offset) == null) {
+    if (BatchFetch.from(caller, leader, replica.topicPartition(), offset) == null) {
       throw new IOException(
           replica.topicPartition()
               + " has no committed records to measure a fetch with; give --apply-rate");
@@ -94,7 +97,7 @@ public final class ApplyCapacity {
             && offset < replica.highWatermark()
             && System.nanoTime() - startNs < MAX_PROBE_NS;
         i++) {
-      ByteBuffer batches = BatchFetch.from(leader, replica.topicPartition(), offset);
+      ByteBuffer batches = BatchFetch.from(caller, leader, replica.topicPartition(), offset);
       if (batches == null) {
         break;
       }

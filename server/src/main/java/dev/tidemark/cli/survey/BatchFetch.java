@@ -1,7 +1,7 @@
 package dev.tidemark.cli.survey;
 
 import dev.tidemark.protocol.FetchedPartitionData;
-import dev.tidemark.server.LoneCall;
+import dev.tidemark.server.Caller;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -23,8 +23,8 @@ public final class BatchFetch {
   private BatchFetch() {}
 
   /** Returns up to 1 MiB of committed batches, or null at the high watermark. */
-  public static @Nullable ByteBuffer from(Node leader, TopicPartition partition, long offset)
-      throws IOException {
+  public static @Nullable ByteBuffer from(
+      Caller caller, Node leader, TopicPartition partition, long offset) throws IOException {
     FetchPartition position =
         new FetchPartition()
             .setPartition(partition.partition())
@@ -35,7 +35,7 @@ public final class BatchFetch {
         .topics()
         .add(new FetchTopic().setTopic(partition.topic()).setPartitions(List.of(position)));
     FetchResponseData response =
-        (FetchResponseData) LoneCall.call(leader.host(), leader.port(), request, FETCH_VERSION);
+        (FetchResponseData) caller.call(leader.host(), leader.port(), request, FETCH_VERSION);
     PartitionData data =
         response.responses().isEmpty()
             ? new PartitionData().setErrorCode(response.errorCode())

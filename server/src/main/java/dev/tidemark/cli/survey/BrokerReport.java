@@ -49,7 +49,8 @@ public record BrokerReport(
         configs,
         dirs.results(),
         calls.isTidemark()
-            ? SnapshotCall.fetch(node, SnapshotQuery.ALL, SNAPSHOT_TIMEOUT_MS).orElse(null)
+            ? SnapshotCall.fetch(calls.caller(), node, SnapshotQuery.ALL, SNAPSHOT_TIMEOUT_MS)
+                .orElse(null)
             : null);
   }
 

@@ -1,6 +1,6 @@
 package dev.tidemark.cli.survey;
 
-import dev.tidemark.server.LoneCall;
+import dev.tidemark.server.Caller;
 import dev.tidemark.server.contract.PartitionFacts;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -45,11 +45,18 @@ public final class ClusterCalls {
   private static final int MAX_TIMEOUTS = 3;
 
   private final Map<Node, NodeApiVersions> versions = new ConcurrentHashMap<>();
+  private final Caller caller;
   private volatile Node preferred;
   private volatile List<Node> brokers = List.of();
 
-  public ClusterCalls(String host, int port) {
+  public ClusterCalls(Caller caller, String host, int port) {
+    this.caller = caller;
     preferred = new Node(-1, host, port);
+  }
+
+  /** For requests whose version the caller chooses. */
+  public Caller caller() {
+    return caller;
   }
 
   /** Runs blocking work on a daemon thread of its own. */
@@ -123,7 +130,7 @@ public final class ClusterCalls {
 
   ApiMessage call(Node broker, ApiMessage request, int timeoutMs) throws IOException {
     short version = versions(broker).latestUsableVersion(ApiKeys.forId(request.apiKey()));
-    return LoneCall.call(broker.host(), broker.port(), request, version, timeoutMs);
+    return caller.call(broker.host(), broker.port(), request, version, timeoutMs);
   }
 
   boolean isTidemark() throws IOException {
@@ -222,11 +229,11 @@ public final class ClusterCalls {
       // Only version 4 lists features with a minimum level of 0, such as tidemark.version.
       var response =
           (ApiVersionsResponseData)
-              LoneCall.call(broker.host(), broker.port(), request, 4, TIMEOUT_MS);
+              caller.call(broker.host(), broker.port(), request, 4, TIMEOUT_MS);
       if (response.errorCode() == Errors.UNSUPPORTED_VERSION.code()) {
         response =
             (ApiVersionsResponseData)
-                LoneCall.call(broker.host(), broker.port(), request, 0, TIMEOUT_MS);
+                caller.call(broker.host(), broker.port(), request, 0, TIMEOUT_MS);
       }
       check("ApiVersions", response.errorCode(), null);
       known = new NodeApiVersions(response.apiKeys(), response.supportedFeatures());

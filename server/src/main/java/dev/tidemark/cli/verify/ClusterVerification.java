@@ -7,7 +7,7 @@ import dev.tidemark.log.RangeCheck;
 import dev.tidemark.monitor.ReplicaStatus;
 import dev.tidemark.scrub.CheckField;
 import dev.tidemark.scrub.CheckQuery;
-import dev.tidemark.server.LoneCall;
+import dev.tidemark.server.Caller;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,6 +25,7 @@ public final class ClusterVerification {
   private static final int TIMEOUT_MS = 30_000;
   private static final long PROGRESS_NS = TimeUnit.SECONDS.toNanos(2);
 
+  private final Caller caller;
   private final Survey survey;
   private final List<TopicPartition> partitions;
   private final Map<TopicPartition, Map<Integer, ReplicaStatus>> replicas;
@@ -40,10 +41,12 @@ public final class ClusterVerification {
   private long lastProgressNs = System.nanoTime();
 
   public ClusterVerification(
+      Caller caller,
       Survey survey,
       List<TopicPartition> partitions,
       double bytesPerSecond,
       Consumer<String> progress) {
+    this.caller = caller;
     this.survey = survey;
     this.partitions = partitions;
     this.replicas = survey.replicas();
@@ -114,7 +117,7 @@ public final class ClusterVerification {
   private ApiMessage call(Node broker, CheckQuery query) throws IOException {
     if (!unreachable.containsKey(broker.id())) {
       try {
-        return LoneCall.call(
+        return caller.call(
             broker.host(),
             broker.port(),
             CheckField.request(query),

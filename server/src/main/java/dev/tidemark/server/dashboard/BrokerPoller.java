@@ -93,7 +93,10 @@ final class BrokerPoller {
   private Polled call(Node broker, SnapshotQuery query) {
     try {
       return SnapshotCall.fetch(
-              broker, query, silent.remove(broker.id()) ? RETRY_TIMEOUT_MS : TIMEOUT_MS)
+              local.callers().brokers(),
+              broker,
+              query,
+              silent.remove(broker.id()) ? RETRY_TIMEOUT_MS : TIMEOUT_MS)
           .map(Polled::of)
           .orElse(new Polled(State.OLDER_RELEASE, null));
     } catch (IOException e) {

@@ -4,6 +4,7 @@ import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.controller.BrokerIncarnation;
 import dev.tidemark.controller.InterBrokerListener;
 import java.net.InetSocketAddress;
+import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.utils.Utils;
@@ -25,12 +26,12 @@ public final class HttpAddresses {
   private HttpAddresses() {}
 
   /** Returns the endpoint to register for a bound listener. */
-  public static BrokerIncarnation.Listener endpoint(InetSocketAddress bound) {
+  public static BrokerIncarnation.Listener endpoint(InetSocketAddress bound, boolean https) {
     return new BrokerIncarnation.Listener(
         ENDPOINT,
         bound.getAddress().getHostAddress(),
         bound.getPort(),
-        SecurityProtocol.PLAINTEXT.id);
+        (https ? SecurityProtocol.SSL : SecurityProtocol.PLAINTEXT).id);
   }
 
   /**
@@ -39,11 +40,15 @@ public final class HttpAddresses {
   public static @Nullable String url(MetadataImage image, BrokerConfig self, int brokerId) {
     BrokerRegistration other = image.cluster().broker(brokerId);
     BrokerRegistration own = image.cluster().broker(self.nodeId());
-    Node http = other == null ? null : other.node(ENDPOINT).orElse(null);
-    if (http == null || own == null || !machine(own, self).equals(machine(other, self))) {
+    Endpoint http = other == null ? null : other.listeners().get(ENDPOINT);
+    if (other == null
+        || http == null
+        || own == null
+        || !machine(own, self).equals(machine(other, self))) {
       return null;
     }
-    return "http://" + Utils.formatAddress(http.host(), http.port());
+    boolean https = http.securityProtocol() == SecurityProtocol.SSL;
+    return (https ? "https://" : "http://") + Utils.formatAddress(http.host(), http.port());
   }
 
   private static String machine(BrokerRegistration broker, BrokerConfig self) {

@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,12 +23,19 @@ public final class HttpEndpoint {
   private static final int HEAP_SHARE = 16;
 
   private final Supplier<Router> routes;
+  private final Consumer<Channel> security;
   private final MemoryBudget memory =
       new MemoryBudget(Runtime.getRuntime().maxMemory() / HEAP_SHARE);
   private final Set<HttpConnection> connections = new HashSet<>();
   private @Nullable Router router;
 
   public HttpEndpoint(Supplier<Router> routes) {
+    this(routes, channel -> {});
+  }
+
+  /** {@code security} prepares each channel that is kept. */
+  public HttpEndpoint(Supplier<Router> routes, Consumer<Channel> security) {
+    this.security = security;
     this.routes = routes;
   }
 
@@ -68,5 +76,6 @@ public final class HttpEndpoint {
     HttpConnection connection = new HttpConnection(channel, router, memory, connections::remove);
     connections.add(connection);
     connection.start();
+    security.accept(channel);
   }
 }

@@ -3,6 +3,7 @@ package dev.tidemark.server.http;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.env.Shard;
 import dev.tidemark.node.Broker;
+import dev.tidemark.server.NodeCallers;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -17,18 +18,26 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LocalBroker {
   private final BrokerConfig config;
+  private final NodeCallers callers;
   private final Shard data;
   private final ScheduledExecutorService timers;
   private volatile @Nullable Broker broker;
 
-  public LocalBroker(BrokerConfig config, Shard data, ScheduledExecutorService timers) {
+  public LocalBroker(
+      BrokerConfig config, NodeCallers callers, Shard data, ScheduledExecutorService timers) {
     this.config = config;
+    this.callers = callers;
     this.data = data;
     this.timers = timers;
   }
 
   public BrokerConfig config() {
     return config;
+  }
+
+  /** For requests to other nodes. */
+  public NodeCallers callers() {
+    return callers;
   }
 
   /** Sets the broker once it serves, and null before it stops. */

@@ -5,7 +5,7 @@ import dev.tidemark.partition.LostTailAccess;
 import dev.tidemark.protocol.LostTailField;
 import dev.tidemark.protocol.RequestEncoder;
 import dev.tidemark.replica.LostTailEntry;
-import dev.tidemark.server.LoneCall;
+import dev.tidemark.server.Caller;
 import dev.tidemark.testkit.LostTail;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -45,9 +45,11 @@ final class ClusterCalls {
   /** Arbitrary; each connection has one question. */
   private static final int CORRELATION_ID = 1;
 
+  private final Caller caller;
   private final int port;
 
-  ClusterCalls(int port) {
+  ClusterCalls(Caller caller, int port) {
+    this.caller = caller;
     this.port = port;
   }
 
@@ -148,7 +150,7 @@ final class ClusterCalls {
   ApiMessage ask(ApiKeys api, short version, ApiMessage request) throws IOException {
     OutboundFrame frame = RequestEncoder.encode(api, version, CORRELATION_ID, CLIENT_ID, request);
     ByteBuffer answer =
-        LoneCall.send(HOST, port, ((OutboundFrame.Bytes) frame.parts().get(0)).buffer());
+        caller.send(HOST, port, ((OutboundFrame.Bytes) frame.parts().get(0)).buffer());
     return Frames.response(api, version, answer);
   }
 
@@ -186,7 +188,7 @@ final class ClusterCalls {
 
   private String ask(LostTailField.Call call, String question) throws IOException {
     LostTailField.Answer answer =
-        call.answer(LoneCall.send(HOST, port, call.frame(question, CLIENT_ID, CORRELATION_ID)));
+        call.answer(caller.send(HOST, port, call.frame(question, CLIENT_ID, CORRELATION_ID)));
     if (answer == null || !answer.done()) {
       throw new IOException(
           "the broker refuses '%s' of its lost tails: %s"

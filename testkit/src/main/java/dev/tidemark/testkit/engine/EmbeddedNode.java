@@ -350,7 +350,7 @@ final class EmbeddedNode implements EngineNode {
 
   @Override
   public int quorumEpoch(int nodeId, int controllerPort) throws IOException {
-    return new ClusterCalls(controllerPort).quorumEpoch(nodeId);
+    return new ClusterCalls(process.callers().controllers(), controllerPort).quorumEpoch(nodeId);
   }
 
   @Override
@@ -379,7 +379,7 @@ final class EmbeddedNode implements EngineNode {
   // ---- what the cluster is asked for over it
 
   private ClusterCalls calls() {
-    return new ClusterCalls(process.port());
+    return new ClusterCalls(process.callers().brokers(), process.port());
   }
 
   @Override

@@ -91,9 +91,12 @@ final class NodeSurroundings implements Embedding {
     if (from == ofData.shard()) {
       return ofData.over(dialer);
     }
-    shards.add(from);
-    OutgoingLinks ofControl = new OutgoingLinks(from, controllerPorts);
-    controlLinks = ofControl;
+    OutgoingLinks ofControl = controlLinks;
+    if (ofControl == null) {
+      shards.add(from);
+      ofControl = new OutgoingLinks(from, controllerPorts);
+      controlLinks = ofControl;
+    }
     return ofControl.over(dialer);
   }
 

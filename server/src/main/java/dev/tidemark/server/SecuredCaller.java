@@ -1,0 +1,177 @@
+package dev.tidemark.server;
+
+import dev.tidemark.server.tls.TlsErrors;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import javax.security.sasl.AuthenticationException;
+import org.apache.kafka.clients.ClientUtils;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.errors.SslAuthenticationException;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.network.ByteBufferSend;
+import org.apache.kafka.common.network.ChannelBuilder;
+import org.apache.kafka.common.network.ChannelState;
+import org.apache.kafka.common.network.NetworkSend;
+import org.apache.kafka.common.network.Selectable;
+import org.apache.kafka.common.network.Selector;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.internals.LogContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link Caller} for TLS and SASL, on the network layer of Kafka's clients. Handshakes cost
+ * more than most requests, so it keeps one idle connection to each address.
+ */
+final class SecuredCaller implements Caller {
+  private static final String ID = "0";
+
+  private final Map<String, String> configs;
+  private final Map<InetSocketAddress, Line> idle = new HashMap<>();
+  private boolean closed;
+
+  SecuredCaller(Map<String, String> clientConfigs) {
+    this.configs = new HashMap<>(clientConfigs);
+    configs.putIfAbsent("bootstrap.servers", "unused:1");
+  }
+
+  @Override
+  public ByteBuffer send(String host, int port, ByteBuffer frame, int timeoutMs)
+      throws IOException {
+    InetSocketAddress address = new InetSocketAddress(host, port);
+    Line line = take(address);
+    try {
+      if (line == null) {
+        line = new Line();
+        line.connect(address, timeoutMs);
+      }
+      ByteBuffer response = line.exchange(frame, timeoutMs);
+      line = keep(address, line);
+      return response;
+    } finally {
+      if (line != null) {
+        line.close();
+      }
+    }
+  }
+
+  private synchronized @Nullable Line take(InetSocketAddress address) throws IOException {
+    Line line = idle.remove(address);
+    if (line != null && !line.isOpen()) {
+      line.close();
+      return null;
+    }
+    return line;
+  }
+
+  /** Returns the connection that is not kept, if any. */
+  private synchronized @Nullable Line keep(InetSocketAddress address, Line line) {
+    return closed ? line : idle.put(address, line);
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    idle.values().forEach(Line::close);
+    idle.clear();
+  }
+
+  /** One connection. Each reads the key store again, so it uses a renewed certificate. */
+  private final class Line {
+    private final Metrics metrics;
+    private final Selector selector;
+
+    Line() throws IOException {
+      LogContext log = new LogContext();
+      ChannelBuilder channels;
+      try {
+        AbstractConfig parsed = new AbstractConfig(AdminClientConfig.configDef(), configs, false);
+        channels = ClientUtils.createChannelBuilder(parsed, Time.SYSTEM, log);
+      } catch (KafkaException | IllegalArgumentException | SecurityException e) {
+        throw new AuthenticationException(
+            "the client configs cannot be used: " + TlsErrors.ofLoading(e));
+      }
+      this.metrics = new Metrics();
+      this.selector =
+          new Selector(
+              LoneCall.MAX_RESPONSE_BYTES,
+              Selector.NO_IDLE_TIMEOUT_MS,
+              metrics,
+              Time.SYSTEM,
+              "tidemark",
+              Map.of(),
+              false,
+              channels,
+              log);
+    }
+
+    void connect(InetSocketAddress address, int timeoutMs) throws IOException {
+      int size = Selectable.USE_DEFAULT_BUFFER_SIZE;
+      selector.connect(ID, address, size, size);
+      await(() -> selector.isChannelReady(ID), timeoutMs);
+    }
+
+    boolean isOpen() throws IOException {
+      selector.poll(0);
+      return selector.isChannelReady(ID);
+    }
+
+    ByteBuffer exchange(ByteBuffer frame, int timeoutMs) throws IOException {
+      selector.send(new NetworkSend(ID, new ByteBufferSend(frame.duplicate())));
+      await(() -> !selector.completedReceives().isEmpty(), timeoutMs);
+      return selector.completedReceives().iterator().next().payload();
+    }
+
+    private void await(BooleanSupplier done, int timeoutMs) throws IOException {
+      long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+      while (true) {
+        long leftMs = TimeUnit.NANOSECONDS.toMillis(deadlineNs - System.nanoTime());
+        if (leftMs <= 0 || Thread.currentThread().isInterrupted()) {
+          throw new SocketTimeoutException("no response within " + timeoutMs + " ms");
+        }
+        selector.poll(leftMs);
+        if (done.getAsBoolean()) {
+          return;
+        }
+        ChannelState end = selector.disconnected().get(ID);
+        if (end != null) {
+          throw failure(end);
+        }
+      }
+    }
+
+    private static IOException failure(ChannelState end) {
+      RuntimeException cause = end.exception();
+      if (cause instanceof SslAuthenticationException) {
+        return new AuthenticationException("TLS failed: " + TlsErrors.ofConnection(cause));
+      }
+      if (cause != null) {
+        return new AuthenticationException(
+            "the login failed: "
+                + cause.getMessage()
+                + ". Check sasl.mechanism and sasl.jaas.config.");
+      }
+      return switch (end.state()) {
+        case NOT_CONNECTED -> new ConnectException("Connection refused");
+        case AUTHENTICATE ->
+            new EOFException(
+                "it closed the connection during the handshake; check that security.protocol is the listener's");
+        default -> new EOFException("it closed the connection");
+      };
+    }
+
+    void close() {
+      selector.close();
+      metrics.close();
+    }
+  }
+}

@@ -1,0 +1,204 @@
+package dev.tidemark.server.tls;
+
+import dev.tidemark.config.InvalidConfigException;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
+import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * TLS for one listener: for the connections that it accepts, all on one event loop, and for those
+ * to the same listener of other nodes. Each listener has its own handshake thread, so that a flood
+ * at one delays neither established connections nor other listeners.
+ */
+public final class ListenerTls {
+  private static final Logger LOG = LoggerFactory.getLogger(ListenerTls.class);
+
+  static final long HANDSHAKE_TIMEOUT_MS = 10_000;
+
+  /** Beyond it the oldest is closed, so that silent peers cannot lock others out. */
+  static final int MAX_HANDSHAKES = 512;
+
+  private static final int THREAD_IDLE_SECONDS = 10;
+
+  /** Chunks of 1 MiB. The JDK's ciphers are fastest on the heap, which frames never use. */
+  private static final ByteBufAllocator BUFFERS =
+      new PooledByteBufAllocator(false, 1, 1, 8192, 7, 64, 32, false);
+
+  private final String name;
+  private final TlsCredentials.Use use;
+  private final Map<String, Object> configs;
+  private final SslPrincipalMapper principals;
+  private final ThreadPoolExecutor executor;
+  private final Map<Channel, TlsHandshake> handshakes = new LinkedHashMap<>(); // oldest first
+  private volatile TlsCredentials credentials;
+  private List<String> fileVersions;
+
+  /** Throws {@link InvalidConfigException}. */
+  ListenerTls(String name, Map<String, String> texts, TlsCredentials.Use use) {
+    this.name = name;
+    this.use = use;
+    try {
+      this.configs = TlsCredentials.parse(texts);
+      this.principals =
+          SslPrincipalMapper.fromRules(
+              (String) configs.get(BrokerSecurityConfigs.SSL_PRINCIPAL_MAPPING_RULES_CONFIG));
+    } catch (ConfigException e) {
+      throw new InvalidConfigException("Listener " + name + ": " + e.getMessage());
+    } catch (IllegalArgumentException e) {
+      throw new InvalidConfigException(
+          "Invalid ssl.principal.mapping.rules for listener %s: %s. Write RULE:pattern/replacement/ or DEFAULT, separated by commas."
+              .formatted(name, TlsErrors.rootMessage(e)));
+    }
+    this.fileVersions = TlsCredentials.fileVersions(configs);
+    this.credentials = new TlsCredentials(name, configs, use);
+    this.executor =
+        new ThreadPoolExecutor(
+            1,
+            1,
+            THREAD_IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            new DefaultThreadFactory("tls-" + name, true),
+            new ThreadPoolExecutor.DiscardPolicy());
+    executor.allowCoreThreadTimeOut(true);
+    logCertificate("uses");
+    Object clientAuth = configs.get(BrokerSecurityConfigs.SSL_CLIENT_AUTH_CONFIG);
+    if (!"none".equalsIgnoreCase(String.valueOf(clientAuth)) && !credentials.hasTrustStore()) {
+      LOG.warn(
+          "Listener {} accepts client certificates from every CA that the JVM trusts. Set ssl.truststore.location.",
+          name);
+    }
+  }
+
+  /**
+   * Secures a channel that this listener accepted.
+   *
+   * @param onSecured gets the mapped name in the client's certificate, before any input is passed
+   *     on
+   * @param onFailure hears why TLS failed; the channel is closed then
+   */
+  public void accept(
+      Channel channel, Consumer<Optional<String>> onSecured, Consumer<String> onFailure) {
+    if (handshakes.size() >= MAX_HANDSHAKES) {
+      Channel oldest = handshakes.keySet().iterator().next();
+      Optional.ofNullable(handshakes.remove(oldest))
+          .ifPresent(one -> one.fail(MAX_HANDSHAKES + " newer handshakes are waiting."));
+    }
+    TlsHandshake handshake =
+        new TlsHandshake(
+            channel,
+            credentials.serverEngine(),
+            executor,
+            session -> onAccepted(channel, session, onSecured),
+            onFailure);
+    handshakes.put(channel, handshake);
+    var unused = channel.closeFuture().addListener(closed -> handshakes.remove(channel));
+    channel.config().setAllocator(BUFFERS);
+    handshake.start(HANDSHAKE_TIMEOUT_MS);
+  }
+
+  private void onAccepted(Channel channel, SSLSession session, Consumer<Optional<String>> next) {
+    TlsHandshake handshake = handshakes.remove(channel);
+    if (handshake == null) {
+      return; // closed meanwhile
+    }
+    Optional<String> principal;
+    try {
+      principal = Optional.of(principals.getName(session.getPeerPrincipal().getName()));
+    } catch (SSLPeerUnverifiedException e) {
+      principal = Optional.empty(); // the engine has enforced ssl.client.auth
+    } catch (IOException e) {
+      handshake.fail(
+          TlsErrors.rootMessage(e) + ". Add a rule or DEFAULT to ssl.principal.mapping.rules.");
+      return;
+    }
+    next.accept(principal);
+  }
+
+  /**
+   * Secures a connected channel to this listener of another node, on any event loop.
+   *
+   * @param host the name that the peer's certificate must have
+   */
+  public void connect(
+      Channel channel,
+      String host,
+      int port,
+      long timeoutMs,
+      Runnable onSecured,
+      Consumer<String> onFailure) {
+    channel.config().setAllocator(BUFFERS);
+    new TlsHandshake(
+            channel,
+            credentials.clientEngine(host, port),
+            executor,
+            session -> onSecured.run(),
+            onFailure)
+        .start(timeoutMs);
+  }
+
+  /** Reads the files again if they changed. Blocks. New connections use the result. */
+  synchronized void reloadIfChanged() {
+    List<String> versions = TlsCredentials.fileVersions(configs);
+    if (versions.equals(fileVersions)) {
+      return;
+    }
+    fileVersions = versions;
+    try {
+      TlsCredentials loaded = new TlsCredentials(name, configs, use);
+      requireSameSubject(loaded);
+      credentials = loaded;
+      logCertificate("reloaded its key store and trust store, and uses");
+    } catch (InvalidConfigException e) {
+      LOG.error("{} The previous key store and trust store stay in use.", e.getMessage());
+    }
+  }
+
+  /** The subject is the node's principal, so another one could lock it out of its cluster. */
+  private void requireSameSubject(TlsCredentials loaded) {
+    Optional<String> before = credentials.certificate().map(TlsCredentials::subject);
+    Optional<String> after = loaded.certificate().map(TlsCredentials::subject);
+    Object allowed = configs.get(BrokerSecurityConfigs.SSL_ALLOW_DN_CHANGES_CONFIG);
+    if (!before.equals(after) && !Boolean.TRUE.equals(allowed)) {
+      throw new InvalidConfigException(
+          "The subject of listener %s's certificate changed from %s to %s. Restart the node, or set ssl.allow.dn.changes=true."
+              .formatted(name, before.orElse("none"), after.orElse("none")));
+    }
+  }
+
+  private void logCertificate(String verb) {
+    LOG.info(
+        "Listener {} {} {}.",
+        name,
+        verb,
+        credentials.certificate().map(ListenerTls::describe).orElse("no certificate"));
+  }
+
+  private static String describe(X509Certificate certificate) {
+    return "the certificate %s, valid until %s"
+        .formatted(TlsCredentials.subject(certificate), TlsCredentials.expiry(certificate));
+  }
+
+  void close() throws InterruptedException {
+    executor.shutdownNow();
+    boolean unused = executor.awaitTermination(THREAD_IDLE_SECONDS, TimeUnit.SECONDS);
+  }
+}

@@ -1,0 +1,114 @@
+package dev.tidemark.server.tls;
+
+import io.netty.handler.ssl.NotSslRecordException;
+import java.security.UnrecoverableKeyException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+
+/** Adds the remedy to the JDK's messages, which have no types to tell the causes apart. */
+public final class TlsErrors {
+  private static final int MAX_MESSAGE_CHARS = 300;
+
+  /** The first entry with a phrase of the message applies. */
+  private static final List<Remedy> REMEDIES =
+      List.of(
+          new Remedy(
+              "The peer's certificate has expired or is not valid yet: renew it, or check the clocks.",
+              "notafter",
+              "notbefore",
+              "validity check failed",
+              "timestamp check failed"),
+          new Remedy(
+              "The peer's certificate is for another host: add the host that is dialed to its subject alternative names, or dial a name that it lists.",
+              "subject alternative",
+              "no name matching"),
+          new Remedy(
+              "The peer's certificate is not trusted: add the CA that signed it to ssl.truststore.location.",
+              "pkix",
+              "certification path",
+              "trust anchor",
+              "signature check failed"),
+          new Remedy(
+              "The client sent no certificate, but ssl.client.auth is required: set ssl.keystore.location on the client, with a certificate from a CA that this listener trusts.",
+              "empty client certificate",
+              "empty server certificate",
+              "peer_did_not_return_a_certificate"),
+          new Remedy(
+              "The peer rejected this side's certificate, or wants one: check the peer's trust store, and the host names and dates in the certificate.",
+              "certificate_unknown",
+              "bad_certificate",
+              "unknown_ca",
+              "certificate_required",
+              "certificate_expired"),
+          new Remedy(
+              "Both sides need a common entry in ssl.enabled.protocols and ssl.cipher.suites.",
+              "protocol_version",
+              "not enabled or supported",
+              "in common",
+              "no_shared_cipher",
+              "unsupported_protocol"));
+
+  private record Remedy(String text, List<String> phrases) {
+    Remedy(String text, String... phrases) {
+      this(text, List.of(phrases));
+    }
+  }
+
+  private TlsErrors() {}
+
+  /** Why a handshake or a record failed, and what to do; one line that ends with a full stop. */
+  public static String ofConnection(Throwable failure) {
+    StringBuilder messages = new StringBuilder();
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof NotSslRecordException) { // its message may quote a password
+        return "the peer does not speak TLS. Set security.protocol=SSL or SASL_SSL on a Kafka client, and use https:// for HTTP.";
+      }
+      messages.append(cause.getMessage()).append(' ');
+    }
+    String all = messages.toString().toLowerCase(Locale.ROOT);
+    return rootMessage(failure)
+        + "."
+        + REMEDIES.stream()
+            .filter(remedy -> remedy.phrases.stream().anyMatch(all::contains))
+            .map(remedy -> " " + remedy.text)
+            .findFirst()
+            .orElse("");
+  }
+
+  /** Why a key store or trust store cannot be loaded, and what to do. */
+  public static String ofLoading(Throwable failure) {
+    StringBuilder text = new StringBuilder();
+    String remedy =
+        "Check ssl.keystore.type and ssl.truststore.type (PEM, PKCS12 or JKS; the default is JKS); a PEM key store holds a PKCS#8 key and its certificate chain";
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      String message = oneLine(cause);
+      if (text.indexOf(message) < 0) {
+        text.append(text.isEmpty() ? "" : ": ").append(message);
+      }
+      if (cause instanceof UnrecoverableKeyException || message.contains("password")) {
+        remedy = "Check ssl.keystore.password, ssl.key.password and ssl.truststore.password";
+      } else if (cause instanceof IllegalArgumentException) {
+        remedy = "Check ssl.enabled.protocols and ssl.cipher.suites";
+      }
+    }
+    return text + ". " + remedy;
+  }
+
+  static String rootMessage(Throwable failure) {
+    Throwable root = failure;
+    while (root.getCause() != null) {
+      root = root.getCause();
+    }
+    return oneLine(root);
+  }
+
+  /** The message can quote what a peer sent. */
+  private static String oneLine(Throwable failure) {
+    String message =
+        Objects.toString(failure.getMessage(), failure.getClass().getSimpleName())
+            .replaceAll("\\p{Cntrl}+", " ")
+            .replaceAll("[. ]+$", "");
+    return message.substring(0, Math.min(message.length(), MAX_MESSAGE_CHARS));
+  }
+}

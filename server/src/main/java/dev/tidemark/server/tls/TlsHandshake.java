@@ -1,0 +1,140 @@
+package dev.tidemark.server.tls;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
+
+/**
+ * Puts TLS in front of a channel's other handlers, bounds its handshake, and reports the outcome.
+ * Used on the channel's event loop; the key exchange runs on an executor.
+ */
+final class TlsHandshake extends ChannelInboundHandlerAdapter {
+  /** Input beyond this stays in the socket until the handshake has ended. */
+  private static final int MAX_INPUT_BYTES = 64 << 10;
+
+  /** How long a close waits for a peer that does not take the close_notify alert. */
+  private static final long CLOSE_TIMEOUT_MS = 100;
+
+  private final Channel channel;
+  private final SSLEngine engine;
+  private final Executor executor;
+  private final Consumer<SSLSession> onSecured;
+  private final Consumer<String> onFailure;
+  private final InputLimit inputLimit = new InputLimit();
+  private boolean secured;
+  private boolean failed;
+
+  /**
+   * @param onFailure hears once why TLS failed, also after the handshake; the channel is closed
+   *     then. A peer that merely disconnects is no failure.
+   */
+  TlsHandshake(
+      Channel channel,
+      SSLEngine engine,
+      Executor executor,
+      Consumer<SSLSession> onSecured,
+      Consumer<String> onFailure) {
+    this.channel = channel;
+    this.engine = engine;
+    this.executor = executor;
+    this.onSecured = onSecured;
+    this.onFailure = onFailure;
+  }
+
+  void start(long timeoutMs) {
+    SslHandler tls = new SslHandler(engine, this::delegate);
+    tls.setHandshakeTimeoutMillis(timeoutMs);
+    tls.setCloseNotifyFlushTimeoutMillis(CLOSE_TIMEOUT_MS);
+    channel.pipeline().addFirst(this).addFirst(tls).addFirst(inputLimit);
+  }
+
+  private void delegate(Runnable task) {
+    if (secured && !engine.getSession().getProtocol().equals("TLSv1.3")) {
+      // As in Kafka: it would bypass the limits on handshakes, and could change the principal.
+      channel.eventLoop().execute(() -> fail("the peer renegotiates, which is not supported."));
+      return;
+    }
+    executor.execute(
+        () -> {
+          if (channel.isOpen()) { // so that the backlog of a flood drains at no cost
+            task.run();
+          }
+        });
+  }
+
+  void fail(String why) {
+    if (!failed) {
+      failed = true;
+      onFailure.accept(why);
+      var unused = channel.close();
+    }
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    if (!(event instanceof SslHandshakeCompletionEvent handshake)) {
+      context.fireUserEventTriggered(event);
+    } else if (handshake.cause() instanceof SslHandshakeTimeoutException) {
+      fail("the handshake timed out.");
+    } else if (handshake.cause() instanceof SSLException cause) {
+      fail(TlsErrors.ofConnection(cause));
+    } else if (handshake.isSuccess() && !secured && !failed && channel.isActive()) {
+      secured = true;
+      channel.pipeline().remove(inputLimit);
+      channel.config().setAutoRead(true);
+      onSecured.accept(engine.getSession());
+    }
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object decrypted) {
+    if (secured && !failed) {
+      context.fireChannelRead(decrypted);
+    } else {
+      ((ByteBuf) decrypted).release();
+    }
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    if (cause instanceof DecoderException) {
+      fail(TlsErrors.ofConnection(cause));
+    } else if (secured) {
+      context.fireExceptionCaught(cause);
+    } else {
+      var unused = channel.close();
+    }
+  }
+
+  /** The TLS handler buffers all input while its task waits for the executor. */
+  private final class InputLimit extends ChannelDuplexHandler {
+    private long bytes;
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object encrypted) {
+      bytes += ((ByteBuf) encrypted).readableBytes();
+      if (bytes > MAX_INPUT_BYTES) {
+        channel.config().setAutoRead(false);
+      }
+      context.fireChannelRead(encrypted);
+    }
+
+    @Override
+    public void read(ChannelHandlerContext context) {
+      if (bytes <= MAX_INPUT_BYTES) {
+        context.read();
+      }
+    }
+  }
+}

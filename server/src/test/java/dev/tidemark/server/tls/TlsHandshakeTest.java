@@ -1,0 +1,75 @@
+package dev.tidemark.server.tls;
+
+import static dev.tidemark.server.tls.TestCertificates.configs;
+import static dev.tidemark.server.tls.TestCertificates.node;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLEngine;
+import org.junit.jupiter.api.Test;
+
+/** The limits on handshakes, in virtual time. */
+class TlsHandshakeTest {
+  private final Map<String, String> configs = configs(node(), node());
+  private final ListenerTls tls = new ListenerTls("SSL", configs, TlsCredentials.Use.SERVE);
+  private final List<String> failures = new ArrayList<>();
+
+  private EmbeddedChannel accept() {
+    EmbeddedChannel channel = new EmbeddedChannel();
+    channel.freezeTime();
+    tls.accept(channel, principal -> failures.add("secured"), failures::add);
+    return channel;
+  }
+
+  @Test
+  void aSilentPeerIsClosedAtTheTimeout() {
+    EmbeddedChannel channel = accept();
+
+    channel.advanceTimeBy(ListenerTls.HANDSHAKE_TIMEOUT_MS - 1, TimeUnit.MILLISECONDS);
+    channel.runPendingTasks();
+    assertThat(channel.isOpen()).isTrue();
+    channel.advanceTimeBy(1, TimeUnit.MILLISECONDS);
+    channel.runPendingTasks();
+
+    assertThat(channel.isOpen()).isFalse();
+    assertThat(failures).containsExactly("the handshake timed out.");
+  }
+
+  @Test
+  void theOldestHandshakeMakesRoomForANewOne() {
+    List<EmbeddedChannel> channels = new ArrayList<>();
+    for (int i = 0; i < ListenerTls.MAX_HANDSHAKES + 2; i++) {
+      channels.add(accept());
+    }
+
+    assertThat(channels).filteredOn(one -> !one.isOpen()).isEqualTo(channels.subList(0, 2));
+    assertThat(failures).hasSize(2).allMatch(why -> why.contains("newer handshakes"));
+  }
+
+  @Test
+  void theKeyExchangeLeavesTheEventLoopAndInputIsBoundedMeanwhile() throws Exception {
+    List<Runnable> delegated = new ArrayList<>();
+    EmbeddedChannel channel = new EmbeddedChannel();
+    SSLEngine server = TestCertificates.context(configs).createSSLEngine();
+    server.setUseClientMode(false);
+    new TlsHandshake(channel, server, delegated::add, session -> {}, failures::add).start(10_000);
+    SSLEngine client = TestCertificates.context(configs).createSSLEngine();
+    client.setUseClientMode(true);
+    ByteBuffer hello = ByteBuffer.allocate(client.getSession().getPacketBufferSize());
+    client.wrap(ByteBuffer.allocate(0), hello);
+
+    channel.writeInbound(Unpooled.wrappedBuffer(hello.flip()));
+    assertThat(delegated).hasSize(1);
+    assertThat(channel.config().isAutoRead()).isTrue();
+    channel.writeInbound(Unpooled.wrappedBuffer(new byte[64 << 10]));
+
+    assertThat(channel.config().isAutoRead()).isFalse();
+    assertThat(failures).isEmpty();
+  }
+}
