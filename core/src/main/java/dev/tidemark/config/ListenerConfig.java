@@ -3,6 +3,7 @@ package dev.tidemark.config;
 import static java.util.Objects.requireNonNull;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -77,7 +78,7 @@ public record ListenerConfig(
         told(controllers, told),
         controllerNames.isEmpty() ? "" : controllerNames.get(0),
         interBroker,
-        Map.copyOf(used));
+        Collections.unmodifiableMap(used));
   }
 
   private static List<ListenerAddress> listening(Values values, ListenerProtocols protocols) {

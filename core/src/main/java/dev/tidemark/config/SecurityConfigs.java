@@ -1,5 +1,6 @@
 package dev.tidemark.config;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -32,7 +33,7 @@ public final class SecurityConfigs {
   private final Map<String, String> texts;
 
   SecurityConfigs(Map<String, String> texts) {
-    this.texts = Map.copyOf(texts);
+    this.texts = Collections.unmodifiableMap(new TreeMap<>(texts));
   }
 
   /** The security keys as they are written, with their listener prefixes. */
