@@ -1,6 +1,6 @@
 package dev.tidemark.process;
 
-import dev.tidemark.server.LoneCall;
+import dev.tidemark.server.Caller;
 import java.io.IOException;
 import java.net.URI;
 import java.util.List;
@@ -67,7 +67,7 @@ final class MetadataPropagation {
   private static ApiMessage call(NodeUnderTest node, ApiMessage request, int version)
       throws IOException {
     URI address = URI.create("//" + node.bootstrap());
-    return LoneCall.call(
+    return Caller.PLAINTEXT.call(
         address.getHost(), address.getPort(), request, version, REQUEST_TIMEOUT_MS);
   }
 }
