@@ -67,6 +67,11 @@
       <artifactId>uplot</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- kafka-clients needs it to verify OAUTHBEARER tokens, and does not bring it. -->
+    <dependency>
+      <groupId>org.bitbucket.b_c</groupId>
+      <artifactId>jose4j</artifactId>
+    </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>

@@ -70,7 +70,6 @@ public record ListenerConfig(
     all.forEach(listener -> used.put(listener.name(), listener.securityProtocol()));
     String namesKey = SupportedConfigs.CONTROLLER_LISTENER_NAMES.name();
     controllerNames.forEach(name -> used.put(name, protocols.of(namesKey, name, name)));
-    used.forEach(ListenerProtocols::requireSupported);
     return new ListenerConfig(
         clients,
         told(clients, told),

@@ -64,13 +64,4 @@ public record ListenerProtocols(Map<String, String> byListener) {
   public static boolean usesSasl(String protocol) {
     return protocol.startsWith("SASL_");
   }
-
-  /** Throws {@link InvalidConfigException} for a protocol that a node cannot enforce. */
-  static void requireSupported(String listener, String protocol) {
-    String key = SupportedConfigs.LISTENER_SECURITY_PROTOCOL_MAP.name();
-    // A node also connects to listeners that it does not have itself, so this covers them too.
-    if (usesSasl(protocol)) {
-      throw InvalidConfigException.of(key, listener + ":" + protocol, "SASL is not supported yet");
-    }
-  }
 }

@@ -69,7 +69,8 @@ public final class SecurityConfigs {
       case "authorizer.class.name",
           "create.topic.policy.class.name",
           "alter.config.policy.class.name",
-          "client.quota.callback.class" ->
+          "client.quota.callback.class",
+          "delegation.token.secret.key" ->
           "";
       case "principal.builder.class" ->
           "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder";
@@ -83,6 +84,12 @@ public final class SecurityConfigs {
 
   /** Throws {@link InvalidConfigException} if the value turns the protection on. */
   static void requireOff(String key, String value) {
+    if (!value.isBlank() && key.endsWith("delegation.token.secret.key")) {
+      throw new InvalidConfigException(
+          "Delegation tokens are not supported: remove "
+              + key
+              + ", and give their clients SCRAM users or OAUTHBEARER tokens.");
+    }
     if (!value.isBlank() && !value.trim().equalsIgnoreCase(offValue(key))) {
       throw InvalidConfigException.of(
           key,
@@ -94,7 +101,9 @@ public final class SecurityConfigs {
   static boolean isDetail(String key) {
     String plain = withoutListener(key);
     // SASL keys of a listener have the mechanism as a further prefix.
-    return DETAIL_PREFIXES.stream().anyMatch(plain::startsWith) || plain.contains(".sasl.");
+    return DETAIL_PREFIXES.stream().anyMatch(plain::startsWith)
+        || plain.contains(".sasl.")
+        || plain.endsWith(".connections.max.reauth.ms");
   }
 
   /** Why a key for which {@link #isDetail} holds has no effect on this node; null if it has one. */
@@ -111,7 +120,8 @@ public final class SecurityConfigs {
           : "it applies to no SSL or SASL_SSL listener of this node";
     }
     if (plain.contains("sasl.") || plain.endsWith("connections.max.reauth.ms")) {
-      return protocols.stream().anyMatch(ListenerProtocols::usesSasl)
+      return key.startsWith(prefixOf("HTTP"))
+              || protocols.stream().anyMatch(ListenerProtocols::usesSasl)
           ? null
           : "it applies to no SASL_PLAINTEXT or SASL_SSL listener of this node";
     }

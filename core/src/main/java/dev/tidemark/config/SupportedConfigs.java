@@ -150,6 +150,10 @@ public final class SupportedConfigs {
       add(ConfigDefinition.ofInt("max.incremental.fetch.session.cache.slots", 1000, 0));
   public static final ConfigDefinition<Integer> PRODUCER_ID_EXPIRATION_MS =
       add(ConfigDefinition.ofInt("producer.id.expiration.ms", 86_400_000, 1));
+  public static final ConfigDefinition<Integer> QUOTA_WINDOW_NUM =
+      add(ConfigDefinition.ofInt("quota.window.num", 11, 1));
+  public static final ConfigDefinition<Integer> QUOTA_WINDOW_SIZE_SECONDS =
+      add(ConfigDefinition.ofInt("quota.window.size.seconds", 1, 1));
 
   // Replication
   public static final ConfigDefinition<Long> REPLICA_LAG_TIME_MAX_MS =
@@ -278,6 +282,7 @@ public final class SupportedConfigs {
   static {
     TransactionConfigs.ALL.forEach(SupportedConfigs::add);
     AuthorizerConfigs.ALL.forEach(SupportedConfigs::add);
+    SaslConfigs.ALL.forEach(SupportedConfigs::add);
   }
 
   private SupportedConfigs() {}

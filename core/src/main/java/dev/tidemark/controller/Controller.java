@@ -18,12 +18,16 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData;
+import org.apache.kafka.common.message.AlterClientQuotasResponseData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.AlterPartitionRequestData;
 import org.apache.kafka.common.message.AlterPartitionResponseData;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
+import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
 import org.apache.kafka.common.message.AssignReplicasToDirsRequestData;
 import org.apache.kafka.common.message.AssignReplicasToDirsResponseData;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
@@ -48,6 +52,7 @@ import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesResponseData;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.common.ProducerIdsBlock;
 import org.jspecify.annotations.Nullable;
 
@@ -77,6 +82,7 @@ public final class Controller {
   private final Clock clock;
   private final Shard control;
   private Consumer<Leadership> leaderListener = now -> {};
+  private List<ApiMessageAndVersion> bootstrapRecords = List.of();
   private @Nullable Throwable bootstrapFailure;
 
   public Controller(
@@ -125,6 +131,11 @@ public final class Controller {
     leaderListener = hearer;
   }
 
+  /** Adds to the first records of a new cluster; to be called before {@link #start}. */
+  public void bootstrapWith(List<ApiMessageAndVersion> records) {
+    bootstrapRecords = List.copyOf(records);
+  }
+
   /**
    * Takes part in the quorum: replays the metadata log and hands the image it leads to to the data
    * shard. While the log says that this node is active it decides; else its methods fail with
@@ -146,7 +157,9 @@ public final class Controller {
       return;
     }
     loop.decide(
-        now -> new Decision<>(MetadataBootstrap.records(settings.properties()), true),
+        now ->
+            new Decision<>(
+                MetadataBootstrap.records(settings.properties(), bootstrapRecords), true),
         new Reply<>() {
           @Override
           public void succeed(Boolean done) {}
@@ -276,6 +289,17 @@ public final class Controller {
     loop.decide(now -> AclChanges.delete(now, filters), reply);
   }
 
+  public void alterUserScramCredentials(
+      AlterUserScramCredentialsRequestData request,
+      Reply<AlterUserScramCredentialsResponseData> reply) {
+    loop.decide(now -> ScramAlteration.decide(now, request), reply);
+  }
+
+  public void alterClientQuotas(
+      AlterClientQuotasRequestData request, Reply<AlterClientQuotasResponseData> reply) {
+    loop.decide(now -> QuotaAlteration.decide(now, request), reply);
+  }
+
   /** Reserves producer ids that no other broker hands out. */
   public void allocateProducerIds(int brokerId, long brokerEpoch, Reply<ProducerIdsBlock> reply) {
     loop.decide(now -> ProducerIdBlocks.decide(now, brokerId, brokerEpoch), reply);
@@ -297,7 +321,7 @@ public final class Controller {
     return configEffects.with(image, decider.apply(image), later -> withEffects(later, decider));
   }
 
-  /** The metadata as of the last batch that has committed here. */
+  /** The metadata as of the last batch that has committed here. May be read on any thread. */
   public MetadataImage image() {
     return loop.image();
   }

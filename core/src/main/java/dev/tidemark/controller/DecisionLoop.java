@@ -69,7 +69,7 @@ final class DecisionLoop {
   private final MetadataLog log;
   private final Listener listener;
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
-  private MetadataImage image = MetadataImage.EMPTY;
+  private volatile MetadataImage image = MetadataImage.EMPTY;
   private @Nullable MetadataDelta replayed = delta(MetadataImage.EMPTY);
   private MetadataProvenance replayedTo = MetadataProvenance.EMPTY;
   private final Set<Uuid> deletedBefore = new HashSet<>();
@@ -292,6 +292,7 @@ final class DecisionLoop {
   }
 
   private void publish(MetadataDelta delta, MetadataProvenance provenance) {
+    MetadataReplay.orderScramChanges(delta);
     image = delta.apply(provenance);
     listener.onCommitted(delta, image);
   }

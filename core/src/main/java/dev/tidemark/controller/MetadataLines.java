@@ -3,20 +3,25 @@ package dev.tidemark.controller;
 import dev.tidemark.metadata.BrokerKeys;
 import dev.tidemark.metadata.DynamicOnlyKeys;
 import java.util.List;
+import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.metadata.AccessControlEntryRecord;
 import org.apache.kafka.common.metadata.BrokerRegistrationChangeRecord;
+import org.apache.kafka.common.metadata.ClientQuotaRecord;
 import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.common.metadata.FeatureLevelRecord;
 import org.apache.kafka.common.metadata.PartitionChangeRecord;
 import org.apache.kafka.common.metadata.RegisterBrokerRecord;
 import org.apache.kafka.common.metadata.RemoveAccessControlEntryRecord;
 import org.apache.kafka.common.metadata.RemoveTopicRecord;
+import org.apache.kafka.common.metadata.RemoveUserScramCredentialRecord;
 import org.apache.kafka.common.metadata.TopicRecord;
 import org.apache.kafka.common.metadata.UnregisterBrokerRecord;
+import org.apache.kafka.common.metadata.UserScramCredentialRecord;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.image.ClientQuotaImage;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.BrokerRegistrationFencingChange;
@@ -84,6 +89,22 @@ final class MetadataLines {
       LOG.info("Unregistered broker {} with epoch {}", broker.brokerId(), broker.brokerEpoch());
     } else if (record instanceof AccessControlEntryRecord acl) {
       LOG.info("Added {}", StandardAcl.fromRecord(acl));
+    } else if (record instanceof UserScramCredentialRecord set) {
+      LOG.info(
+          "Set the {} credential of user {}",
+          ScramMechanism.fromType(set.mechanism()).mechanismName(),
+          set.name());
+    } else if (record instanceof RemoveUserScramCredentialRecord removed) {
+      LOG.info(
+          "Removed the {} credential of user {}",
+          ScramMechanism.fromType(removed.mechanism()).mechanismName(),
+          removed.name());
+    } else if (record instanceof ClientQuotaRecord quota) {
+      LOG.info(
+          "Set the quota {} of {} to {}",
+          quota.key(),
+          ClientQuotaImage.dataToEntity(quota.entity()).entries(),
+          quota.remove() ? "none" : quota.value());
     } else if (record instanceof FeatureLevelRecord feature) {
       LOG.info("Set the feature level of {} to {}", feature.name(), feature.featureLevel());
     }

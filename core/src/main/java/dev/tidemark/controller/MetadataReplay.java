@@ -1,11 +1,16 @@
 package dev.tidemark.controller;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.common.metadata.RemoveTopicRecord;
 import org.apache.kafka.image.ConfigurationDelta;
 import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.ScramDelta;
 import org.apache.kafka.image.TopicDelta;
+import org.apache.kafka.metadata.ScramCredentialData;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
 /**
@@ -23,6 +28,25 @@ final class MetadataReplay {
       }
       delta.replay(record.message());
     }
+  }
+
+  /**
+   * To be called before a delta is applied. Kafka's drops a SCRAM mechanism as soon as a removal
+   * leaves it without users, and with it every user that it adds afterwards. So additions go first.
+   */
+  static void orderScramChanges(MetadataDelta delta) {
+    ScramDelta scram = delta.scramDelta();
+    if (scram != null) {
+      scram.changes().replaceAll((mechanism, users) -> additionsFirst(users));
+    }
+  }
+
+  private static Map<String, Optional<ScramCredentialData>> additionsFirst(
+      Map<String, Optional<ScramCredentialData>> users) {
+    Map<String, Optional<ScramCredentialData>> ordered = new LinkedHashMap<>(users);
+    ordered.values().removeIf(Optional::isEmpty);
+    ordered.putAll(users);
+    return ordered;
   }
 
   private static void removeConfigs(MetadataDelta delta, RemoveTopicRecord removed) {

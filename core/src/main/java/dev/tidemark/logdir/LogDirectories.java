@@ -5,6 +5,7 @@ import dev.tidemark.env.Directory;
 import dev.tidemark.env.Randomness;
 import dev.tidemark.metadata.MetadataBootstrap;
 import dev.tidemark.metadata.RandomIds;
+import dev.tidemark.quorum.BootstrapRecords;
 import dev.tidemark.quorum.QuorumBootstrap;
 import dev.tidemark.quorum.QuorumVoter;
 import dev.tidemark.quorum.SingleVoterLog;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.server.common.ApiMessageAndVersion;
 
 /** Formats the data folders of a node and checks at the start that they belong to it. */
 public final class LogDirectories {
@@ -46,6 +48,19 @@ public final class LogDirectories {
       Randomness randomness,
       Clock clock)
       throws IOException {
+    return format(folders, clusterId, nodeId, voters, List.of(), randomness, clock);
+  }
+
+  /** The same, with records that a new cluster's metadata log is to begin with. */
+  public static List<LogDirIdentity> format(
+      List<Directory> folders,
+      String clusterId,
+      int nodeId,
+      InitialVoters voters,
+      List<ApiMessageAndVersion> records,
+      Randomness randomness,
+      Clock clock)
+      throws IOException {
     List<Optional<LogDirIdentity>> found = new ArrayList<>();
     for (Directory folder : folders) {
       folder.create();
@@ -72,6 +87,7 @@ public final class LogDirectories {
     }
     boolean canFetch = voters instanceof InitialVoters.Unknown;
     requireMetadataLog(folders, canFetch);
+    BootstrapRecords.write(folders.get(0), records, clock.wallMs());
     writeMetadata(folders.get(0), nodeId, identities.get(0).directoryId(), voters, clock);
     requireMetadataLog(folders, canFetch);
     return identities;
@@ -98,7 +114,10 @@ public final class LogDirectories {
       throws IOException {
     if (voters instanceof InitialVoters.Alone alone) {
       try (SingleVoterLog log = new SingleVoterLog(folder, nodeId, directoryId, clock)) {
-        MetadataBootstrap.writeIfMissing(log, alone.properties(), batch -> {});
+        MetadataBootstrap.writeIfMissing(
+            log,
+            MetadataBootstrap.records(alone.properties(), BootstrapRecords.read(folder)),
+            batch -> {});
       }
     } else if (voters instanceof InitialVoters.Itself itself) {
       QuorumVoter self = new QuorumVoter(nodeId, directoryId, itself.address());

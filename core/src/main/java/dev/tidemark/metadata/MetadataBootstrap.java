@@ -52,7 +52,7 @@ public final class MetadataBootstrap {
 
   /** Starts the log and appends the first records unless there are some. */
   public static void writeIfMissing(
-      MetadataLog log, Map<String, String> properties, MetadataLog.Listener listener)
+      MetadataLog log, List<ApiMessageAndVersion> records, MetadataLog.Listener listener)
       throws IOException {
     boolean[] found = {false};
     log.start(
@@ -65,7 +65,7 @@ public final class MetadataBootstrap {
     }
     IOException[] failure = {null};
     log.append(
-        records(properties),
+        records,
         new MetadataLog.Completion() {
           @Override
           public void onCommitted(long lastOffset) {
@@ -80,6 +80,14 @@ public final class MetadataBootstrap {
     if (failure[0] != null) {
       throw failure[0];
     }
+  }
+
+  /** The first records, followed by those that the format was given. */
+  public static List<ApiMessageAndVersion> records(
+      Map<String, String> properties, List<ApiMessageAndVersion> given) {
+    List<ApiMessageAndVersion> records = records(properties);
+    records.addAll(given);
+    return records;
   }
 
   /**

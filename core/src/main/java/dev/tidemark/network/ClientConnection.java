@@ -1,5 +1,6 @@
 package dev.tidemark.network;
 
+import dev.tidemark.acl.Permissions;
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.InboundFrame;
 import dev.tidemark.env.OutboundFrame;
@@ -7,14 +8,19 @@ import dev.tidemark.env.Probe;
 import dev.tidemark.env.Shard;
 import dev.tidemark.metrics.RequestMetrics;
 import dev.tidemark.protocol.ReceivedRequest;
+import dev.tidemark.quota.ClientQuotas;
 import java.util.ArrayDeque;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +41,9 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   /** Frames that wait in memory before the peer is no longer read from. */
   private static final int MAX_QUEUED = 8;
 
+  private static final Pattern BROKER_CLIENT_ID =
+      Pattern.compile("broker-\\d+-(fetcher|transactions)");
+
   private final Connection connection;
   private final Shard shard;
   private final HandlerRegistry handlers;
@@ -42,6 +51,9 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   private final ClientErrorLogLimiter mistakes;
   private final ArrayDeque<Request> started = new ArrayDeque<>();
   private final ArrayDeque<InboundFrame> queued = new ArrayDeque<>();
+  private final @Nullable SaslSession sasl;
+  private final @Nullable ClientQuotas quotas;
+  private @Nullable Throttle throttle; // from the first request that meets a cluster with quotas
   private ClientContext client;
   private int startedOthers; // started requests that are not Produce
   private boolean paused;
@@ -51,12 +63,29 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   private boolean takingLonger;
   private Runnable whenEnded = () -> {};
 
+  /** For a listener without SASL and quotas. */
   public ClientConnection(
       Connection connection,
       Shard shard,
       HandlerRegistry handlers,
       RequestMetrics metrics,
       ClientErrorLogLimiter mistakes) {
+    this(connection, shard, handlers, metrics, mistakes, null, null);
+  }
+
+  /** {@code saslListener} is required if the connection's protocol has SASL. */
+  public ClientConnection(
+      Connection connection,
+      Shard shard,
+      HandlerRegistry handlers,
+      RequestMetrics metrics,
+      ClientErrorLogLimiter mistakes,
+      @Nullable SaslListener saslListener,
+      @Nullable ClientQuotas quotas) {
+    if (saslListener == null && connection.securityProtocol().startsWith("SASL_")) {
+      throw new IllegalStateException(connection.listenerName() + " has no SASL mechanisms");
+    }
+    this.quotas = quotas;
     this.mistakes = mistakes;
     this.connection = connection;
     this.shard = shard;
@@ -74,6 +103,22 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
             new ListenerName(connection.listenerName()),
             SecurityProtocol.forName(connection.securityProtocol()),
             ClientInformation.EMPTY);
+    if (saslListener == null) {
+      this.sasl = null;
+    } else {
+      connection.limitFrameBytes(saslListener.limits().maxFrameBytes());
+      this.sasl = new SaslSession(saslListener, this, shard);
+      sasl.start();
+    }
+  }
+
+  void onAuthenticated(KafkaPrincipal principal) {
+    client = client.withPrincipal(principal);
+    connection.limitFrameBytes(Integer.MAX_VALUE);
+  }
+
+  private boolean isAuthenticated() {
+    return sasl == null || sasl.hasUser();
   }
 
   @Override
@@ -100,15 +145,32 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
       start(frame);
     } else {
       queued.add(frame);
-      if (queued.size() >= MAX_QUEUED && !paused) {
-        paused = true;
-        connection.pauseReading(true);
-      }
+      updateReading();
+    }
+  }
+
+  private void updateReading() {
+    int limit = isAuthenticated() ? MAX_QUEUED : 1;
+    boolean pause = isMuted() || (paused ? queued.size() > limit / 2 : queued.size() >= limit);
+    if (pause != paused) {
+      paused = pause;
+      connection.pauseReading(pause);
+    }
+  }
+
+  private boolean isMuted() {
+    return throttle != null && throttle.isMuted();
+  }
+
+  private void onMuteChanged() {
+    updateReading();
+    if (!isMuted()) {
+      drainOnce(true);
     }
   }
 
   private boolean mayStart(InboundFrame frame) {
-    if (takingLonger) {
+    if (takingLonger || isMuted()) {
       return false;
     }
     if (started.isEmpty()) {
@@ -123,13 +185,22 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   private void start(InboundFrame frame) {
     boolean kept = false;
     try {
-      ReceivedRequest received = ReceivedRequest.parse(frame.buffer());
-      Request request = new Request(received, this, metrics.nowNs());
+      long startedNs = metrics.nowNs();
+      ReceivedRequest received =
+          sasl == null ? ReceivedRequest.parse(frame.buffer()) : sasl.parse(frame.buffer());
+      Request request = new Request(received, this, startedNs);
       started.add(request);
       if (request.api() != ApiKeys.PRODUCE) {
         startedOthers++;
       }
-      handle(request);
+      if (throttle == null && quotas != null && isAuthenticated() && !quotas.image().isEmpty()) {
+        throttle = new Throttle(quotas, shard, this::isFromBroker, this::onMuteChanged);
+      }
+      if (throttle == null) {
+        handle(request);
+      } else {
+        handleWithin(throttle, request);
+      }
       if (request.isTakingLonger()) {
         kept = true;
         takingLonger = true;
@@ -152,6 +223,36 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     drainOnce(true);
   }
 
+  private void handleWithin(Throttle quota, Request request) {
+    Runnable handling =
+        () -> {
+          quota.onStart(request);
+          handle(request);
+        };
+    long holdMs = quota.holdMs(request);
+    if (holdMs > 0) {
+      request.takesLonger();
+      var unused = shard.timers().schedule(holdMs, () -> request.resume(handling));
+    } else {
+      quota.timed(request, request.startedNs(), handling);
+    }
+  }
+
+  /** Brokers name themselves so; with an authorizer, the name alone is not enough. */
+  private boolean isFromBroker(Request request) {
+    String clientId = request.header().clientId();
+    if (clientId == null || !BROKER_CLIENT_ID.matcher(clientId).matches()) {
+      return false;
+    }
+    Permissions caller = handlers.permissionsOf(request);
+    return caller == null || caller.hasOnCluster(AclOperation.CLUSTER_ACTION);
+  }
+
+  @Override
+  public ApiMessage throttled(Request request, ApiMessage response) {
+    return throttle == null ? response : throttle.onResponse(request, response);
+  }
+
   private void handle(Request request) {
     RequestHandler handler = handlers.handler(request.api());
     try {
@@ -160,7 +261,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
             new UnsupportedVersionException(
                 "this broker does not answer version %d of %s"
                     .formatted(request.version(), request.api().name)));
-      } else {
+      } else if (sasl == null || !sasl.handle(request)) {
         handler.handle(request);
       }
     } catch (RuntimeException e) {
@@ -176,7 +277,11 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   public void goOn(Request request, Runnable step) {
     shard.requireCurrent();
     try {
-      step.run();
+      if (throttle == null) {
+        step.run();
+      } else {
+        throttle.timed(request, metrics.nowNs(), step);
+      }
     } catch (RuntimeException e) {
       onHandlerFailure(request, e);
       if (request.isTakingLonger()) {
@@ -247,9 +352,8 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     if (closed) {
       started.forEach(Request::abandon);
       started.clear();
-    } else if (paused && queued.size() <= MAX_QUEUED / 2) {
-      paused = false;
-      connection.pauseReading(false);
+    } else {
+      updateReading();
     }
   }
 
@@ -275,8 +379,29 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
       if (mistakes.mayTell(ClientErrorLogLimiter.Kind.BAD_REQUEST)) {
         LOG.info("Closing connection {} from {}: {}", client.connectionId(), client.address(), why);
       }
-      onClosed(connection);
-      connection.closeAfterSending(); // what was answered before still leaves
+      end();
+    }
+  }
+
+  /** The same when an authentication has failed, or was given up. */
+  void closeUnauthenticated(String why) {
+    if (!closed) {
+      if (mistakes.mayTell(ClientErrorLogLimiter.Kind.AUTHENTICATION_FAILED)) {
+        LOG.info(
+            "Failed authentication with {} on connection {}: {}",
+            client.address(),
+            client.connectionId(),
+            why);
+      }
+      end();
+    }
+  }
+
+  private void end() {
+    onClosed(connection);
+    connection.closeAfterSending(); // what was answered before still leaves
+    if (!isAuthenticated()) {
+      connection.close(); // a stranger that does not read must not keep the socket
     }
   }
 
@@ -292,6 +417,12 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
       return;
     }
     closed = true;
+    if (sasl != null) {
+      sasl.onClosed();
+    }
+    if (throttle != null) {
+      throttle.close();
+    }
     queued.forEach(InboundFrame::release);
     queued.clear();
     if (!draining) {

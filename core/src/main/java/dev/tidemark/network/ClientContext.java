@@ -16,6 +16,12 @@ public record ClientContext(
     SecurityProtocol securityProtocol,
     ClientInformation software) {
 
+  /** The same peer after it has authenticated. */
+  ClientContext withPrincipal(KafkaPrincipal authenticated) {
+    return new ClientContext(
+        connectionId, address, port, authenticated, listenerName, securityProtocol, software);
+  }
+
   /** The same peer after it told its software's name and version (KIP-511). */
   public ClientContext withSoftware(ClientInformation told) {
     return new ClientContext(

@@ -28,6 +28,7 @@ public final class ClientErrorLogLimiter {
     TLS_FAILED("connections on which TLS failed"),
     MEMORY_HELD("closed connections that held the memory of requests"),
     ANSWERS_NOT_READ("closed connections that did not read their answers"),
+    AUTHENTICATION_FAILED("failed authentications"),
     FAILED_REQUEST("requests that failed"),
     TOPIC_NOT_CREATED("topics that were not created on first use");
 

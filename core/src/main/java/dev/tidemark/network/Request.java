@@ -5,6 +5,8 @@ import dev.tidemark.env.OutboundFrame;
 import dev.tidemark.protocol.FileRecords;
 import dev.tidemark.protocol.ReceivedRequest;
 import dev.tidemark.protocol.ResponseEncoder;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -105,7 +107,7 @@ public final class Request {
     OutboundFrame encoded;
     try {
       beforeAnswer.accept(response);
-      encoded = encode(response);
+      encoded = encode(connection.throttled(this, response));
     } catch (RuntimeException e) {
       // Answers leave in order: one that never comes would hold up all that follow.
       LOG.error("The answer to {} cannot be written", header(), e);
@@ -127,6 +129,13 @@ public final class Request {
           "the answer to %s version %d holds more than that version can".formatted(api(), version),
           e);
     }
+  }
+
+  /** Answers with a SASL token without a response header, as SaslHandshake version 0 asks. */
+  void answerBare(byte[] token) {
+    ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + token.length);
+    bytes.putInt(token.length).put(token).flip();
+    answerFrame(OutboundFrame.of(List.of(new OutboundFrame.Bytes(bytes))));
   }
 
   /** Ends a request that gets no answer (Produce with acks=0). */

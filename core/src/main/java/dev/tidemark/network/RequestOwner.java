@@ -1,6 +1,7 @@
 package dev.tidemark.network;
 
 import org.apache.kafka.common.network.ClientInformation;
+import org.apache.kafka.common.protocol.ApiMessage;
 
 /** Where a request came from and where its answer goes. Used on the shard of the request. */
 interface RequestOwner {
@@ -8,6 +9,11 @@ interface RequestOwner {
 
   /** What the client told of its software. */
   void clientSoftware(ClientInformation told);
+
+  /** Charges a response to the client's quotas, and returns it with its throttle time. */
+  default ApiMessage throttled(Request request, ApiMessage response) {
+    return response;
+  }
 
   /** The request is answered: its frame is there, or it gets none. */
   void onAnswered(Request request);

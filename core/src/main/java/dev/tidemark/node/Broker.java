@@ -14,12 +14,16 @@ import dev.tidemark.logdir.LogDirectories;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.membership.BrokerLifecycle;
 import dev.tidemark.metadata.RandomIds;
+import dev.tidemark.network.SaslListener;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
+import org.apache.kafka.image.ScramImage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +42,7 @@ public final class Broker {
   private final String bootId;
   private final DataShard dataShard;
   private final ControlSide controlSide;
+  private final Map<String, SaslListener> saslListeners = new HashMap<>();
   private Runnable whenControllerServes = () -> {};
   private @Nullable Membership membership;
 
@@ -100,7 +105,17 @@ public final class Broker {
 
   /** Whom the transport asks for each new connection; to be used once the start is done. */
   public Connection.Acceptor acceptor() {
-    return dataShard::accept;
+    return connection -> dataShard.accept(connection, saslListeners.get(connection.listenerName()));
+  }
+
+  /** Makes the connections of a listener authenticate; to be called before the start. */
+  public void requireSasl(String listenerName, SaslListener sasl) {
+    saslListeners.put(listenerName, sasl);
+  }
+
+  /** The committed SCRAM credentials as far as this node knows them; on any thread. */
+  public ScramImage scramCredentials() {
+    return controlSide.committed().scram();
   }
 
   /**
@@ -124,7 +139,8 @@ public final class Broker {
    * shard; to be used once {@link #whenControllerServes} says so.
    */
   public Connection.Acceptor controllerAcceptor() {
-    return controlSide.acceptor();
+    return connection ->
+        controlSide.accept(connection, saslListeners.get(connection.listenerName()));
   }
 
   /**

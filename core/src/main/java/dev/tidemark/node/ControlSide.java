@@ -24,6 +24,8 @@ import dev.tidemark.network.ClientErrorLogLimiter;
 import dev.tidemark.network.HandlerRegistry;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
+import dev.tidemark.network.SaslListener;
+import dev.tidemark.quorum.BootstrapRecords;
 import dev.tidemark.quorum.Leadership;
 import dev.tidemark.quorum.MetadataLog;
 import dev.tidemark.quorum.QuorumAddress;
@@ -71,7 +73,7 @@ final class ControlSide {
   private final ClientErrorLogLimiter mistakes;
   private ActiveController active = ActiveController.NONE;
   private @Nullable MetadataLog log;
-  private @Nullable Controller controller;
+  private volatile @Nullable Controller controller;
 
   ControlSide(
       BrokerConfig settings, MetadataView view, Shard data, Shard control, NodeDialers dialers) {
@@ -153,6 +155,7 @@ final class ControlSide {
                 ? BrokerProbe.none()
                 : new ListenerProbe(dialers.probe(), cluster.interBrokerListener()));
     controller = decider;
+    decider.bootstrapWith(BootstrapRecords.read(folder));
     decider.onLeaderChange(this::tellLeader);
     if (opened instanceof RaftMetadataLog raft && cluster.isController()) {
       ControllerHandlers.register(registry, decider, raft, settings, identity, control);
@@ -240,8 +243,8 @@ final class ControlSide {
   }
 
   /** Answers what controllers and brokers of other nodes ask; on the control shard, once open. */
-  Connection.Acceptor acceptor() {
-    return connection -> new ClientConnection(connection, control, registry, metrics, mistakes);
+  Connection.Listener accept(Connection connection, @Nullable SaslListener sasl) {
+    return new ClientConnection(connection, control, registry, metrics, mistakes, sasl, null);
   }
 
   /** Hands a request to raft in this process and brings its answer to the data shard. */

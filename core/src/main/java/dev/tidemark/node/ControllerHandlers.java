@@ -58,6 +58,7 @@ final class ControllerHandlers {
     QuorumHandler quorum = new QuorumHandler(log);
     RaftMetadataLog.handled().forEach(api -> registry.add(api, quorumRule(api), quorum));
     register(registry, calls);
+    SecurityHandlers.register(registry, controller::image, calls, handler -> handler);
     AdminHandlers.register(
         registry,
         calls,

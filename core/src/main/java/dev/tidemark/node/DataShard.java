@@ -10,6 +10,7 @@ import dev.tidemark.api.records.RecordAccess;
 import dev.tidemark.config.AuthorizerConfigs;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.LogCleanerConfig;
+import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Shard;
@@ -29,8 +30,10 @@ import dev.tidemark.metrics.RequestMetrics;
 import dev.tidemark.network.ClientConnection;
 import dev.tidemark.network.ClientErrorLogLimiter;
 import dev.tidemark.network.HandlerRegistry;
+import dev.tidemark.network.SaslListener;
 import dev.tidemark.partition.HostedLogs;
 import dev.tidemark.partition.Partitions;
+import dev.tidemark.quota.ClientQuotas;
 import dev.tidemark.replication.Replication;
 import dev.tidemark.scrub.PeerChecks;
 import dev.tidemark.scrub.ReplicaPeers;
@@ -59,6 +62,7 @@ final class DataShard {
   private final TopicConfigs topicConfigs;
   private final RequestMetrics requestMetrics;
   private final ClientErrorLogLimiter clientErrors;
+  private final ClientQuotas quotas;
   private final Handlers handlers;
   private final DynamicBrokerConfig dynamicConfig;
   private @Nullable Storage storage;
@@ -87,6 +91,12 @@ final class DataShard {
     this.bootId = bootId;
     this.topicConfigs =
         new TopicConfigs(config.nodeId(), config.texts(), config.producerIdExpirationMs());
+    this.quotas =
+        new ClientQuotas(
+            () -> view.image().clientQuotas(),
+            shard.clock(),
+            config.get(SupportedConfigs.QUOTA_WINDOW_SIZE_SECONDS),
+            config.get(SupportedConfigs.QUOTA_WINDOW_NUM));
     this.requestMetrics = new RequestMetrics(shard.clock());
     this.clientErrors = new ClientErrorLogLimiter(shard.clock(), shard.timers());
     // Handlers are registered only once the view holds this incarnation's registration.
@@ -135,9 +145,10 @@ final class DataShard {
     return requireNonNull(records, "the broker has not started");
   }
 
-  Connection.Listener accept(Connection connection) {
+  Connection.Listener accept(Connection connection, @Nullable SaslListener sasl) {
     shard.requireCurrent();
-    return new ClientConnection(connection, shard, registry, requestMetrics, clientErrors);
+    return new ClientConnection(
+        connection, shard, registry, requestMetrics, clientErrors, sasl, quotas);
   }
 
   NodeMetrics metrics(ControllerMetrics controller) {

@@ -190,6 +190,7 @@ final class Handlers {
     registerMetadata(registry, router, controller, self);
     registerTopics(registry, router, controller, self.room());
     registerConfigs(registry, controller);
+    SecurityHandlers.register(registry, view::image, controller.here(), controller::deciding);
     registerGroups(registry, self.lease());
     monitor.watch(view, self.scrubber());
     return new RecordAccess(settings.nodeId(), router, view, data.timers());

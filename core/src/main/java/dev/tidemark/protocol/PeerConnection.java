@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * This node's requests to another node, over one connection that is opened with the first request
  * and again with the next one after it was lost. Answers come in the order of the requests, so one
  * that is late holds up all behind it: with its time-out the connection ends, and all fail. Owned
- * by one shard.
+ * by one shard. With a {@link SaslDialer}, requests wait while the connection authenticates.
  */
 public final class PeerConnection implements AutoCloseable {
   private final Dialer dialer;
@@ -162,7 +163,10 @@ public final class PeerConnection implements AutoCloseable {
 
   private void onAnswer(ByteBuffer frame) {
     Sent sent = unanswered.peek();
-    ApiMessage response = sent == null ? null : parse(sent, frame);
+    ApiMessage response =
+        sent == null || !sent.written
+            ? null
+            : parse(sent.api, sent.version, sent.correlationId, frame);
     if (sent == null || response == null) {
       failAll(Failure.UNREADABLE);
       return;
@@ -172,14 +176,14 @@ public final class PeerConnection implements AutoCloseable {
     sent.answer.onResponse(response);
   }
 
-  private static @Nullable ApiMessage parse(Sent sent, ByteBuffer frame) {
+  private static @Nullable ApiMessage parse(
+      ApiKeys api, short version, int correlationId, ByteBuffer frame) {
     try {
-      short headerVersion = sent.api.responseHeaderVersion(sent.version);
-      if (ResponseHeader.parse(frame, headerVersion).correlationId() != sent.correlationId) {
+      short headerVersion = api.responseHeaderVersion(version);
+      if (ResponseHeader.parse(frame, headerVersion).correlationId() != correlationId) {
         return null;
       }
-      return AbstractResponse.parseResponse(sent.api, new ByteBufferAccessor(frame), sent.version)
-          .data();
+      return AbstractResponse.parseResponse(api, new ByteBufferAccessor(frame), version).data();
     } catch (RuntimeException e) { // Kafka's generated readers throw what the byte brings about
       return null;
     }
@@ -193,6 +197,7 @@ public final class PeerConnection implements AutoCloseable {
     private final OutboundFrame frame;
     private final Answer answer;
     private Timers.@Nullable Timer timer;
+    private boolean written;
 
     Sent(int correlationId, ApiKeys api, short version, OutboundFrame frame, Answer answer) {
       this.correlationId = correlationId;
@@ -210,13 +215,72 @@ public final class PeerConnection implements AutoCloseable {
   }
 
   /** One connection, from the attempt on; deaf once it is not the current one any more. */
-  private final class Line implements Dialer.Attempt, Connection.Listener {
+  private final class Line
+      implements Dialer.Attempt, Connection.Listener, PeerAuthentication.Channel {
+    private final @Nullable PeerAuthentication authentication =
+        dialer instanceof SaslDialer sasl ? new PeerAuthentication(sasl, host, this) : null;
     private @Nullable Connection connection;
+    private @Nullable Consumer<ByteBuffer> onSaslResponse;
     private boolean stood;
 
+    /** What cannot leave yet does once the connection stands and is authenticated. */
     void send(Sent sent) {
-      if (connection != null) {
-        connection.send(sent.frame); // else it leaves once the connection stands
+      if (connection != null && (authentication == null || authentication.ensureAuthenticated())) {
+        write(sent);
+      }
+    }
+
+    private void write(Sent sent) {
+      if (connection != null && !sent.written) {
+        sent.written = true;
+        connection.send(sent.frame);
+      }
+    }
+
+    @Override
+    public void exchange(
+        ApiKeys api, short version, ApiMessage request, Consumer<ApiMessage> onResponse) {
+      if (connection == null || !isCurrent()) {
+        return;
+      }
+      int id = correlationId++;
+      onSaslResponse =
+          frame -> {
+            ApiMessage response = parse(api, version, id, frame);
+            if (response == null) {
+              onRejected("its response cannot be read");
+            } else {
+              onResponse.accept(response);
+            }
+          };
+      connection.send(RequestEncoder.encode(api, version, id, clientId, request));
+    }
+
+    @Override
+    public void onAuthenticated() {
+      if (isCurrent()) {
+        stood = true;
+        List.copyOf(unanswered).forEach(this::write);
+      }
+    }
+
+    @Override
+    public void onRejected(String why) {
+      if (isCurrent()) {
+        ((SaslDialer) dialer).logFailure(host, port, why);
+        failAll(Failure.DISCONNECTED);
+      }
+    }
+
+    /** Requests that left before a re-authentication are answered before it. */
+    private void onResponse(ByteBuffer frame) {
+      Consumer<ByteBuffer> sasl = onSaslResponse;
+      Sent oldest = unanswered.peek();
+      if (sasl != null && (oldest == null || !oldest.written)) {
+        onSaslResponse = null;
+        sasl.accept(frame);
+      } else {
+        onAnswer(frame);
       }
     }
 
@@ -233,7 +297,7 @@ public final class PeerConnection implements AutoCloseable {
     @Override
     public Connection.Listener onConnected(Connection opened) {
       connection = opened;
-      stood = true;
+      stood = authentication == null;
       if (isCurrent()) {
         unanswered.forEach(this::send);
       } else {
@@ -262,7 +326,7 @@ public final class PeerConnection implements AutoCloseable {
     public void onFrame(Connection from, InboundFrame frame) {
       try {
         if (isCurrent()) {
-          onAnswer(frame.buffer());
+          onResponse(frame.buffer());
         }
       } finally {
         frame.release();

@@ -35,13 +35,14 @@ class ModuleTableTest {
       replica.fetch:  log replica
       quorum:         log
       metadata:       log quorum
-      controller:     log quorum metadata
+      quota:
+      controller:     log quorum metadata quota
       group:          log replica metadata
       transaction:    log replica metadata
       config:         BASE
       metrics:
       acl:
-      network:        metrics acl
+      network:        metrics acl quota
       logdir:         BASE
       freshness:      log replica metadata
       membership:     BASE controller config network freshness

@@ -17,6 +17,9 @@ public final class FakeConnection implements Connection {
   boolean paused;
   public boolean closed;
   public int framesInUse;
+  String protocol = "PLAINTEXT";
+  InetAddress address = InetAddress.getLoopbackAddress();
+  int maxFrameBytes = Integer.MAX_VALUE;
 
   /** The correlation ids of the answers, in the order in which they were sent. */
   public List<Integer> answered() {
@@ -62,7 +65,7 @@ public final class FakeConnection implements Connection {
 
   @Override
   public InetAddress remoteAddress() {
-    return InetAddress.getLoopbackAddress();
+    return address;
   }
 
   @Override
@@ -77,7 +80,7 @@ public final class FakeConnection implements Connection {
 
   @Override
   public String securityProtocol() {
-    return "PLAINTEXT";
+    return protocol;
   }
 
   @Override
@@ -86,7 +89,9 @@ public final class FakeConnection implements Connection {
   }
 
   @Override
-  public void limitFrameBytes(int maxBytes) {}
+  public void limitFrameBytes(int maxBytes) {
+    maxFrameBytes = maxBytes;
+  }
 
   @Override
   public void send(OutboundFrame frame) {

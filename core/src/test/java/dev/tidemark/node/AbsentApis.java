@@ -32,18 +32,12 @@ final class AbsentApis {
   private static Map<String, List<ApiKeys>> reasons() {
     Map<String, List<ApiKeys>> all = new LinkedHashMap<>();
     all.put(
-        "No authentication or quotas",
+        "No delegation tokens",
         List.of(
-            ApiKeys.SASL_HANDSHAKE,
-            ApiKeys.SASL_AUTHENTICATE,
             ApiKeys.CREATE_DELEGATION_TOKEN,
             ApiKeys.RENEW_DELEGATION_TOKEN,
             ApiKeys.EXPIRE_DELEGATION_TOKEN,
-            ApiKeys.DESCRIBE_DELEGATION_TOKEN,
-            ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
-            ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
-            ApiKeys.DESCRIBE_CLIENT_QUOTAS,
-            ApiKeys.ALTER_CLIENT_QUOTAS));
+            ApiKeys.DESCRIBE_DELEGATION_TOKEN));
     all.put("Controllers do not register", List.of(ApiKeys.UNREGISTER_CONTROLLER));
     all.put(
         "No client metrics plugin; Kafka also omits them without one",

@@ -6,6 +6,8 @@ import dev.tidemark.server.BrokerProcess;
 import dev.tidemark.server.FormatOptions;
 import dev.tidemark.server.Formatted;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -25,6 +27,13 @@ final class FormatCommand implements Callable<Integer> {
       paramLabel = "ID",
       description = "The cluster this node belongs to, the same on each node. Default: a new one.")
   @Nullable String clusterId;
+
+  @Option(
+      names = {"--add-scram", "-S"},
+      paramLabel = "CREDENTIAL",
+      description =
+          "A first user of a new cluster, the same on each controller: 'SCRAM-SHA-256=[name=NAME,password=PASSWORD]'. Repeatable.")
+  List<String> scram = new ArrayList<>();
 
   @ArgGroup FirstControllers first = new FirstControllers();
 
@@ -68,13 +77,18 @@ final class FormatCommand implements Callable<Integer> {
     try {
       Formatted formatted =
           BrokerProcess.format(
-              ServerRun.settings(options.toServerOptions()), first.options(clusterId));
+              ServerRun.settings(options.toServerOptions()),
+              first.options(clusterId).withScram(scram));
       System.out.println(
           String.join(", ", formatted.folders())
               + (formatted.already() ? ": formatted already" : ": formatted")
               + " for cluster "
               + formatted.clusterId()
               + ".");
+      if (formatted.credentials() < scram.size()) {
+        System.out.println(
+            "--add-scram was not applied: it takes effect only when a controller of a new cluster is formatted. Add users to a running cluster with 'tidemark user set'.");
+      }
       return ExitCodes.OK;
     } catch (InvalidConfigException
         | LogDirRejectedException

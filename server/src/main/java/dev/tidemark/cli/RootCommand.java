@@ -24,6 +24,8 @@ import picocli.CommandLine.Spec;
       TransactionCommand.class,
       ConfigCommand.class,
       AclCommand.class,
+      UserCommand.class,
+      QuotaCommand.class,
       LogDirsCommand.class,
       BrokerCommand.class,
       QuorumCommand.class,

@@ -6,6 +6,7 @@ import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.HeapBudget;
 import dev.tidemark.controller.BrokerIncarnation;
 import dev.tidemark.env.Directory;
+import dev.tidemark.env.Shard;
 import dev.tidemark.logdir.LogDirIdentity;
 import dev.tidemark.logdir.LogDirectories;
 import dev.tidemark.metadata.MetadataNotApplied;
@@ -65,6 +66,7 @@ public final class BrokerProcess {
   private final NettyShard data;
   private final NettyShard control;
   private final ProcessProbe probe;
+  private final NodeSasl sasl;
   private @Nullable NodeHttp http;
   private @Nullable Broker broker;
   private boolean hasLeft;
@@ -77,6 +79,7 @@ public final class BrokerProcess {
     this.tls = new NodeTls(settings); // first, because it may reject the configs
     this.callers = new NodeCallers(settings);
     this.files = new OpenFiles(embedding);
+    this.sasl = new NodeSasl(settings);
     int furtherFolders = settings.logDirs().size() - 1;
     this.pool =
         new BackgroundPool(BACKGROUND_THREADS + furtherFolders * THREADS_OF_A_FURTHER_FOLDER);
@@ -177,6 +180,7 @@ public final class BrokerProcess {
   }
 
   private void open(@Nullable FormatOptions format) throws IOException, InterruptedException {
+    sasl.open();
     List<Directory> folders = UsableFolders.open(settings.logDirs(), files, locks);
     LOG.info(
         "Tidemark {} starts as node {} with data in {}",
@@ -199,16 +203,19 @@ public final class BrokerProcess {
     openHttp();
     NodeNetwork sockets = new NodeNetwork(settings, data, control, tls, embedding);
     network = sockets;
+    Shard dataShard = embedding.dataShard(data);
+    Shard controlShard = embedding.controlShard(control);
     Broker started =
         new Broker(
             settings,
-            embedding.dataShard(data),
-            embedding.controlShard(control),
+            dataShard,
+            controlShard,
             folders,
             this::onDiskFailure,
             BootId.withMounts(embedding.bootId(), folders.stream().map(Directory::path).toList()),
             new NodeControls(new JdkLogLevels(), sockets.bounds()),
-            sockets.dialers());
+            sasl.authenticating(sockets.dialers(), dataShard, controlShard));
+    sasl.protect(started, dataShard, controlShard);
     sockets.bind(started);
     broker = started;
     List<BrokerIncarnation.Listener> endpoints = new ArrayList<>(sockets.advertised());
@@ -330,6 +337,7 @@ public final class BrokerProcess {
     if (sockets != null) {
       steps.add(sockets::close);
     }
+    steps.add(sasl::close);
     steps.add(pool::stop); // while the shards still run its completions
     steps.add(control::stop);
     steps.add(data::stop);
@@ -389,6 +397,7 @@ public final class BrokerProcess {
     }
     steps.add(control::stop);
     steps.add(data::stop);
+    steps.add(sasl::close);
     steps.add(pool::stop);
     NodeHttp open = http;
     if (open != null) {

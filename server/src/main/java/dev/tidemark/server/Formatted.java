@@ -8,5 +8,6 @@ import java.util.List;
  * @param clusterId the cluster the folders belong to
  * @param folders the paths of all data folders
  * @param already none of them had to be formatted
+ * @param credentials how many SCRAM credentials were stored
  */
-public record Formatted(String clusterId, List<String> folders, boolean already) {}
+public record Formatted(String clusterId, List<String> folders, boolean already, int credentials) {}

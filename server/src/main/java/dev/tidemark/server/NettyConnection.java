@@ -386,7 +386,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
             : "it announced a request of %d bytes, allowed are 0 to %d (socket.request.max.bytes, capped by direct memory). Is the peer a Kafka client?";
     if (reader.maxFrameBytes() < network.settings().maxRequestBytes()) {
       why =
-          "it announced a frame of %d bytes, allowed are 0 to %d before authentication. Does the peer use this listener's security protocol?";
+          "it announced a frame of %d bytes, allowed are 0 to %d before authentication (sasl.server.max.receive.size). Does the peer use this listener's security protocol?";
     }
     closeFor(ClientErrorLogLimiter.Kind.REQUEST_SIZE, why.formatted(bytes, reader.maxFrameBytes()));
   }

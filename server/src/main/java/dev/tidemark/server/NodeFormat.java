@@ -11,9 +11,11 @@ import dev.tidemark.logdir.LogDirectories;
 import dev.tidemark.quorum.QuorumAddress;
 import dev.tidemark.quorum.QuorumBootstrap;
 import dev.tidemark.quorum.QuorumVoter;
+import dev.tidemark.server.sasl.ScramArguments;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.jspecify.annotations.Nullable;
 
 /** Formats the data folders of one node: with which cluster, and with which voters. */
@@ -45,6 +47,7 @@ final class NodeFormat {
 
   private Formatted run(List<Directory> folders) throws IOException {
     InitialVoters voters = voters();
+    List<ApiMessageAndVersion> users = users(folders.get(0));
     Randomness randomness = new SecureRandomness();
     String id = options.clusterId();
     boolean already = true;
@@ -72,8 +75,22 @@ final class NodeFormat {
                 .toList());
       }
     }
-    LogDirectories.format(folders, id, settings.nodeId(), voters, randomness, SystemClock.INSTANCE);
-    return new Formatted(id, List.copyOf(paths), already);
+    LogDirectories.format(
+        folders, id, settings.nodeId(), voters, users, randomness, SystemClock.INSTANCE);
+    return new Formatted(id, List.copyOf(paths), already, users.size());
+  }
+
+  /** Only a controller that is formatted now can give a new cluster its first users. */
+  private List<ApiMessageAndVersion> users(Directory metadataDir) throws IOException {
+    if (options.scram().isEmpty()) {
+      return List.of();
+    }
+    List<ApiMessageAndVersion> users = ScramArguments.parse(options.scram());
+    boolean joins =
+        options.voters() == FormatOptions.Voters.NONE && cluster.staticVoters().isEmpty();
+    return cluster.isController() && !joins && LogDirIdentity.read(metadataDir).isEmpty()
+        ? users
+        : List.of();
   }
 
   /** An id of its own would keep the node out of the cluster it is meant for. */

@@ -1,0 +1,20 @@
+package dev.tidemark.network;
+
+import org.apache.kafka.common.errors.IllegalSaslStateException;
+
+/**
+ * SaslHandshake and SaslAuthenticate outside an authentication. Within one, the connection's {@link
+ * SaslSession} takes them before they get here.
+ */
+public final class NoSaslHandler implements RequestHandler {
+  @Override
+  public void handle(Request request) {
+    ClientContext client = request.client();
+    request.fail(
+        new IllegalSaslStateException(
+            client.securityProtocol().name.startsWith("SASL_")
+                ? "The connection is already authenticated"
+                : "This listener does not use SASL; set security.protocol to "
+                    + client.securityProtocol()));
+  }
+}

@@ -1,0 +1,200 @@
+package dev.tidemark.network;
+
+import dev.tidemark.env.Shard;
+import dev.tidemark.env.Timers;
+import dev.tidemark.quota.ClientQuotas;
+import dev.tidemark.quota.Quota;
+import dev.tidemark.quota.QuotaType;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.protocol.ObjectSerializationCache;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.image.ClientQuotasImage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Charges one connection's requests to their quotas. As in KIP-219, a response leaves at once and
+ * tells the throttle time, and the connection is muted for that long whether the client waits or
+ * not.
+ */
+final class Throttle {
+  private static final long NOT_WORKING = Long.MIN_VALUE;
+
+  private final ClientQuotas quotas;
+  private final Shard shard;
+  private final Predicate<Request> isFromBroker;
+  private final Runnable onMuteChanged;
+  private final Map<QuotaType, Quota> found = new EnumMap<>(QuotaType.class);
+  private final Set<QuotaType> charged = EnumSet.noneOf(QuotaType.class);
+  private @Nullable ClientQuotasImage foundIn;
+  private String foundFor = "";
+  private long workingSinceNs = NOT_WORKING;
+  private long mutedUntilMs;
+  private Timers.@Nullable Timer unmute;
+  private boolean closed;
+
+  Throttle(
+      ClientQuotas quotas, Shard shard, Predicate<Request> isFromBroker, Runnable onMuteChanged) {
+    this.quotas = quotas;
+    this.shard = shard;
+    this.isFromBroker = isFromBroker;
+    this.onMuteChanged = onMuteChanged;
+  }
+
+  /** True while the connection starts no request. */
+  boolean isMuted() {
+    return unmute != null;
+  }
+
+  /**
+   * How long to hold a request before it starts. Only a connection's first Produce and first Fetch
+   * wait, for their group's debt: otherwise a client could escape its quota by reconnecting.
+   */
+  long holdMs(Request request) {
+    Quota quota = byteQuota(request);
+    return quota != null && charged.add(quota.group().type())
+        ? Math.min(quotas.charge(quota, 0), quotas.maxHoldMs())
+        : 0;
+  }
+
+  /** Before the handler runs, so that a pipelined Produce behind this one already waits. */
+  void onStart(Request request) {
+    Quota quota = byteQuota(request);
+    if (quota == null) {
+      return;
+    }
+    if (request.body().data() instanceof FetchRequestData fetch) {
+      fetch.setMaxBytes(Math.min(fetch.maxBytes(), quotas.maxFetchBytes(quota)));
+      fetch.setMinBytes(Math.min(fetch.minBytes(), fetch.maxBytes()));
+    } else {
+      mute(quotas.charge(quota, request.sizeInBytes()));
+    }
+  }
+
+  /** Runs a step of a request and charges the time that it takes. */
+  void timed(Request request, long sinceNs, Runnable step) {
+    if (workingSinceNs != NOT_WORKING) {
+      step.run(); // within another step, which is being timed
+      return;
+    }
+    workingSinceNs = sinceNs;
+    try {
+      step.run();
+    } finally {
+      chargeTime(request);
+      workingSinceNs = NOT_WORKING;
+    }
+  }
+
+  private void chargeTime(Request request) {
+    Quota quota = workingSinceNs == NOT_WORKING ? null : quota(QuotaType.REQUEST, request);
+    if (quota != null && !isExemptFromRequestQuota(request)) {
+      long nowNs = shard.clock().monotonicNs();
+      mute(quotas.charge(quota, nowNs - workingSinceNs));
+      workingSinceNs = nowNs;
+    }
+  }
+
+  private boolean isExemptFromRequestQuota(Request request) {
+    return request.api() == ApiKeys.SASL_HANDSHAKE
+        || request.api() == ApiKeys.SASL_AUTHENTICATE
+        || (request.body().data() instanceof ProduceRequestData produce && produce.acks() == 0)
+        || isFromBroker.test(request);
+  }
+
+  /** Charges a response, and returns it with its throttle time. */
+  ApiMessage onResponse(Request request, ApiMessage response) {
+    chargeTime(request);
+    Quota quota = response instanceof FetchResponseData ? byteQuota(request) : null;
+    if (quota != null) {
+      mute(quotas.charge(quota, response.size(new ObjectSerializationCache(), request.version())));
+    }
+    int throttleMs = isMuted() ? (int) (mutedUntilMs - shard.clock().monotonicMs()) : 0;
+    if (throttleMs <= 0 || request.unsupportedVersion()) {
+      return response;
+    }
+    if (response instanceof FetchResponseData fetch) {
+      return fetch.setThrottleTimeMs(throttleMs);
+    }
+    if (response instanceof ProduceResponseData produce) {
+      return produce.setThrottleTimeMs(throttleMs);
+    }
+    // The messages share no interface for the field; only their wrappers do.
+    AbstractResponse copy =
+        AbstractResponse.parseResponse(
+            request.api(),
+            MessageUtil.toByteBufferAccessor(response, request.version()),
+            request.version());
+    copy.maybeSetThrottleTimeMs(throttleMs);
+    return copy.data();
+  }
+
+  /** Replication has throttles of its own. */
+  private @Nullable Quota byteQuota(Request request) {
+    if (request.body().data() instanceof FetchRequestData fetch) {
+      return FetchRequest.isValidBrokerId(FetchRequest.replicaId(fetch))
+          ? null
+          : quota(QuotaType.FETCH, request);
+    }
+    return request.api() == ApiKeys.PRODUCE ? quota(QuotaType.PRODUCE, request) : null;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // every change makes a new image
+  private @Nullable Quota quota(QuotaType type, Request request) {
+    String clientId = request.header().clientId() == null ? "" : request.header().clientId();
+    if (foundIn != quotas.image() || !foundFor.equals(clientId)) {
+      foundIn = quotas.image();
+      foundFor = clientId;
+      found.clear();
+      for (QuotaType each : QuotaType.values()) {
+        Quota quota = quotas.find(each, request.client().principal().getName(), clientId);
+        if (quota != null) {
+          found.put(each, quota);
+        }
+      }
+    }
+    return found.get(type);
+  }
+
+  private void mute(int ms) {
+    long untilMs = shard.clock().monotonicMs() + ms;
+    if (ms <= 0 || closed || (isMuted() && untilMs <= mutedUntilMs)) {
+      return;
+    }
+    cancelTimer();
+    mutedUntilMs = untilMs;
+    unmute =
+        shard
+            .timers()
+            .schedule(
+                ms,
+                () -> {
+                  unmute = null;
+                  onMuteChanged.run();
+                });
+    onMuteChanged.run();
+  }
+
+  void close() {
+    closed = true;
+    cancelTimer();
+  }
+
+  private void cancelTimer() {
+    if (unmute != null) {
+      unmute.cancel();
+      unmute = null;
+    }
+  }
+}

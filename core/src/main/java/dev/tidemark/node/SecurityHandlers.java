@@ -1,0 +1,86 @@
+package dev.tidemark.node;
+
+import dev.tidemark.acl.Permissions;
+import dev.tidemark.api.ControllerResponder;
+import dev.tidemark.controller.ControllerCalls;
+import dev.tidemark.network.AccessRule;
+import dev.tidemark.network.HandlerRegistry;
+import dev.tidemark.network.NoSaslHandler;
+import dev.tidemark.network.Request;
+import dev.tidemark.network.RequestHandler;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData;
+import org.apache.kafka.common.message.AlterClientQuotasResponseData;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
+import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
+import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
+import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.image.MetadataImage;
+
+/** The APIs for SASL, its users and their quotas, on listeners for clients and for controllers. */
+final class SecurityHandlers {
+  private SecurityHandlers() {}
+
+  /** {@code deciding} has what the controller decides answered by the active one. */
+  static void register(
+      HandlerRegistry registry,
+      Supplier<MetadataImage> image,
+      ControllerCalls controller,
+      UnaryOperator<RequestHandler> deciding) {
+    registry
+        .add(ApiKeys.SASL_HANDSHAKE, AccessRule.OPEN, new NoSaslHandler())
+        .add(ApiKeys.SASL_AUTHENTICATE, AccessRule.OPEN, new NoSaslHandler())
+        .add(
+            ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
+            SecurityHandlers::mayDescribeUsers,
+            request -> describeUsers(request, image.get()))
+        .add(
+            ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
+            AccessRule.cluster(AclOperation.ALTER),
+            deciding.apply(request -> alterUsers(request, controller)))
+        .add(
+            ApiKeys.DESCRIBE_CLIENT_QUOTAS,
+            AccessRule.cluster(AclOperation.DESCRIBE_CONFIGS),
+            request -> describeQuotas(request, image.get()))
+        .add(
+            ApiKeys.ALTER_CLIENT_QUOTAS,
+            AccessRule.cluster(AclOperation.ALTER_CONFIGS),
+            deciding.apply(request -> alterQuotas(request, controller)));
+  }
+
+  private static void describeQuotas(Request request, MetadataImage image) {
+    request.answer(
+        image.clientQuotas().describe(request.data(DescribeClientQuotasRequestData.class)));
+  }
+
+  private static void alterQuotas(Request request, ControllerCalls controller) {
+    var data = request.data(AlterClientQuotasRequestData.class);
+    controller.call(
+        (decider, reply) -> decider.alterClientQuotas(data, reply),
+        new ControllerResponder<AlterClientQuotasResponseData>(request));
+  }
+
+  private static boolean mayDescribeUsers(Request request, Permissions caller) {
+    var data = request.data(DescribeUserScramCredentialsRequestData.class);
+    if (data.users() == null) {
+      data.setUsers(List.of()); // both mean all users, but Kafka's error response fails on null
+    }
+    return AccessRule.cluster(AclOperation.DESCRIBE).admit(request, caller);
+  }
+
+  private static void describeUsers(Request request, MetadataImage image) {
+    request.answer(
+        image.scram().describe(request.data(DescribeUserScramCredentialsRequestData.class)));
+  }
+
+  private static void alterUsers(Request request, ControllerCalls controller) {
+    var data = request.data(AlterUserScramCredentialsRequestData.class);
+    controller.call(
+        (decider, reply) -> decider.alterUserScramCredentials(data, reply),
+        new ControllerResponder<AlterUserScramCredentialsResponseData>(request));
+  }
+}

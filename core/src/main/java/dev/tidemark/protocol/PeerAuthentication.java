@@ -1,0 +1,126 @@
+package dev.tidemark.protocol;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Consumer;
+import javax.security.sasl.SaslClient;
+import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.SaslAuthenticateResponseData;
+import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.apache.kafka.common.message.SaslHandshakeResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/** The client's side of SASL on one connection to another node, with renewals (KIP-368). */
+final class PeerAuthentication {
+  private static final short HANDSHAKE_VERSION = 1;
+  private static final short AUTHENTICATE_VERSION = 2;
+
+  /** Leaves time for requests that the peer has received and not started yet. */
+  private static final double RENEW_AT_SHARE = 0.8;
+
+  /** The connection; it ignores all calls once it has ended. */
+  interface Channel {
+    void exchange(ApiKeys api, short version, ApiMessage request, Consumer<ApiMessage> response);
+
+    void onAuthenticated();
+
+    void onRejected(String why);
+  }
+
+  private final SaslDialer dialer;
+  private final String host;
+  private final Channel channel;
+  private boolean running;
+  private long renewAtMs = Long.MIN_VALUE;
+  private @Nullable SaslClient client; // used by one background step at a time
+
+  PeerAuthentication(SaslDialer dialer, String host, Channel channel) {
+    this.dialer = dialer;
+    this.host = host;
+    this.channel = channel;
+  }
+
+  /** True if a request may leave now. Otherwise an authentication runs, or is started. */
+  boolean ensureAuthenticated() {
+    if (!running && dialer.clock().monotonicMs() >= renewAtMs) {
+      running = true;
+      client = null;
+      channel.exchange(
+          ApiKeys.SASL_HANDSHAKE,
+          HANDSHAKE_VERSION,
+          new SaslHandshakeRequestData().setMechanism(dialer.login().mechanism()),
+          response -> onHandshake((SaslHandshakeResponseData) response));
+    }
+    return !running;
+  }
+
+  private void onHandshake(SaslHandshakeResponseData response) {
+    switch (Errors.forCode(response.errorCode())) {
+      case NONE -> evaluate(new byte[0], 0);
+      case UNSUPPORTED_SASL_MECHANISM ->
+          channel.onRejected("its sasl.enabled.mechanisms is " + response.mechanisms());
+      default -> channel.onRejected("its listener does not use SASL");
+    }
+  }
+
+  private void evaluate(byte[] challenge, long lifetimeMs) {
+    dialer
+        .background()
+        .run(
+            "login",
+            () -> nextToken(challenge),
+            (token, failure) -> {
+              if (token == null) {
+                channel.onRejected(String.valueOf(failure));
+              } else if (token.isPresent()) {
+                send(token.get());
+              } else {
+                succeed(lifetimeMs);
+              }
+            });
+  }
+
+  /** Empty when the exchange is complete, which for SCRAM includes the proof of the server. */
+  private Optional<byte[]> nextToken(byte[] challenge) throws IOException {
+    if (client == null) {
+      client = dialer.login().newClient(host);
+    }
+    byte[] token = client.evaluateChallenge(challenge);
+    if (token == null && !client.isComplete()) {
+      throw new IOException("the mechanism has no token to send");
+    }
+    return Optional.ofNullable(token);
+  }
+
+  private void send(byte[] token) {
+    channel.exchange(
+        ApiKeys.SASL_AUTHENTICATE,
+        AUTHENTICATE_VERSION,
+        new SaslAuthenticateRequestData().setAuthBytes(token),
+        response -> onChallenge((SaslAuthenticateResponseData) response));
+  }
+
+  private void onChallenge(SaslAuthenticateResponseData response) {
+    if (response.errorCode() != Errors.NONE.code()) {
+      channel.onRejected(String.valueOf(response.errorMessage()));
+    } else if (requireNonNull(client).isComplete()) {
+      succeed(response.sessionLifetimeMs());
+    } else {
+      evaluate(response.authBytes(), response.sessionLifetimeMs());
+    }
+  }
+
+  private void succeed(long lifetimeMs) {
+    running = false;
+    renewAtMs =
+        lifetimeMs > 0
+            ? dialer.clock().monotonicMs() + (long) (lifetimeMs * RENEW_AT_SHARE)
+            : Long.MAX_VALUE;
+    channel.onAuthenticated();
+  }
+}

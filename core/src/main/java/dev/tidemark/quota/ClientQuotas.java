@@ -1,0 +1,125 @@
+package dev.tidemark.quota;
+
+import static org.apache.kafka.common.quota.ClientQuotaEntity.CLIENT_ID;
+import static org.apache.kafka.common.quota.ClientQuotaEntity.USER;
+
+import dev.tidemark.env.Clock;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.image.ClientQuotaImage;
+import org.apache.kafka.image.ClientQuotasImage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A broker's client quotas (KIP-13, KIP-55, KIP-124). Owned by the data shard.
+ *
+ * <p>Each group of clients has a token bucket that holds one window of its rate. A request is
+ * always served and may overdraw the bucket; its client then waits until the debt is paid. Kafka
+ * averages over all windows instead, which alternates bursts of ten seconds' worth with pauses.
+ */
+public final class ClientQuotas {
+  /** Clients choose their ids. Beyond this, the bucket that was unused longest is forgotten. */
+  static final int MAX_BUCKETS = 10_000;
+
+  /** Ids can have 32,767 bytes; those that agree in this many characters share a bucket. */
+  private static final int MAX_ID_CHARS = 255;
+
+  private static final double NS_PER_SECOND = 1e9;
+
+  private enum Match {
+    NAME,
+    DEFAULT,
+    ABSENT
+  }
+
+  private final Supplier<ClientQuotasImage> image;
+  private final Clock clock;
+  private final int windowSeconds;
+  private final int windows;
+  private final Map<Quota.Group, Bucket> buckets = new LinkedHashMap<>(16, 0.75f, true);
+
+  private static final class Bucket {
+    double tokens = Double.POSITIVE_INFINITY;
+    long updatedNs;
+  }
+
+  /**
+   * @param windowSeconds {@code quota.window.size.seconds}
+   * @param windows {@code quota.window.num}
+   */
+  public ClientQuotas(
+      Supplier<ClientQuotasImage> image, Clock clock, int windowSeconds, int windows) {
+    this.image = image;
+    this.clock = clock;
+    this.windowSeconds = windowSeconds;
+    this.windows = windows;
+  }
+
+  /** The configured quotas; another instance after each change. */
+  public ClientQuotasImage image() {
+    return image.get();
+  }
+
+  /** The most specific quota: the user decides before the client id, a name before the default. */
+  public @Nullable Quota find(QuotaType type, String user, String clientId) {
+    for (Match byUser : Match.values()) {
+      for (Match byClientId : Match.values()) {
+        Map<String, @Nullable String> entity = new HashMap<>();
+        add(entity, USER, byUser, user);
+        add(entity, CLIENT_ID, byClientId, clientId);
+        ClientQuotaImage set = image().entities().get(new ClientQuotaEntity(entity));
+        Double value = set == null ? null : set.quotas().get(type.key());
+        if (value != null) {
+          String id = clientId.substring(0, Math.min(clientId.length(), MAX_ID_CHARS));
+          return new Quota(
+              new Quota.Group(
+                  type,
+                  byUser == Match.ABSENT ? null : user,
+                  byClientId == Match.ABSENT ? null : id),
+              Math.min(type.unitsPerSecond(value), Long.MAX_VALUE));
+        }
+      }
+    }
+    return null;
+  }
+
+  private static void add(
+      Map<String, @Nullable String> entity, String type, Match match, String name) {
+    if (match != Match.ABSENT) {
+      entity.put(type, match == Match.NAME ? name : null);
+    }
+  }
+
+  /** Records usage, and returns the milliseconds for which the client must now wait. */
+  public int charge(Quota quota, long units) {
+    Bucket bucket = buckets.computeIfAbsent(quota.group(), unused -> new Bucket());
+    if (buckets.size() > MAX_BUCKETS) {
+      buckets.remove(buckets.keySet().iterator().next());
+    }
+    long nowNs = clock.monotonicNs();
+    double capacity = quota.perSecond() * windowSeconds;
+    double earned = quota.perSecond() * Math.max(0, nowNs - bucket.updatedNs) / NS_PER_SECOND;
+    bucket.updatedNs = nowNs;
+    bucket.tokens = Math.min(capacity, bucket.tokens + earned) - units;
+    double waitSeconds = Math.max(0, -bucket.tokens / quota.perSecond());
+    if (quota.group().type() == QuotaType.REQUEST) {
+      // As in Kafka: one pause of the JVM must not silence a client for minutes.
+      bucket.tokens = Math.max(bucket.tokens, -capacity * windows);
+      waitSeconds = Math.min(waitSeconds, windowSeconds);
+    }
+    return (int) Math.round(Math.min(waitSeconds * 1000, Integer.MAX_VALUE));
+  }
+
+  /** How long a request may be held before it is served, for the debt of earlier connections. */
+  public long maxHoldMs() {
+    return 1000L * windowSeconds * (windows - 1);
+  }
+
+  /** The size of a Fetch response that keeps the rate even, and the waits short. */
+  public int maxFetchBytes(Quota quota) {
+    return (int) Math.max(1, Math.min(quota.perSecond() * windowSeconds / 4, Integer.MAX_VALUE));
+  }
+}

@@ -1,0 +1,129 @@
+package dev.tidemark.network;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.tidemark.metrics.RequestMetrics;
+import dev.tidemark.protocol.PeerConnection;
+import dev.tidemark.protocol.SaslDialer;
+import dev.tidemark.virtual.Scheduler;
+import dev.tidemark.virtual.SimNode;
+import dev.tidemark.virtual.SimShard;
+import dev.tidemark.virtual.Trace;
+import dev.tidemark.virtual.VirtualDialer;
+import dev.tidemark.virtual.VirtualNetwork;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.junit.jupiter.api.Test;
+
+/** One node's connection to another node's SASL listener, in virtual time. */
+class PeerAuthenticationTest {
+  private static final int PORT = 9093;
+  private static final long RESPONSE_DELAY_MS = 80;
+
+  private final Scheduler scheduler = new Scheduler(new Trace(null));
+  private final VirtualNetwork network = new VirtualNetwork(scheduler, 1);
+  private final SimShard near = new SimNode("near", network, 1, 0, 0).newShard("data");
+  private final SimShard far = new SimNode("far", network, 1, 0, 0).newShard("data");
+  private final Passwords passwords = new Passwords();
+  private final List<String> outcomes = new ArrayList<>();
+  private int connections;
+
+  private PeerConnection connect(String protocol, String password) {
+    HandlerRegistry handlers =
+        new HandlerRegistry()
+            .add(ApiKeys.FIND_COORDINATOR, AccessRule.OPEN, this::echoLater)
+            .add(ApiKeys.SASL_HANDSHAKE, AccessRule.OPEN, new NoSaslHandler())
+            .add(ApiKeys.SASL_AUTHENTICATE, AccessRule.OPEN, new NoSaslHandler());
+    SaslListener sasl =
+        protocol.equals("PLAINTEXT")
+            ? null
+            : new SaslListener(
+                passwords, new SaslListener.Limits(1000, 10_000, 10, 100), far.background());
+    var log = new ClientErrorLogLimiter(far.clock(), far.timers());
+    var metrics = new RequestMetrics(far.clock());
+    network.listen(
+        far,
+        PORT,
+        "NODES",
+        protocol,
+        connection -> {
+          connections++;
+          return new ClientConnection(connection, far, handlers, metrics, log, sasl, null);
+        });
+    var login = Passwords.login("node", password);
+    var dialer = new SaslDialer(new VirtualDialer(near), login, near.background(), near.clock());
+    return new PeerConnection(dialer, near.timers(), "node-1", "far", PORT);
+  }
+
+  private void echoLater(Request request) {
+    String key = request.data(FindCoordinatorRequestData.class).key();
+    var response = new FindCoordinatorResponseData().setHost(request.client().principal() + key);
+    var unused = far.timers().schedule(RESPONSE_DELAY_MS, () -> request.answer(response));
+  }
+
+  private void send(PeerConnection peer, int number) {
+    near.execute(
+        () ->
+            peer.send(
+                ApiKeys.FIND_COORDINATOR,
+                (short) 3,
+                new FindCoordinatorRequestData().setKey(" " + number),
+                5_000,
+                new PeerConnection.Answer() {
+                  @Override
+                  public void onResponse(ApiMessage response) {
+                    outcomes.add(((FindCoordinatorResponseData) response).host());
+                  }
+
+                  @Override
+                  public void onFailed(PeerConnection.Failure failure) {
+                    outcomes.add(failure.name());
+                  }
+                }));
+  }
+
+  @Test
+  void renewalsFitBetweenPipelinedRequestsOnOneConnection() {
+    passwords.maxSessionMs = 3_000;
+    PeerConnection peer = connect("SASL_PLAINTEXT", "node-secret");
+
+    for (int i = 0; i < 300; i++) {
+      send(peer, i);
+      scheduler.runForMs(i % 3 == 2 ? 250 : 30);
+    }
+    scheduler.runForMs(10_000);
+    send(peer, 300); // after the session has expired
+    scheduler.runForMs(1_000);
+
+    assertThat(outcomes)
+        .isEqualTo(IntStream.rangeClosed(0, 300).mapToObj(i -> "User:node " + i).toList());
+    assertThat(connections).isEqualTo(1);
+    assertThat(passwords.checks).isBetween(11, 15);
+  }
+
+  @Test
+  void aWrongPasswordFailsTheWaitingRequestsAndTheNextTriesAgain() {
+    PeerConnection peer = connect("SASL_PLAINTEXT", "guess");
+    send(peer, 0);
+    send(peer, 1);
+    scheduler.runForMs(1_000);
+    send(peer, 2);
+    scheduler.runForMs(1_000);
+
+    assertThat(outcomes).containsExactly("DISCONNECTED", "DISCONNECTED", "DISCONNECTED");
+    assertThat(connections).isEqualTo(2);
+  }
+
+  @Test
+  void aListenerWithoutSaslGetsNoRequest() {
+    send(connect("PLAINTEXT", "node-secret"), 0);
+    scheduler.runForMs(1_000);
+
+    assertThat(outcomes).containsExactly("DISCONNECTED");
+  }
+}

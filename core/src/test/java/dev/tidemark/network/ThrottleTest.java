@@ -1,0 +1,222 @@
+package dev.tidemark.network;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
+
+import dev.tidemark.env.OutboundFrame;
+import dev.tidemark.metrics.RequestMetrics;
+import dev.tidemark.quota.ClientQuotas;
+import dev.tidemark.virtual.FakeShard;
+import dev.tidemark.virtual.VirtualClock;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.ProduceRequest;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.image.ClientQuotaImage;
+import org.apache.kafka.image.ClientQuotasImage;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Clients that ignore the throttle time and send as fast as they are read, in virtual time. */
+class ThrottleTest {
+  private static final int RATE = 100_000;
+  private static final int SECONDS = 60;
+  private static final int HANDLER_MS = 2;
+
+  private final VirtualClock clock = new VirtualClock(0);
+  private final FakeShard shard = new FakeShard(clock, 1);
+  private ClientQuotasImage image = ClientQuotasImage.EMPTY;
+  private final ClientQuotas quotas = new ClientQuotas(() -> image, clock, 1, 11);
+  private final HandlerRegistry handlers =
+      new HandlerRegistry()
+          .add(ApiKeys.PRODUCE, AccessRule.OPEN, this::onProduce)
+          .add(ApiKeys.FETCH, AccessRule.OPEN, this::onFetch)
+          .add(ApiKeys.METADATA, AccessRule.OPEN, this::onMetadata);
+  private long used;
+
+  private void onProduce(Request request) {
+    used += request.sizeInBytes();
+    if (request.data(ProduceRequestData.class).acks() == 0) {
+      request.answerNothing();
+    } else {
+      var unused = shard.timers().schedule(5, () -> request.answer(new ProduceResponseData()));
+    }
+  }
+
+  private void onFetch(Request request) {
+    int bytes = request.data(FetchRequestData.class).maxBytes();
+    used += bytes;
+    var partition = new FetchResponseData.PartitionData().setRecords(records(bytes));
+    var topic = new FetchResponseData.FetchableTopicResponse().setPartitions(List.of(partition));
+    request.answer(new FetchResponseData().setResponses(List.of(topic)));
+  }
+
+  private void onMetadata(Request request) {
+    used += HANDLER_MS;
+    clock.advanceMs(HANDLER_MS);
+    request.answer(new MetadataResponseData());
+  }
+
+  private static MemoryRecords records(int bytes) {
+    return MemoryRecords.readableRecords(ByteBuffer.allocate(bytes));
+  }
+
+  private static AbstractRequest produce(int acks, int bytes) {
+    var data = new ProduceRequestData().setAcks((short) acks);
+    var partition = new ProduceRequestData.PartitionProduceData().setRecords(records(bytes));
+    data.topicData()
+        .mustAdd(new ProduceRequestData.TopicProduceData().setPartitionData(List.of(partition)));
+    return new ProduceRequest(data, ApiKeys.PRODUCE.latestVersion());
+  }
+
+  private static AbstractRequest fetch(int replicaId) {
+    var data = new FetchRequestData().setMaxBytes(1 << 20);
+    data.replicaState().setReplicaId(replicaId);
+    return new FetchRequest(data, ApiKeys.FETCH.latestVersion());
+  }
+
+  private static AbstractRequest metadata() {
+    return new MetadataRequest(new MetadataRequestData(), ApiKeys.METADATA.latestVersion());
+  }
+
+  private void limit(String key, double value) {
+    var entity = new ClientQuotaEntity(Map.of("user", "ANONYMOUS"));
+    image = new ClientQuotasImage(Map.of(entity, new ClientQuotaImage(Map.of(key, value))));
+  }
+
+  private final class Client {
+    final FakeConnection peer = new FakeConnection();
+    final ClientConnection connection =
+        new ClientConnection(
+            peer,
+            shard,
+            handlers,
+            new RequestMetrics(clock),
+            new ClientErrorLogLimiter(clock, shard.timers()),
+            null,
+            quotas);
+
+    void send(AbstractRequest request, String clientId) {
+      connection.onFrame(peer, peer.frame(request.serializeWithHeader(header(request, clientId))));
+    }
+
+    int throttleTimeMs(AbstractRequest request) {
+      OutboundFrame frame = peer.sent.get(peer.sent.size() - 1);
+      ByteBuffer all = ByteBuffer.allocate(frame.length());
+      frame.parts().forEach(part -> all.put(((OutboundFrame.Bytes) part).buffer().duplicate()));
+      return AbstractResponse.parseResponse(all.flip().position(4), header(request, ""))
+          .throttleTimeMs();
+    }
+
+    private RequestHeader header(AbstractRequest request, String clientId) {
+      return new RequestHeader(request.apiKey(), request.version(), clientId, 0);
+    }
+  }
+
+  private void flood(AbstractRequest request, int connections) {
+    List<Client> clients = IntStream.range(0, connections).mapToObj(i -> new Client()).toList();
+    while (clock.monotonicMs() < SECONDS * 1000) {
+      clients.stream().filter(one -> !one.peer.paused).forEach(one -> one.send(request, "app"));
+      clients.forEach(one -> one.peer.sent.clear());
+      shard.advance(1);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"-1, 1000, 1", "-1, 16000, 8", "-1, 200000, 1", "0, 16000, 2"})
+  void producersGetTheirRate(int acks, int requestBytes, int connections) {
+    limit("producer_byte_rate", RATE);
+    flood(produce(acks, requestBytes), connections);
+    assertThat(used).isCloseTo((long) RATE * SECONDS, withinPercentage(10));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1", "8"})
+  void consumersGetTheirRate(int connections) {
+    limit("consumer_byte_rate", RATE);
+    flood(fetch(-1), connections);
+    assertThat(used).isCloseTo((long) RATE * SECONDS, withinPercentage(10));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 1", "20, 4"})
+  void requestsGetTheirShareOfTheShard(int percent, int connections) {
+    limit("request_percentage", percent);
+    flood(metadata(), connections);
+    assertThat(used).isCloseTo(percent * 10L * SECONDS, withinPercentage(10));
+  }
+
+  @Test
+  void reconnectingForEachRequestEscapesNoQuota() {
+    limit("producer_byte_rate", RATE);
+    while (clock.monotonicMs() < SECONDS * 1000) {
+      Client client = new Client();
+      client.send(produce(1, 50_000), "app");
+      while (client.peer.sent.isEmpty()) {
+        shard.advance(1);
+      }
+      client.connection.onClosed(client.peer);
+      assertThat(client.peer.framesInUse).isZero();
+    }
+    assertThat(used).isCloseTo((long) RATE * SECONDS, withinPercentage(10));
+    assertThat(shard.timers().size()).isZero();
+  }
+
+  @Test
+  void theResponseLeavesAtOnceWithTheTimeForWhichTheConnectionIsMuted() {
+    limit("producer_byte_rate", RATE);
+    Client client = new Client();
+    client.send(produce(1, 3 * RATE), "app");
+    client.send(produce(0, 1), "app");
+    shard.advance(5);
+    int throttleMs = client.throttleTimeMs(produce(1, 0));
+    assertThat(throttleMs).isBetween(1990, 2000);
+
+    shard.advance(throttleMs - 1);
+    assertThat(client.peer.framesInUse).as("the second request waits").isEqualTo(1);
+    assertThat(client.peer.paused).isTrue();
+    shard.advance(1);
+    assertThat(client.peer.framesInUse).isZero();
+  }
+
+  @Test
+  void everyApiReportsItsThrottleTimeAndARemovedQuotaEndsAtOnce() {
+    limit("request_percentage", 0.1);
+    Client client = new Client();
+    client.send(metadata(), "app");
+    assertThat(client.throttleTimeMs(metadata())).isEqualTo(1000);
+
+    image = ClientQuotasImage.EMPTY;
+    shard.advance(1000);
+    client.send(metadata(), "app");
+    assertThat(client.throttleTimeMs(metadata())).isZero();
+  }
+
+  @Test
+  void brokersAreNotThrottled() {
+    Client broker = new Client();
+    limit("consumer_byte_rate", 1);
+    broker.send(fetch(2), "broker-2-fetcher");
+    limit("request_percentage", 0.001);
+    broker.send(metadata(), "broker-2-fetcher");
+
+    assertThat(used).isEqualTo((1 << 20) + HANDLER_MS);
+    assertThat(broker.peer.paused).isFalse();
+  }
+}

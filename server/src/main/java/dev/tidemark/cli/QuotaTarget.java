@@ -1,0 +1,66 @@
+package dev.tidemark.cli;
+
+import static org.apache.kafka.common.quota.ClientQuotaEntity.CLIENT_ID;
+import static org.apache.kafka.common.quota.ClientQuotaEntity.USER;
+
+import dev.tidemark.quota.QuotaType;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Whose quotas a command changes: a user, a client id or both, each named or the default. */
+final class QuotaTarget {
+  static final String KEYS = "producer_byte_rate, consumer_byte_rate or request_percentage";
+
+  @Option(names = "--user", paramLabel = "NAME", description = "A user, without the prefix User:.")
+  @Nullable String user;
+
+  @Option(names = "--default-user", description = "Each user that has no quota of its own.")
+  boolean defaultUser;
+
+  @Option(names = "--client-id", paramLabel = "ID", description = "A client id.")
+  @Nullable String clientId;
+
+  @Option(
+      names = "--default-client-id",
+      description = "Each client id that has no quota of its own.")
+  boolean defaultClientId;
+
+  ClientQuotaEntity entity() throws CommandFailure {
+    if ((defaultUser && user != null) || (defaultClientId && clientId != null)) {
+      throw CommandFailure.usage("give either a name or its --default option, not both");
+    }
+    if (user != null && user.startsWith("User:")) {
+      throw CommandFailure.usage("give the user's name without the prefix User:");
+    }
+    Map<String, @Nullable String> parts = new HashMap<>();
+    if (defaultUser || user != null) {
+      parts.put(USER, user);
+    }
+    if (defaultClientId || clientId != null) {
+      parts.put(CLIENT_ID, clientId);
+    }
+    if (parts.isEmpty()) {
+      throw CommandFailure.usage(
+          "say whose quota it is: --user, --default-user, --client-id or --default-client-id");
+    }
+    return new ClientQuotaEntity(parts);
+  }
+
+  static void requireKey(String key) throws CommandFailure {
+    if (QuotaType.ofKey(key) == null) {
+      throw CommandFailure.usage("'" + key + "' is no quota; use " + KEYS);
+    }
+  }
+
+  void alter(Admin admin, List<ClientQuotaAlteration.Op> ops)
+      throws CommandFailure, InterruptedException {
+    AdminCommand.await(
+        admin.alterClientQuotas(List.of(new ClientQuotaAlteration(entity(), ops))).all());
+  }
+}

@@ -1,0 +1,56 @@
+package dev.tidemark.cli;
+
+import java.util.List;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
+import org.apache.kafka.common.errors.ResourceNotFoundException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code tidemark user delete}. */
+@Command(
+    name = "delete",
+    description =
+        "Deletes a user's SCRAM credentials. Its ACLs and quotas stay, and so do its open connections until they re-authenticate.")
+final class UserDeleteCommand extends AdminCommand {
+  @Mixin UserOptions user = new UserOptions();
+
+  private List<ScramMechanism> mechanisms = List.of();
+
+  @Override
+  void refuseMistakes() throws CommandFailure {
+    mechanisms = user.mechanisms();
+  }
+
+  @Override
+  boolean isDecidedByController() {
+    return true;
+  }
+
+  /** Asks the controller about each mechanism: a broker's list of users may be behind. */
+  @Override
+  void run(Admin admin) throws CommandFailure, InterruptedException {
+    boolean deleted = false;
+    for (ScramMechanism mechanism : mechanisms) {
+      try {
+        await(
+            admin
+                .alterUserScramCredentials(
+                    List.of(new UserScramCredentialDeletion(user.name, mechanism)))
+                .all());
+        deleted = true;
+        System.out.println(
+            "Deleted the " + mechanism.mechanismName() + " credential of " + user.name + ".");
+      } catch (CommandFailure e) {
+        if (!(e.getCause() instanceof ResourceNotFoundException)) {
+          throw e;
+        }
+      }
+    }
+    if (!deleted) {
+      throw CommandFailure.failed(
+          user.name + " has no such credential; 'tidemark user list' shows the users");
+    }
+  }
+}

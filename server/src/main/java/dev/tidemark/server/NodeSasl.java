@@ -1,0 +1,167 @@
+package dev.tidemark.server;
+
+import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.config.ListenerAddress;
+import dev.tidemark.config.ListenerProtocols;
+import dev.tidemark.config.SaslConfigs;
+import dev.tidemark.env.Dialer;
+import dev.tidemark.env.Shard;
+import dev.tidemark.network.SaslListener;
+import dev.tidemark.network.SaslMechanisms;
+import dev.tidemark.node.Broker;
+import dev.tidemark.node.NodeDialers;
+import dev.tidemark.protocol.SaslDialer;
+import dev.tidemark.protocol.SaslLogin;
+import dev.tidemark.server.sasl.HttpAuthenticator;
+import dev.tidemark.server.sasl.ListenerMechanisms;
+import dev.tidemark.server.sasl.ListenerSaslConfig;
+import dev.tidemark.server.sasl.SaslLogins;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.image.ScramImage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's SASL: the mechanisms of its listeners and its own logins. They run on threads of their
+ * own, since log recovery or a hung disk may occupy all other background threads. Without a SASL
+ * listener it loads no mechanism and starts no thread.
+ */
+final class NodeSasl {
+  private static final String HTTP = "HTTP";
+
+  /** A mechanism that blocks takes one thread for each shard; the rest serve the others. */
+  private static final int THREADS = 6;
+
+  private final BrokerConfig settings;
+  private final BackgroundPool pool = new BackgroundPool(THREADS);
+  private final Map<String, ListenerMechanisms> listeners = new LinkedHashMap<>();
+  private @Nullable SaslLogin interBroker;
+  private @Nullable SaslLogin controller;
+  private @Nullable HttpAuthenticator http;
+  private volatile @Nullable Broker broker;
+
+  NodeSasl(BrokerConfig settings) {
+    this.settings = settings;
+  }
+
+  /** Checks the configuration and logs in; throws InvalidConfigException. */
+  void open() {
+    List<ListenerAddress> own = new ArrayList<>(settings.listeners());
+    own.addAll(settings.allListeners().controllers());
+    own.stream().map(ListenerAddress::name).filter(this::usesSasl).forEach(this::openListener);
+    if (settings.httpListener().isPresent()
+        && !listeners.containsKey(HTTP)
+        && ListenerSaslConfig.namesMechanisms(HTTP, settings.security())) {
+      openListener(HTTP);
+    }
+    var cluster = settings.cluster();
+    if (cluster.isAlone()) {
+      return;
+    }
+    if (usesSasl(cluster.controllerListener())) {
+      controller =
+          SaslLogins.controller(config(cluster.controllerListener()), cluster.isController());
+    }
+    if (cluster.isBroker() && usesSasl(cluster.interBrokerListener())) {
+      interBroker = SaslLogins.interBroker(config(cluster.interBrokerListener()));
+    }
+  }
+
+  private boolean usesSasl(String listener) {
+    return ListenerProtocols.usesSasl(settings.allListeners().protocolOf(listener));
+  }
+
+  private ListenerSaslConfig config(String listener) {
+    return new ListenerSaslConfig(listener, settings.security());
+  }
+
+  private void openListener(String name) {
+    listeners.put(name, new ListenerMechanisms(config(name), this::credentials));
+  }
+
+  private ScramImage credentials() {
+    Broker running = broker;
+    return running == null ? ScramImage.EMPTY : running.scramCredentials();
+  }
+
+  /** The same dialers, authenticating where the listener that they call requires it. */
+  NodeDialers authenticating(NodeDialers plain, Shard data, Shard control) {
+    return new NodeDialers(
+        authenticating(plain.brokers(), interBroker, data),
+        authenticating(plain.controller(), controller, data),
+        authenticating(plain.quorum(), controller, control),
+        plain.probe());
+  }
+
+  private Dialer authenticating(Dialer plain, @Nullable SaslLogin login, Shard shard) {
+    return login == null
+        ? plain
+        : new SaslDialer(plain, login, new ShardBackground(shard, pool), shard.clock());
+  }
+
+  /** Has the node authenticate the connections of its SASL listeners; before its start. */
+  void protect(Broker node, Shard data, Shard control) {
+    broker = node;
+    settings.listeners().forEach(address -> protect(node, address.name(), data));
+    settings.allListeners().controllers().forEach(one -> protect(node, one.name(), control));
+  }
+
+  private void protect(Broker node, String listener, Shard shard) {
+    ListenerMechanisms mechanisms = listeners.get(listener);
+    if (mechanisms != null && usesSasl(listener)) {
+      SaslListener.Limits limits =
+          new SaslListener.Limits(
+              config(listener).maxFrameBytes(),
+              settings.get(SaslConfigs.HANDSHAKE_TIMEOUT_MS),
+              settings.get(SaslConfigs.MAX_PENDING_CONNECTIONS),
+              settings.get(SaslConfigs.FAILURE_DELAY_MS));
+      node.requireSasl(
+          listener, new SaslListener(mechanisms, limits, new ShardBackground(shard, pool)));
+    }
+  }
+
+  /** Checks the credentials of HTTP requests; once open. */
+  HttpAuthenticator http() {
+    if (http == null) {
+      http =
+          new HttpAuthenticator(
+              httpMechanisms(),
+              this::credentials,
+              task -> pool.submit(HTTP, task),
+              settings.get(SaslConfigs.FAILURE_DELAY_MS));
+    }
+    return http;
+  }
+
+  /** Its own, or those of the listeners for clients: the nodes' passwords only as a last resort. */
+  private List<SaslMechanisms> httpMechanisms() {
+    Map<String, SaslMechanisms> chosen = new LinkedHashMap<>(listeners);
+    if (chosen.containsKey(HTTP)) {
+      return List.of(chosen.get(HTTP));
+    }
+    if (settings.cluster().isBroker()) {
+      settings.allListeners().controllers().forEach(one -> chosen.remove(one.name()));
+    }
+    if (chosen.size() > 1) {
+      chosen.remove(settings.cluster().interBrokerListener());
+    }
+    return List.copyOf(chosen.values());
+  }
+
+  void close() throws InterruptedException {
+    pool.crash(); // no client waits for a queued step any more
+    pool.stop();
+    listeners.values().forEach(ListenerMechanisms::close);
+    listeners.clear();
+    if (interBroker != null) {
+      interBroker.close();
+      interBroker = null;
+    }
+    if (controller != null) {
+      controller.close();
+      controller = null;
+    }
+  }
+}
