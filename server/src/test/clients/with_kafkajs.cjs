@@ -1,15 +1,18 @@
 // Drives a broker with KafkaJS and prints what it sees. OtherClientsIT judges it.
 //
-// Usage: node with_kafkajs.cjs SERVERS TOPIC produce|consume
+// Usage: node with_kafkajs.cjs SERVERS TOPIC produce|consume [MECHANISM USER SECRET]
 // Each line of standard input, with its line end, is one record.
 
 const { text } = require("node:stream/consumers");
 const { Kafka, logLevel } = require("kafkajs");
 
-const [servers, topic, action] = process.argv.slice(2);
+const [servers, topic, action, mechanism, username, password] =
+  process.argv.slice(2);
+const oauthBearerProvider = async () => ({ value: password });
 const kafka = new Kafka({
   brokers: servers.split(","),
   logLevel: logLevel.ERROR,
+  sasl: mechanism && { mechanism, username, password, oauthBearerProvider },
 });
 
 /** Creates the topic, writes standard input to it and lists all topics. */

@@ -30,12 +30,16 @@ final class FuzzPeer implements AutoCloseable {
   /** Sends one frame and reads its answer. */
   ByteBuffer ask(byte[] frame) throws IOException {
     send(List.of(frame));
+    return receive();
+  }
+
+  ByteBuffer receive() throws IOException {
     byte[] answer = new byte[in.readInt()];
     in.readFully(answer);
     return ByteBuffer.wrap(answer);
   }
 
-  private void send(List<byte[]> frames) throws IOException {
+  void send(List<byte[]> frames) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     DataOutputStream out = new DataOutputStream(bytes);
     for (byte[] frame : frames) {

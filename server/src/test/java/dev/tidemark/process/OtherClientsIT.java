@@ -27,9 +27,13 @@ class OtherClientsIT {
 
   @BeforeAll
   static void start() throws Exception {
-    Needed.of(Files.exists(TOOLS.resolve("installed")), "the clients of .ci/install-tools");
+    requireClients();
     text = Files.readString(Path.of("../LICENSE")) + "Marée 潮 🌊\r\n\n\tno line end";
     broker = BrokerUnderTest.startEphemeral();
+  }
+
+  static void requireClients() {
+    Needed.of(Files.exists(TOOLS.resolve("installed")), "the clients of .ci/install-tools");
   }
 
   @AfterAll
@@ -86,10 +90,14 @@ class OtherClientsIT {
 
   private static String run(BrokerUnderTest target, String script, String input, String... args)
       throws Exception {
+    return run(target.bootstrap(), script, input, args);
+  }
+
+  static String run(String servers, String script, String input, String... args) throws Exception {
     String interpreter =
         script.endsWith(".py") ? TOOLS.resolve("python/bin/python").toString() : "node";
     ProcessBuilder client =
-        new ProcessBuilder(interpreter, "src/test/clients/" + script, target.bootstrap());
+        new ProcessBuilder(interpreter, "src/test/clients/" + script, servers);
     client.command().addAll(List.of(args));
     client.environment().put("NODE_PATH", TOOLS.resolve("node_modules").toString());
     return Ran.of(client, input).requireSuccess().out();

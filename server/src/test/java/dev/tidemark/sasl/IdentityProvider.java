@@ -43,7 +43,7 @@ public final class IdentityProvider implements AutoCloseable {
     System.setProperty(ALLOWED_URLS, String.join(",", url("jwks"), url("token"), jwksFileUrl()));
   }
 
-  String url(String path) {
+  public String url(String path) {
     return "http://127.0.0.1:" + server.getAddress().getPort() + "/" + path;
   }
 
@@ -92,6 +92,7 @@ public final class IdentityProvider implements AutoCloseable {
   private static void respond(HttpExchange call, String json) throws IOException {
     byte[] body = json.getBytes(UTF_8);
     call.getRequestBody().readAllBytes();
+    call.getResponseHeaders().set("Content-Type", "application/json");
     call.sendResponseHeaders(200, body.length);
     call.getResponseBody().write(body);
     call.close();

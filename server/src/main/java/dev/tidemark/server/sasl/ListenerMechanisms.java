@@ -1,5 +1,6 @@
 package dev.tidemark.server.sasl;
 
+import org.apache.kafka.common.errors.SaslAuthenticationException;
 import static dev.tidemark.server.sasl.ListenerSaslConfig.OAUTHBEARER;
 import static dev.tidemark.server.sasl.ListenerSaslConfig.PLAIN;
 import static dev.tidemark.server.sasl.ListenerSaslConfig.SERVER_HANDLER;
@@ -136,7 +137,7 @@ public final class ListenerMechanisms implements SaslMechanisms, AutoCloseable {
         case PLAIN -> new PlainSaslServer(handler);
         case OAUTHBEARER -> new OAuthBearerSaslServer(handler);
         default ->
-            new ScramSaslServer(ScramMechanism.forMechanismName(mechanism), Map.of(), handler);
+            new ExplainingScramServer(mechanism, handler);
       };
     } catch (NoSuchAlgorithmException e) {
       throw new SaslException("This JVM cannot run " + mechanism, e);
@@ -146,5 +147,27 @@ public final class ListenerMechanisms implements SaslMechanisms, AutoCloseable {
   @Override
   public void close() {
     mechanisms.values().forEach(mechanism -> mechanism.handler().close());
+  }
+
+  /** Names a client's bug that would otherwise look like a wrong password. */
+  private static final class ExplainingScramServer extends ScramSaslServer {
+    ExplainingScramServer(String mechanism, AuthenticateCallbackHandler handler)
+        throws NoSuchAlgorithmException {
+      super(ScramMechanism.forMechanismName(mechanism), Map.of(), handler);
+    }
+
+    @Override
+    public byte[] evaluateResponse(byte[] response) throws SaslException {
+      try {
+        return super.evaluateResponse(response);
+      } catch (SaslException e) {
+        if (String.valueOf(e.getMessage()).startsWith("Invalid client nonce")) {
+          throw new SaslAuthenticationException(
+              "The client sent a wrong SCRAM nonce, as librdkafka before 2.6.1 does; upgrade it, or use PLAIN",
+              e);
+        }
+        throw e;
+      }
+    }
   }
 }
