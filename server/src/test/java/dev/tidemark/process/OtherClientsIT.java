@@ -96,8 +96,7 @@ class OtherClientsIT {
   static String run(String servers, String script, String input, String... args) throws Exception {
     String interpreter =
         script.endsWith(".py") ? TOOLS.resolve("python/bin/python").toString() : "node";
-    ProcessBuilder client =
-        new ProcessBuilder(interpreter, "src/test/clients/" + script, servers);
+    ProcessBuilder client = new ProcessBuilder(interpreter, "src/test/clients/" + script, servers);
     client.command().addAll(List.of(args));
     client.environment().put("NODE_PATH", TOOLS.resolve("node_modules").toString());
     return Ran.of(client, input).requireSuccess().out();

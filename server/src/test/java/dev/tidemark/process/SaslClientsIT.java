@@ -71,7 +71,14 @@ class SaslClientsIT {
 
     assertThat(
             OtherClientsIT.run(
-                servers(), "with_kafkajs.cjs", "", mechanism, "consume", mechanism, "alice", secret))
+                servers(),
+                "with_kafkajs.cjs",
+                "",
+                mechanism,
+                "consume",
+                mechanism,
+                "alice",
+                secret))
         .isEqualTo("a\nb\n");
   }
 

@@ -1,6 +1,5 @@
 package dev.tidemark.server.sasl;
 
-import org.apache.kafka.common.errors.SaslAuthenticationException;
 import static dev.tidemark.server.sasl.ListenerSaslConfig.OAUTHBEARER;
 import static dev.tidemark.server.sasl.ListenerSaslConfig.PLAIN;
 import static dev.tidemark.server.sasl.ListenerSaslConfig.SERVER_HANDLER;
@@ -18,6 +17,7 @@ import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
 import org.apache.kafka.common.security.oauthbearer.DefaultJwtValidator;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler;
@@ -136,8 +136,7 @@ public final class ListenerMechanisms implements SaslMechanisms, AutoCloseable {
       return switch (mechanism) {
         case PLAIN -> new PlainSaslServer(handler);
         case OAUTHBEARER -> new OAuthBearerSaslServer(handler);
-        default ->
-            new ExplainingScramServer(mechanism, handler);
+        default -> new ExplainingScramServer(mechanism, handler);
       };
     } catch (NoSuchAlgorithmException e) {
       throw new SaslException("This JVM cannot run " + mechanism, e);
