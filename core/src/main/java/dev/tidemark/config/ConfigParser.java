@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
+import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 import org.jspecify.annotations.Nullable;
 
 /** Goes through a server.properties once: parses, checks across keys, collects the warnings. */
@@ -59,6 +60,11 @@ public final class ConfigParser {
   }
 
   private void warnIfIgnored(String securityKey) {
+    String plain = SecurityConfigs.withoutListener(securityKey);
+    if (plain.startsWith("ssl.") && !BrokerSecurityConfigs.CONFIG_DEF.names().contains(plain)) {
+      warnings.add(unknown(plain));
+      return;
+    }
     if (Boolean.TRUE.equals(value(SupportedConfigs.TIDEMARK_HTTP_SSL_ENABLE))
         && (securityKey.startsWith("ssl.")
             || securityKey.startsWith(
@@ -84,7 +90,7 @@ public final class ConfigParser {
       return;
     }
     if (SecurityConfigs.isDetail(name)) {
-      security.put(name, text.trim());
+      security.put(SecurityConfigs.withLowerCaseListener(name), text.trim());
       return;
     }
     ConfigKey key = BrokerKeys.find(name);

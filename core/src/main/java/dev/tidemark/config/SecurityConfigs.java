@@ -128,7 +128,13 @@ public final class SecurityConfigs {
     return "Tidemark does not support it";
   }
 
-  private static String withoutListener(String key) {
+  /** Kafka ignores a prefix in capitals, which can leave a listener without its protection. */
+  static String withLowerCaseListener(String key) {
+    String plain = withoutListener(key);
+    return key.substring(0, key.length() - plain.length()).toLowerCase(Locale.ROOT) + plain;
+  }
+
+  static String withoutListener(String key) {
     return key.startsWith(LISTENER_PREFIX)
         ? key.substring(key.indexOf('.', LISTENER_PREFIX.length()) + 1)
         : key;

@@ -2,13 +2,13 @@ package dev.tidemark.membership;
 
 import dev.tidemark.config.LifecycleConfig;
 import dev.tidemark.controller.BrokerIncarnation;
-import dev.tidemark.controller.InterBrokerListener;
 import dev.tidemark.controller.RegisteredSession;
 import dev.tidemark.controller.ReplicaReportsField;
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
 import dev.tidemark.freshness.LeadershipProof;
+import dev.tidemark.metadata.InterBrokerListener;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.ReplicaReport;

@@ -1,9 +1,9 @@
 package dev.tidemark.node;
 
 import dev.tidemark.controller.BrokerProbe;
-import dev.tidemark.controller.InterBrokerListener;
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.Dialer;
+import dev.tidemark.metadata.InterBrokerListener;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.metadata.BrokerRegistration;

@@ -1,7 +1,6 @@
 package dev.tidemark.replication;
 
 import dev.tidemark.config.ReplicationConfig;
-import dev.tidemark.controller.InterBrokerListener;
 import dev.tidemark.env.Background;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Directory;
@@ -9,6 +8,7 @@ import dev.tidemark.env.Shard;
 import dev.tidemark.freshness.LeaderChannel;
 import dev.tidemark.log.LogId;
 import dev.tidemark.membership.ControllerChannel;
+import dev.tidemark.metadata.InterBrokerListener;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.replica.BrokerRegistry;
 import dev.tidemark.replica.Checkpoints;

@@ -68,12 +68,20 @@ class SecurityConfigsTest {
                 Map.of(
                     "ssl.client.auth", "none",
                     "ssl.keystore.type", "PEM",
-                    "listener.name.inner.ssl.client.auth", "required",
+                    "listener.name.INNER.ssl.client.auth", "required",
                     "listener.name.outer.ssl.keystore.type", "JKS"))
             .security();
 
     assertThat(security.ofListener("INNER"))
         .isEqualTo(Map.of("ssl.client.auth", "required", "ssl.keystore.type", "PEM"));
+  }
+
+  @Test
+  void aMisspeltTlsKeyIsReported() {
+    BrokerConfig config =
+        BrokerConfig.parse(Map.of("listeners", "SSL://:9092", "ssl.client.auht", "required"));
+
+    assertThat(config.warnings()).singleElement().asString().contains("mean ssl.client.auth?");
   }
 
   @Test

@@ -49,6 +49,10 @@ final class SecuredCaller implements Caller {
       throws IOException {
     InetSocketAddress address = new InetSocketAddress(host, port);
     Line line = take(address);
+    // Kafka loads classes through the thread's loader, which in the testkit has another version.
+    Thread thread = Thread.currentThread();
+    ClassLoader callers = thread.getContextClassLoader();
+    thread.setContextClassLoader(SecuredCaller.class.getClassLoader());
     try {
       if (line == null) {
         line = new Line();
@@ -58,6 +62,7 @@ final class SecuredCaller implements Caller {
       line = keep(address, line);
       return response;
     } finally {
+      thread.setContextClassLoader(callers);
       if (line != null) {
         line.close();
       }

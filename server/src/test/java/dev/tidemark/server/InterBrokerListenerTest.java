@@ -2,7 +2,7 @@ package dev.tidemark.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.controller.InterBrokerListener;
+import dev.tidemark.metadata.InterBrokerListener;
 import dev.tidemark.process.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;

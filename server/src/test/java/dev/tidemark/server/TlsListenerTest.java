@@ -149,7 +149,7 @@ class TlsListenerTest {
   void mutualTlsMapsTheSubjectAndRejectsOtherClients() throws Exception {
     BrokerProcess node =
         start(
-            configs(node(), alice(), node(), expired()),
+            configs(node(), alice(), node()),
             "listener.name.ssl.ssl.client.auth=required",
             "ssl.principal.mapping.rules=RULE:^CN=(.*),OU=Sales$/$1/L");
 

@@ -1,8 +1,8 @@
 package dev.tidemark.server.dashboard;
 
 import dev.tidemark.config.BrokerConfig;
-import dev.tidemark.controller.InterBrokerListener;
 import dev.tidemark.metadata.EffectiveConfigs;
+import dev.tidemark.metadata.InterBrokerListener;
 import dev.tidemark.server.contract.BrokerFacts;
 import dev.tidemark.server.contract.Contract;
 import dev.tidemark.server.contract.Finding;

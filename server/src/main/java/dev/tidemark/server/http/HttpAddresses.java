@@ -2,7 +2,7 @@ package dev.tidemark.server.http;
 
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.controller.BrokerIncarnation;
-import dev.tidemark.controller.InterBrokerListener;
+import dev.tidemark.metadata.InterBrokerListener;
 import java.net.InetSocketAddress;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.Node;

@@ -1,4 +1,4 @@
-package dev.tidemark.controller;
+package dev.tidemark.metadata;
 
 import java.util.Set;
 import org.apache.kafka.common.Node;
