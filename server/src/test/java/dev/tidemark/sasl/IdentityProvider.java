@@ -98,6 +98,11 @@ public final class IdentityProvider implements AutoCloseable {
     call.close();
   }
 
+  /** Keeps its port, so that no other server is asked in its place. */
+  void stopServing() {
+    server.removeContext("/jwks");
+  }
+
   @Override
   public void close() {
     server.stop(0);

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,6 +73,18 @@ class SaslConfigTest {
         .hasMessageContaining(message)
         .hasMessageNotContaining("s3cret")
         .hasNoCause();
+  }
+
+  @Test
+  @Tag("slow") // the library retries for three seconds
+  void aJwksThatCannotBeReadStopsTheStart() throws Exception {
+    try (IdentityProvider provider = new IdentityProvider(directory)) {
+      Map<String, String> configs = SaslNode.configs(directory);
+      configs.putAll(provider.brokerConfigs());
+      provider.stopServing();
+
+      assertRejected(configs, "OAUTHBEARER cannot be set up for listener SASL_PLAINTEXT");
+    }
   }
 
   @Test

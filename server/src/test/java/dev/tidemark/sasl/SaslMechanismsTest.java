@@ -19,6 +19,8 @@ import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import java.util.logging.StreamHandler;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
@@ -26,6 +28,7 @@ import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
@@ -166,6 +169,28 @@ class SaslMechanismsTest {
   private static boolean logged(String text) {
     LOG_HANDLER.flush();
     return LOG.toString(UTF_8).contains(text);
+  }
+
+  /** Accepting one would let an operator believe that a user is gone. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "listener.name.sasl_plaintext.plain.sasl.jaas.config",
+        "listener.name.sasl_plaintext.sasl.enabled.mechanisms",
+        "listener.name.sasl_plaintext.plain.connections.max.reauth.ms",
+        "sasl.enabled.mechanisms",
+        "connections.max.reauth.ms"
+      })
+  void aSaslKeyCannotBeChangedAtRunTime(String key) {
+    var change = new AlterConfigOp(new ConfigEntry(key, "1"), AlterConfigOp.OpType.SET);
+    var broker = new ConfigResource(ConfigResource.Type.BROKER, "1");
+    try (Admin admin = Admin.create(alice(SCRAM))) {
+      assertThatThrownBy(
+              () -> admin.incrementalAlterConfigs(Map.of(broker, List.of(change))).all().get())
+          .cause()
+          .isInstanceOf(ApiException.class)
+          .hasMessageContaining(key);
+    }
   }
 
   @Test
