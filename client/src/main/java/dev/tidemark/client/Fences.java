@@ -83,8 +83,9 @@ public final class Fences {
     NewTopic topic =
         new NewTopic(FenceTopic.NAME, 1, replicas).configs(FenceTopic.configs(replicas));
     try {
+      // The result's topic id would need DescribeConfigs, and to await, null means a timeout.
       deadline.await(
-          admin.createTopics(List.of(topic)).topicId(FenceTopic.NAME),
+          admin.createTopics(List.of(topic)).all().thenApply(created -> true),
           "the creation of " + FenceTopic.NAME);
     } catch (TopicExistsException e) {
       // Another claimant created it first.

@@ -62,10 +62,6 @@ public final class AuthorizerConfigs {
       warnings.add(
           "super.users is empty, so no other node can join this controller; add the nodes' principals.");
     }
-    if (texts.containsKey(SupportedConfigs.TIDEMARK_HTTP_LISTENER.name())) {
-      throw new InvalidConfigException(
-          "tidemark.http.listener is not supported with an authorizer.");
-    }
     String early = texts.get(EARLY_START_LISTENERS.name());
     if (early != null) {
       checkEarlyStart(early, listeners);

@@ -54,8 +54,9 @@ public final class HandlerRegistry {
     };
   }
 
-  public boolean hasAuthorizer() {
-    return authorization != null;
+  /** Null without an authorizer. */
+  public @Nullable Authorization authorization() {
+    return authorization;
   }
 
   /** For the checks that only a handler can make; null without an authorizer. */

@@ -42,7 +42,7 @@ final class AdminHandlers {
       OfflinePartitions partitions,
       Supplier<MetadataImage> metadata,
       UnaryOperator<RequestHandler> deciding) {
-    AclHandler acls = new AclHandler(controller, metadata, registry.hasAuthorizer());
+    AclHandler acls = new AclHandler(controller, metadata, registry.authorization() != null);
     registry
         .add(ApiKeys.DESCRIBE_ACLS, AccessRule.cluster(DESCRIBE), acls)
         .add(ApiKeys.CREATE_ACLS, AccessRule.cluster(ALTER), deciding.apply(acls))

@@ -2,6 +2,8 @@ package dev.tidemark.node;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.tidemark.acl.Authorization;
+import dev.tidemark.acl.Permissions;
 import dev.tidemark.api.AutoTopicCreation;
 import dev.tidemark.api.records.RecordAccess;
 import dev.tidemark.config.BrokerConfig;
@@ -16,6 +18,7 @@ import dev.tidemark.membership.BrokerLifecycle;
 import dev.tidemark.metadata.RandomIds;
 import dev.tidemark.network.SaslListener;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.image.ScramImage;
 import org.jspecify.annotations.Nullable;
 
@@ -96,6 +100,17 @@ public final class Broker {
   /** Metrics of a node that is only a controller; to be asked on the control shard. */
   public ControllerMetrics controllerMetrics() {
     return controlSide.controllerMetrics();
+  }
+
+  /**
+   * What a caller may do; null without an authorizer. To be used on the data shard, or on the
+   * control shard of a node that is only a controller.
+   */
+  public @Nullable Permissions permissions(
+      KafkaPrincipal principal, InetAddress address, String request) {
+    Authorization authorization =
+        settings.cluster().isBroker() ? dataShard.authorization() : controlSide.authorization();
+    return authorization == null ? null : authorization.of(principal, address, request);
   }
 
   /** What it knows, for a simulator's checks. */

@@ -101,6 +101,10 @@ final class ControlSide {
     return known;
   }
 
+  @Nullable Authorization authorization() {
+    return registry.authorization();
+  }
+
   Controller controller() {
     return requireNonNull(controller, "the control side is not open");
   }

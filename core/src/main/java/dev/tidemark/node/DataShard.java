@@ -133,6 +133,10 @@ final class DataShard {
     return controllerDialer;
   }
 
+  @Nullable Authorization authorization() {
+    return registry.authorization();
+  }
+
   MetadataView view() {
     return view;
   }

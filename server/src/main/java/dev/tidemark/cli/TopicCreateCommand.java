@@ -7,7 +7,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.CreateTopicsResult;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -83,8 +85,17 @@ final class TopicCreateCommand extends AdminCommand {
           new NewTopic(name, Optional.ofNullable(partitions), Optional.of((short) replicas))
               .configs(configs);
     }
-    int replicas = await(admin.createTopics(List.of(topic)).replicationFactor(name));
+    CreateTopicsResult created = admin.createTopics(List.of(topic));
+    await(created.all());
     System.out.println("Created topic " + name + ".");
-    ConfigWarnings.ofTopic(configs, replicas).forEach(System.err::println);
+    try {
+      ConfigWarnings.ofTopic(configs, await(created.replicationFactor(name)))
+          .forEach(System.err::println);
+    } catch (CommandFailure e) {
+      // The response has the replication factor only for a user who may describe configs.
+      if (!(e.getCause() instanceof TopicAuthorizationException)) {
+        throw e;
+      }
+    }
   }
 }

@@ -14,6 +14,7 @@ import dev.tidemark.node.Broker;
 import dev.tidemark.node.NodeControls;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.server.dashboard.DevControls;
+import dev.tidemark.server.http.Route;
 import dev.tidemark.server.tls.NodeTls;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -219,8 +220,8 @@ public final class BrokerProcess {
     sockets.bind(started);
     broker = started;
     List<BrokerIncarnation.Listener> endpoints = new ArrayList<>(sockets.advertised());
-    if (http != null) {
-      http.advertised().ifPresent(endpoints::add);
+    if (http != null && !endpoints.isEmpty()) {
+      http.advertised(endpoints.get(0).host()).ifPresent(endpoints::add);
     }
     started.start(endpoints, sockets.advertisedControllers(), startOutcome);
     startOutcome.await("start", START_TIMEOUT_MS);
@@ -240,7 +241,9 @@ public final class BrokerProcess {
   /** Before the broker starts, which may take long: it is asked how far it is. */
   private void openHttp() throws IOException, InterruptedException {
     if (settings.httpListener().isPresent()) {
-      http = new NodeHttp(settings, callers, newShard("http", data.io()), data, probe);
+      http =
+          new NodeHttp(
+              settings, callers, sasl.http(), newShard("http", data.io()), data, control, probe);
       http.bind(tls.ofHttp());
     }
   }
@@ -273,6 +276,11 @@ public final class BrokerProcess {
   public int httpPort() {
     NodeHttp open = http;
     return open == null ? 0 : open.port();
+  }
+
+  /** The routes of the HTTP listener, for tests that must cover them all. */
+  public List<Route> httpRoutes() {
+    return requireNonNull(http, "there is no HTTP listener").routes();
   }
 
   /** Adds the buttons of a development cluster to this broker's dashboard. */

@@ -3,10 +3,12 @@ package dev.tidemark.server;
 import static io.netty.handler.codec.http.HttpResponseStatus.FOUND;
 import static io.netty.handler.codec.http.HttpResponseStatus.OK;
 import static io.netty.handler.codec.http.HttpResponseStatus.SERVICE_UNAVAILABLE;
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
 
 import dev.tidemark.server.http.HttpCall;
 import dev.tidemark.server.http.HttpReply;
 import dev.tidemark.server.http.Route;
+import dev.tidemark.server.http.RouteRule;
 import dev.tidemark.server.metrics.Scrape;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -20,24 +22,31 @@ import java.util.function.Supplier;
 
 /** Health checks and metrics. They respond while the node starts, stops or hangs. */
 record MonitoringRoutes(
-    ProcessProbe probe, Supplier<Optional<NodeScraper>> scraper, Executor worker) {
+    ProcessProbe probe,
+    Supplier<Optional<NodeScraper>> scraper,
+    Executor worker,
+    boolean publicMetrics) {
   List<Route> routes() {
     return List.of(
         Route.get(
             "/livez",
             Route.Access.OPEN,
+            RouteRule.PUBLIC,
             (call, parameters) -> probe.whyDead().thenApply(MonitoringRoutes::health)),
         Route.get(
             "/readyz",
             Route.Access.OPEN,
+            RouteRule.PUBLIC,
             (call, parameters) -> probe.whyNotReady().thenApply(MonitoringRoutes::health)),
         Route.get(
             "/metrics",
             Route.Access.OPEN,
+            publicMetrics ? RouteRule.PUBLIC : RouteRule.cluster(DESCRIBE),
             (call, parameters) -> CompletableFuture.supplyAsync(this::metrics, worker)),
         Route.get(
             "/",
             Route.Access.OPEN,
+            RouteRule.PUBLIC,
             (call, parameters) -> CompletableFuture.completedFuture(index(call))));
   }
 

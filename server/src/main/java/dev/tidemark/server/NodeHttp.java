@@ -1,5 +1,6 @@
 package dev.tidemark.server;
 
+import dev.tidemark.config.AuthorizerConfigs;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.HostPort;
 import dev.tidemark.config.SupportedConfigs;
@@ -9,17 +10,20 @@ import dev.tidemark.server.dashboard.DashboardRoutes;
 import dev.tidemark.server.dashboard.DevControls;
 import dev.tidemark.server.http.HttpAddresses;
 import dev.tidemark.server.http.HttpEndpoint;
+import dev.tidemark.server.http.HttpSecurity;
 import dev.tidemark.server.http.Https;
 import dev.tidemark.server.http.LocalBroker;
 import dev.tidemark.server.http.Route;
 import dev.tidemark.server.http.Router;
 import dev.tidemark.server.records.RecordRoutes;
+import dev.tidemark.server.sasl.HttpAuthenticator;
 import dev.tidemark.server.tls.ListenerTls;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,12 +35,15 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Wires a node's HTTP listener. It has its own event loop, so that it responds whatever the shards
  * do.
  */
 final class NodeHttp {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeHttp.class);
   private static final int WORKER_IDLE_SECONDS = 60;
   private static final int STOP_TIMEOUT_SECONDS = 5;
   private static final int SNAPSHOT_THREADS = 4;
@@ -44,6 +51,8 @@ final class NodeHttp {
   private final NettyShard loop;
   private final ProcessProbe probe;
   private final LocalBroker local;
+  private final LocalBroker authorizing;
+  private final HttpSecurity security;
   private final InetSocketAddress address;
   private final List<ExecutorService> workers = new CopyOnWriteArrayList<>();
   private volatile @Nullable NodeScraper scraper;
@@ -51,7 +60,13 @@ final class NodeHttp {
   private volatile @Nullable DevControls controls;
 
   NodeHttp(
-      BrokerConfig config, NodeCallers callers, NettyShard loop, Shard data, ProcessProbe probe) {
+      BrokerConfig config,
+      NodeCallers callers,
+      HttpAuthenticator credentials,
+      NettyShard loop,
+      Shard data,
+      Shard control,
+      ProcessProbe probe) {
     HostPort where = config.httpListener().orElseThrow();
     this.address =
         where.host().isEmpty()
@@ -60,6 +75,11 @@ final class NodeHttp {
     this.loop = loop;
     this.probe = probe;
     this.local = new LocalBroker(config, callers, data, loop.loop());
+    this.authorizing =
+        new LocalBroker(config, callers, config.cluster().isBroker() ? data : control, loop.loop());
+    this.security =
+        new HttpSecurity(
+            config, credentials, loop, AuthorizerConfigs.isEnabled(config) ? authorizing : null);
   }
 
   void bind(@Nullable ListenerTls tls) throws IOException, InterruptedException {
@@ -76,13 +96,27 @@ final class NodeHttp {
       throw new BindFailure(SupportedConfigs.TIDEMARK_HTTP_LISTENER.name(), address, bound.cause());
     }
     port = ((InetSocketAddress) bound.channel().localAddress()).getPort();
+    if (security.requiresAuthentication()
+        && tls == null
+        && !address.getAddress().isLoopbackAddress()) {
+      LOG.warn(
+          "HTTP credentials and records cross the network unencrypted; set tidemark.http.ssl.enable=true.");
+    }
   }
 
   private Router router() {
+    return new Router(routes(), address, security);
+  }
+
+  List<Route> routes() {
     List<Route> routes =
         new ArrayList<>(new RecordRoutes(local, workers("http-records", 1)).routes());
     routes.addAll(
-        new MonitoringRoutes(probe, () -> Optional.ofNullable(scraper), workers("http-metrics", 1))
+        new MonitoringRoutes(
+                probe,
+                () -> Optional.ofNullable(scraper),
+                workers("http-metrics", 1),
+                local.config().get(SupportedConfigs.TIDEMARK_HTTP_PUBLIC_METRICS))
             .routes());
     routes.addAll(
         new DashboardRoutes(
@@ -91,7 +125,7 @@ final class NodeHttp {
                 workers("http-snapshots", SNAPSHOT_THREADS),
                 () -> Optional.ofNullable(controls))
             .routes());
-    return new Router(routes, address);
+    return routes;
   }
 
   /**
@@ -119,17 +153,26 @@ final class NodeHttp {
     return port;
   }
 
-  /** The endpoint that other brokers redirect to; only a loopback listener serves records. */
-  Optional<BrokerIncarnation.Listener> advertised() {
-    return address.getAddress().isLoopbackAddress()
-        ? Optional.of(
-            HttpAddresses.endpoint(
-                new InetSocketAddress(address.getAddress(), port), local.config().usesHttps()))
-        : Optional.empty();
+  /**
+   * The endpoint that other brokers redirect to, if this listener serves records.
+   *
+   * @param brokerHost stands for a wildcard address
+   */
+  Optional<BrokerIncarnation.Listener> advertised(String brokerHost) {
+    InetAddress bound = address.getAddress();
+    if (!bound.isLoopbackAddress() && !security.requiresAuthentication()) {
+      return Optional.empty();
+    }
+    String host =
+        bound.isLoopbackAddress()
+            ? bound.getHostAddress()
+            : bound.isAnyLocalAddress() ? brokerHost : address.getHostString();
+    return Optional.of(HttpAddresses.endpoint(host, port, local.config().usesHttps()));
   }
 
   void onServing(NodeScraper node) {
     scraper = node;
+    authorizing.set(node.broker());
     local.set(node.isBroker() ? node.broker() : null);
   }
 

@@ -32,8 +32,12 @@ final class KafkaUnderTest implements AutoCloseable {
 
   /** One that can be started again and again. */
   static KafkaUnderTest format(Path folder, Map<String, String> shared) throws Exception {
-    int port = Peer.freePort();
-    int controllerPort = Peer.freePort();
+    return format(folder, shared, Peer.freePort(), Peer.freePort());
+  }
+
+  /** The same on given ports; {@code shared} may replace the listeners. */
+  static KafkaUnderTest format(
+      Path folder, Map<String, String> shared, int port, int controllerPort) throws Exception {
     KafkaUnderTest kafka = new KafkaUnderTest(folder, port);
     format(kafka.data(), controllerPort);
     Files.writeString(

@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Runs one of Apache Kafka's own command line tools in a JVM of its own. */
-final class KafkaTool {
+public final class KafkaTool {
   private KafkaTool() {}
 
-  static Ran run(String input, String tool, String... args) throws Exception {
+  public static Ran run(String input, String tool, String... args) throws Exception {
     return Ran.of(builder(tool, args), input).requireSuccess();
   }
 

@@ -2,6 +2,8 @@ package dev.tidemark.server.dashboard;
 
 import static dev.tidemark.server.http.Route.Access.SAME_ORIGIN;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.apache.kafka.common.acl.AclOperation.ALTER;
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.tidemark.server.http.HttpCall;
@@ -10,6 +12,7 @@ import dev.tidemark.server.http.HttpReply;
 import dev.tidemark.server.http.LocalBroker;
 import dev.tidemark.server.http.Parameters;
 import dev.tidemark.server.http.Route;
+import dev.tidemark.server.http.RouteRule;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.io.InputStream;
@@ -52,10 +55,12 @@ public final class DashboardRoutes {
   }
 
   public List<Route> routes() {
+    RouteRule view = RouteRule.cluster(DESCRIBE); // as for the snapshots that it shows
     return List.of(
         Route.get(
             "/dashboard",
             SAME_ORIGIN,
+            view,
             (call, parameters) ->
                 CompletableFuture.completedFuture(
                     HttpReply.text(HttpResponseStatus.FOUND, "/dashboard/")
@@ -63,12 +68,17 @@ public final class DashboardRoutes {
         Route.get(
             "/dashboard/{file}",
             SAME_ORIGIN,
+            view,
             (call, parameters) -> CompletableFuture.completedFuture(file(parameters.text("file")))),
-        Route.get("/dashboard/api/state", SAME_ORIGIN, this::state, "filter", "page"),
+        Route.get("/dashboard/api/state", SAME_ORIGIN, view, this::state, "filter", "page"),
         Route.get(
-            "/dashboard/api/groups", SAME_ORIGIN, (call, parameters) -> json(overview::groups)),
+            "/dashboard/api/groups",
+            SAME_ORIGIN,
+            view,
+            (call, parameters) -> json(overview::groups)),
         Route.post(
             "/dashboard/api/dev/{action}",
+            RouteRule.cluster(ALTER),
             this::control,
             "broker",
             "topic",

@@ -3,14 +3,19 @@ package dev.tidemark.server.http;
 import java.net.InetSocketAddress;
 import java.util.regex.Pattern;
 
-/** Keeps other machines and other web sites away from routes that have no authentication. */
+/**
+ * Keeps other machines away from records unless they authenticate, and other web sites always: a
+ * browser adds its user's credentials to their requests.
+ */
 final class AccessCheck {
   private static final Pattern LOOPBACK_NAME =
       Pattern.compile("(?i)localhost|127(\\.\\d{1,3}){3}|\\[(::1|0:0:0:0:0:0:0:1)]");
 
   private final InetSocketAddress listener;
+  private final boolean authenticates;
 
-  AccessCheck(InetSocketAddress listener) {
+  AccessCheck(InetSocketAddress listener, boolean authenticates) {
+    this.authenticates = authenticates;
     this.listener = listener;
   }
 
@@ -20,7 +25,7 @@ final class AccessCheck {
     }
     // The bound address decides, not the peer's: a sidecar proxy makes every peer look local.
     boolean loopback = listener.getAddress().isLoopbackAddress();
-    if (access == Route.Access.LOOPBACK && !loopback) {
+    if (access == Route.Access.LOOPBACK && !loopback && !authenticates) {
       throw HttpError.forbidden(
           "Records are served only on a loopback listener, because there is no authentication. Bind tidemark.http.listener to 127.0.0.1, or use a Kafka client.");
     }

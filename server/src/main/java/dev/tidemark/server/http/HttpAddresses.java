@@ -3,7 +3,6 @@ package dev.tidemark.server.http;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.controller.BrokerIncarnation;
 import dev.tidemark.metadata.InterBrokerListener;
-import java.net.InetSocketAddress;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -13,8 +12,8 @@ import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How brokers learn each other's HTTP address: each registers its loopback listener as one more
- * endpoint. Kafka clients see only endpoints of the listener that they use.
+ * How brokers learn each other's HTTP address: each registers a listener that serves records as one
+ * more endpoint. Kafka clients see only endpoints of the listener that they use.
  */
 public final class HttpAddresses {
   /**
@@ -26,12 +25,9 @@ public final class HttpAddresses {
   private HttpAddresses() {}
 
   /** Returns the endpoint to register for a bound listener. */
-  public static BrokerIncarnation.Listener endpoint(InetSocketAddress bound, boolean https) {
+  public static BrokerIncarnation.Listener endpoint(String host, int port, boolean https) {
     return new BrokerIncarnation.Listener(
-        ENDPOINT,
-        bound.getAddress().getHostAddress(),
-        bound.getPort(),
-        (https ? SecurityProtocol.SSL : SecurityProtocol.PLAINTEXT).id);
+        ENDPOINT, host, port, (https ? SecurityProtocol.SSL : SecurityProtocol.PLAINTEXT).id);
   }
 
   /**
@@ -44,7 +40,7 @@ public final class HttpAddresses {
     if (other == null
         || http == null
         || own == null
-        || !machine(own, self).equals(machine(other, self))) {
+        || (isLoopback(http.host()) && !machine(own, self).equals(machine(other, self)))) {
       return null;
     }
     boolean https = http.securityProtocol() == SecurityProtocol.SSL;
@@ -56,6 +52,10 @@ public final class HttpAddresses {
     if (node == null) {
       return "broker " + broker.id();
     }
-    return node.host().startsWith("127.") || node.host().equals("::1") ? "localhost" : node.host();
+    return isLoopback(node.host()) ? "localhost" : node.host();
+  }
+
+  private static boolean isLoopback(String host) {
+    return host.matches("localhost|127\\..*|::1|0:0:0:0:0:0:0:1");
   }
 }

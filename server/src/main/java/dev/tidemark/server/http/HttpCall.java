@@ -2,15 +2,24 @@ package dev.tidemark.server.http;
 
 import static io.netty.handler.codec.http.HttpResponseStatus.UNSUPPORTED_MEDIA_TYPE;
 
+import dev.tidemark.acl.Permissions;
+import dev.tidemark.node.Broker;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import java.io.ByteArrayOutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.jspecify.annotations.Nullable;
 
 /** One request. A handler gets it with its whole body, and may pass it to another thread. */
 public final class HttpCall {
@@ -22,11 +31,18 @@ public final class HttpCall {
   private final MemoryBudget.Account memory;
   private final ScheduledExecutorService loop;
   private final ByteArrayOutputStream body = new ByteArrayOutputStream(0);
+  private final SocketAddress peer;
+  private volatile @Nullable KafkaPrincipal principal;
 
-  HttpCall(HttpRequest head, MemoryBudget.Account memory, ScheduledExecutorService loop) {
+  HttpCall(HttpRequest head, MemoryBudget.Account memory, Channel channel) {
+    this.peer = channel.remoteAddress();
+    this.principal =
+        Https.principal(channel)
+            .map(name -> new KafkaPrincipal(KafkaPrincipal.USER_TYPE, name))
+            .orElse(null);
     this.head = head;
     this.memory = memory;
-    this.loop = loop;
+    this.loop = channel.eventLoop();
     this.uri = parse(head.uri());
     checkSize(HttpUtil.getContentLength(head, 0L));
     if (!head.headers().get("Content-Encoding", "identity").equalsIgnoreCase("identity")
@@ -75,6 +91,32 @@ public final class HttpCall {
 
   void release() {
     memory.close();
+  }
+
+  boolean hasBody() {
+    return HttpUtil.getContentLength(head, 0L) > 0 || HttpUtil.isTransferEncodingChunked(head);
+  }
+
+  boolean isAuthenticated() {
+    return principal != null;
+  }
+
+  void authenticateAs(KafkaPrincipal user) {
+    principal = user;
+  }
+
+  InetAddress address() {
+    return ((InetSocketAddress) peer).getAddress();
+  }
+
+  /**
+   * What the caller may do; null without an authorizer. On the shard of {@link Broker#permissions}.
+   */
+  public @Nullable Permissions permissionsAt(Broker broker) {
+    return broker.permissions(
+        Objects.requireNonNullElse(principal, KafkaPrincipal.ANONYMOUS),
+        address(),
+        "HTTP " + method());
   }
 
   boolean keepsAlive() {

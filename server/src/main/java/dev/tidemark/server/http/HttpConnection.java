@@ -144,11 +144,12 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
     if (part instanceof HttpRequest head) {
       transitionTo(State.RECEIVING);
-      call = new HttpCall(head, memory.new Account(), channel.eventLoop());
-      if (HttpUtil.is100ContinueExpected(head)) {
-        var unused =
-            channel.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, CONTINUE));
+      call = new HttpCall(head, memory.new Account(), channel);
+      if (router.mustAuthenticateBody(call)) {
+        authenticate(call, head);
+        return;
       }
+      inviteBody(head);
     }
     HttpCall current = Objects.requireNonNull(call);
     if (part instanceof HttpContent content) {
@@ -160,6 +161,34 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
           router
               .handle(current)
               .thenAcceptAsync(reply -> send(reply, current.keepsAlive()), channel.eventLoop());
+    }
+  }
+
+  /** Reads no further meanwhile, so that strangers cannot fill the memory for bodies. */
+  private void authenticate(HttpCall current, HttpRequest head) {
+    transitionTo(State.HANDLING);
+    var unused =
+        router
+            .authenticate(current)
+            .thenAcceptAsync(
+                rejection -> {
+                  if (rejection.isPresent()) {
+                    send(rejection.get(), false);
+                  } else if (!channel.isActive()) {
+                    close();
+                  } else {
+                    transitionTo(State.RECEIVING);
+                    inviteBody(head);
+                    drain();
+                  }
+                },
+                channel.eventLoop());
+  }
+
+  private void inviteBody(HttpRequest head) {
+    if (HttpUtil.is100ContinueExpected(head)) {
+      var unused =
+          channel.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, CONTINUE));
     }
   }
 

@@ -17,6 +17,7 @@ public final class HttpError extends RuntimeException {
   private final int status;
   private final String code;
   private final transient Map<String, Object> details = new LinkedHashMap<>();
+  private final transient Map<String, String> headers = new LinkedHashMap<>();
 
   /**
    * {@code code} is Kafka's error name where there is one; {@code message} gives cause and remedy.
@@ -67,6 +68,11 @@ public final class HttpError extends RuntimeException {
     return this;
   }
 
+  HttpError withHeader(String name, String value) {
+    headers.put(name, value);
+    return this;
+  }
+
   public HttpReply reply() {
     boolean retriable = status == HttpResponseStatus.SERVICE_UNAVAILABLE.code();
     HttpReply reply =
@@ -80,6 +86,9 @@ public final class HttpError extends RuntimeException {
                 json.writeObjectField(detail.getKey(), detail.getValue());
               }
             });
+    for (Map.Entry<String, String> header : headers.entrySet()) {
+      reply = reply.withHeader(header.getKey(), header.getValue());
+    }
     return retriable ? reply.withHeader("Retry-After", "1") : reply;
   }
 }

@@ -10,14 +10,19 @@ import java.util.concurrent.CompletableFuture;
  * @param query the names of its query parameters
  */
 public record Route(
-    String method, List<String> segments, List<String> query, Access access, Handler handler) {
-  /** Who may call a route. */
+    String method,
+    List<String> segments,
+    List<String> query,
+    Access access,
+    RouteRule rule,
+    Handler handler) {
+  /** From where a route may be called. */
   public enum Access {
     /** Anyone, with any headers and query: monitors reach a node under many names. */
     OPEN,
     /** Requests that pass the Host and Origin checks. */
     SAME_ORIGIN,
-    /** The same, and only if the listener is bound to a loopback address. */
+    /** The same, and only if the listener authenticates or is bound to a loopback address. */
     LOOPBACK
   }
 
@@ -30,14 +35,15 @@ public record Route(
     CompletableFuture<HttpReply> handle(HttpCall call, Parameters parameters);
   }
 
-  public static Route get(String path, Access access, Handler handler, String... query) {
-    return new Route("GET", List.of(path.split("/", -1)), List.of(query), access, handler);
+  public static Route get(
+      String path, Access access, RouteRule rule, Handler handler, String... query) {
+    return new Route("GET", List.of(path.split("/", -1)), List.of(query), access, rule, handler);
   }
 
   /** Without authentication, everything that writes is for loopback only. */
-  public static Route post(String path, Handler handler, String... query) {
+  public static Route post(String path, RouteRule rule, Handler handler, String... query) {
     return new Route(
-        "POST", List.of(path.split("/", -1)), List.of(query), Access.LOOPBACK, handler);
+        "POST", List.of(path.split("/", -1)), List.of(query), Access.LOOPBACK, rule, handler);
   }
 
   boolean matches(String[] path) {

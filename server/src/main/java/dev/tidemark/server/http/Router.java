@@ -5,6 +5,7 @@ import static io.netty.handler.codec.http.HttpResponseStatus.METHOD_NOT_ALLOWED;
 
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -20,11 +21,27 @@ public final class Router {
 
   private final List<Route> routes;
   private final AccessCheck access;
+  private final HttpSecurity security;
 
   /** The first matching route wins. */
-  public Router(List<Route> routes, InetSocketAddress listener) {
+  public Router(List<Route> routes, InetSocketAddress listener, HttpSecurity security) {
+    this.security = security;
     this.routes = List.copyOf(routes);
-    this.access = new AccessCheck(listener);
+    this.access = new AccessCheck(listener, security.requiresAuthentication());
+  }
+
+  /** No public route takes a body. */
+  boolean mustAuthenticateBody(HttpCall call) {
+    return security.requiresAuthentication() && !call.isAuthenticated() && call.hasBody();
+  }
+
+  /** Gives the response if the caller is rejected. */
+  CompletableFuture<Optional<HttpReply>> authenticate(HttpCall call) {
+    return security
+        .authenticate(call)
+        .handle(
+            (done, failure) ->
+                Optional.ofNullable(failure).map(cause -> toError(call, cause).reply()));
   }
 
   CompletableFuture<HttpReply> handle(HttpCall call) {
@@ -48,7 +65,10 @@ public final class Router {
       if (route.matches(path)) {
         if (route.method().equals(call.method())) {
           access.check(route.access(), call);
-          return route.handler().handle(call, new Parameters(route, path, call.uri()));
+          Parameters parameters = new Parameters(route, path, call.uri());
+          return security
+              .admit(route.rule(), call, parameters)
+              .thenCompose(admitted -> route.handler().handle(call, parameters));
         }
         methods.add(route.method().equals("GET") ? "GET, HEAD" : route.method());
       }

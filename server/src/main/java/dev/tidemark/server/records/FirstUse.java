@@ -1,9 +1,14 @@
 package dev.tidemark.server.records;
 
+import static org.apache.kafka.common.acl.AclOperation.CREATE;
+import static org.apache.kafka.common.resource.ResourceType.TOPIC;
+
+import dev.tidemark.acl.Permissions;
 import dev.tidemark.client.FenceTopic;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.freshness.RecordResult;
 import dev.tidemark.node.Broker;
+import dev.tidemark.server.http.RouteRule;
 import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.internals.Topic;
@@ -11,6 +16,7 @@ import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the topic of a first write: the fence topic always, others under {@code
@@ -19,9 +25,11 @@ import org.apache.kafka.image.MetadataImage;
 final class FirstUse {
   private FirstUse() {}
 
+  /** {@code caller} is null without an authorizer. */
   static void ensureTopic(
       Broker broker,
       BrokerConfig config,
+      @Nullable Permissions caller,
       String topic,
       Runnable write,
       Consumer<RecordResult> onFailure) {
@@ -31,6 +39,9 @@ final class FirstUse {
         || !(fences || config.autoCreateTopicsEnable())) {
       write.run();
       return;
+    }
+    if (caller != null && !caller.hasOnCluster(CREATE)) {
+      RouteRule.require(caller, CREATE, TOPIC, topic);
     }
     Runnable afterCreation =
         () -> {

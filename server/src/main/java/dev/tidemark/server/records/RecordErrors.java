@@ -55,7 +55,7 @@ final class RecordErrors {
               code,
               "Broker "
                   + leaderId
-                  + " must serve this request, but has no loopback HTTP listener on this machine. Send the request on its machine, or use a Kafka client.")
+                  + " must serve this request, but has no HTTP listener that serves records here. Send the request on its machine, or use a Kafka client.")
           .with("leader", leaderId)
           .reply();
     }
@@ -66,7 +66,7 @@ final class RecordErrors {
                 + leaderId
                 + " at "
                 + url
-                + " must serve this request. Follow the redirect (curl -L).")
+                + " must serve this request. Follow the redirect (curl -L, or --location-trusted with credentials).")
         .with("leader", leaderId)
         .reply()
         .withHeader("Location", url + target);

@@ -3,6 +3,8 @@ package dev.tidemark.server.records;
 import static io.netty.handler.codec.http.HttpResponseStatus.ACCEPTED;
 import static io.netty.handler.codec.http.HttpResponseStatus.OK;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.apache.kafka.common.acl.AclOperation.READ;
+import static org.apache.kafka.common.acl.AclOperation.WRITE;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.tidemark.client.FenceTopic;
@@ -18,6 +20,7 @@ import dev.tidemark.server.http.HttpReply;
 import dev.tidemark.server.http.LocalBroker;
 import dev.tidemark.server.http.Parameters;
 import dev.tidemark.server.http.Route;
+import dev.tidemark.server.http.RouteRule;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -67,6 +70,7 @@ public final class RecordRoutes {
         Route.get(
             RECORDS,
             Route.Access.LOOPBACK,
+            RouteRule.topic(READ, RecordRoutes::topic),
             this::read,
             "offset",
             "consistency",
@@ -78,14 +82,30 @@ public final class RecordRoutes {
             "isolation",
             "encoding",
             "timeout-ms"),
-        Route.post(RECORDS, this::produce, "acks", "key", "timeout-ms"),
-        Route.post("/v1/fences/{name}", this::acquireFence, "holder", "timeout-ms"),
+        Route.post(
+            RECORDS,
+            RouteRule.topic(WRITE, RecordRoutes::topic),
+            this::produce,
+            "acks",
+            "key",
+            "timeout-ms"),
+        Route.post(
+            "/v1/fences/{name}",
+            RouteRule.topic(WRITE, parameters -> FenceTopic.NAME),
+            this::acquireFence,
+            "holder",
+            "timeout-ms"),
         Route.get(
             "/v1/openapi.json",
             Route.Access.OPEN,
+            RouteRule.PUBLIC,
             (call, parameters) ->
                 CompletableFuture.completedFuture(
                     HttpReply.resource(HttpReply.JSON, RecordRoutes.class, "openapi.json"))));
+  }
+
+  private static String topic(Parameters parameters) {
+    return parameters.partition().topic();
   }
 
   static int timeoutMs(Parameters parameters) {
@@ -185,6 +205,7 @@ public final class RecordRoutes {
             FirstUse.ensureTopic(
                 broker,
                 local.config(),
+                call.permissionsAt(broker),
                 partition.topic(),
                 () ->
                     broker

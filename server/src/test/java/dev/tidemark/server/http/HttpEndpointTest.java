@@ -1,20 +1,28 @@
 package dev.tidemark.server.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.apache.kafka.common.acl.AclOperation.ALTER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.server.sasl.HttpAuthenticator;
+import dev.tidemark.virtual.FakeShard;
+import dev.tidemark.virtual.VirtualClock;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.util.AttributeKey;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.image.ScramImage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,19 +33,30 @@ class HttpEndpointTest {
 
   private final CompletableFuture<HttpReply> slow = new CompletableFuture<>();
   private String boundHost = "127.0.0.1";
+  private Map<String, String> properties = Map.of();
   private final List<Route> routes =
       List.of(
           Route.post(
               "/echo",
+              RouteRule.cluster(ALTER),
               (call, parameters) ->
                   CompletableFuture.completedFuture(HttpReply.ok("text/plain", call.body()))),
-          Route.get("/slow", Route.Access.OPEN, (call, parameters) -> slow),
+          Route.get("/slow", Route.Access.OPEN, RouteRule.PUBLIC, (call, parameters) -> slow),
           Route.get(
               "/open",
               Route.Access.OPEN,
+              RouteRule.PUBLIC,
               (call, parameters) -> CompletableFuture.completedFuture(text("fine"))));
   private final HttpEndpoint endpoint =
-      new HttpEndpoint(() -> new Router(routes, new InetSocketAddress(boundHost, 0)));
+      new HttpEndpoint(() -> new Router(routes, new InetSocketAddress(boundHost, 0), security()));
+
+  private HttpSecurity security() {
+    return new HttpSecurity(
+        BrokerConfig.parse(properties),
+        new HttpAuthenticator(List.of(), () -> ScramImage.EMPTY, Runnable::run, 0),
+        new FakeShard(new VirtualClock(0), 1),
+        null);
+  }
 
   private static HttpReply text(String line) {
     return HttpReply.text(HttpResponseStatus.OK, line);
@@ -139,6 +158,17 @@ class HttpEndpointTest {
   void aListenerOnAllAddressesServesNoRecords() {
     boundHost = "0.0.0.0";
     assertThat(send(connect(), POST + "\r\n")).contains("403", "only on a loopback listener");
+  }
+
+  @Test
+  void besideMutualTlsAListenerOnAllAddressesServesRecordsToCallersWithACertificate() {
+    boundHost = "0.0.0.0";
+    properties = Map.of("listeners", "SSL://:9092", "ssl.client.auth", "required");
+    EmbeddedChannel certified = connect();
+    certified.attr(AttributeKey.valueOf("tidemark.tls.principal")).set(Optional.of("alice"));
+
+    assertThat(send(connect(), POST + "\r\n")).contains("401", "client certificate");
+    assertThat(send(certified, POST + "\r\n")).startsWith("HTTP/1.1 200");
   }
 
   @Test

@@ -1,0 +1,57 @@
+package dev.tidemark.server.http;
+
+import dev.tidemark.acl.Permissions;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.function.Function;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourceType;
+
+/** The permission that a route requires: the one that Kafka's protocol requires for the same. */
+public final class RouteRule {
+  /** Needs no credentials. For what reveals nothing of topics, groups or users. */
+  public static final RouteRule PUBLIC =
+      new RouteRule(AclOperation.UNKNOWN, ResourceType.UNKNOWN, parameters -> "");
+
+  private final AclOperation operation;
+  private final ResourceType type;
+  private final Function<Parameters, String> name;
+
+  private RouteRule(AclOperation operation, ResourceType type, Function<Parameters, String> name) {
+    this.operation = operation;
+    this.type = type;
+    this.name = name;
+  }
+
+  public static RouteRule cluster(AclOperation operation) {
+    return new RouteRule(operation, ResourceType.CLUSTER, parameters -> Resource.CLUSTER_NAME);
+  }
+
+  public static RouteRule topic(AclOperation operation, Function<Parameters, String> name) {
+    return new RouteRule(operation, ResourceType.TOPIC, name);
+  }
+
+  boolean isPublic() {
+    return type == ResourceType.UNKNOWN;
+  }
+
+  /** Throws a 403 error unless the caller has the permission. */
+  void check(Permissions caller, Parameters parameters) {
+    require(caller, operation, type, name.apply(parameters));
+  }
+
+  /** The same for a permission that only a handler knows to be needed. */
+  public static void require(
+      Permissions caller, AclOperation operation, ResourceType type, String name) {
+    Errors error = caller.check(operation, type, name);
+    if (error != Errors.NONE) {
+      throw new HttpError(
+          HttpResponseStatus.FORBIDDEN,
+          error.name(),
+          "This needs %s permission on %s. See 'tidemark acl add'."
+              .formatted(
+                  operation, type == ResourceType.CLUSTER ? "the cluster" : "topic " + name));
+    }
+  }
+}

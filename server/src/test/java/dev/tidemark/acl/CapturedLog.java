@@ -1,0 +1,47 @@
+package dev.tidemark.acl;
+
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.logging.Handler;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+
+/** What a logger and those below it log, with stack traces, while this is open. */
+final class CapturedLog extends Handler implements AutoCloseable {
+  private final Logger logger;
+  private final Level levelBefore;
+  private final Queue<String> lines = new ConcurrentLinkedQueue<>();
+
+  CapturedLog(String name, Level level) {
+    logger = Logger.getLogger(name);
+    levelBefore = logger.getLevel();
+    logger.setLevel(level);
+    logger.setUseParentHandlers(false);
+    logger.addHandler(this);
+  }
+
+  List<String> lines() {
+    return List.copyOf(lines);
+  }
+
+  @Override
+  public void publish(LogRecord line) {
+    lines.add(
+        line.getThrown() == null
+            ? String.valueOf(line.getMessage())
+            : new SimpleFormatter().format(line));
+  }
+
+  @Override
+  public void flush() {}
+
+  @Override
+  public void close() {
+    logger.removeHandler(this);
+    logger.setUseParentHandlers(true);
+    logger.setLevel(levelBefore);
+  }
+}

@@ -1,0 +1,201 @@
+package dev.tidemark.acl;
+
+import static dev.tidemark.acl.SecuredNodes.http;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.tidemark.server.BrokerProcess;
+import dev.tidemark.server.Http;
+import dev.tidemark.server.http.Route;
+import dev.tidemark.server.tls.TestCertificates;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Every HTTP route as an anonymous, an unauthorized and an authorized user. */
+class HttpAuthorizationTest {
+  private static final String RECORDS = "/v1/topics/orders/partitions/0/records";
+  private static final String CLUSTER_VIEW = "--cluster --operation describe";
+
+  /** What each route needs, as options of {@code acl add}, and its status with that. */
+  private static final List<Expected> ROUTES =
+      List.of(
+          new Expected("GET /", "", 200),
+          new Expected("GET /livez", "", 200),
+          new Expected("GET /readyz", "", 200),
+          new Expected("GET /v1/openapi.json", "", 200),
+          new Expected("GET /metrics", CLUSTER_VIEW, 200),
+          new Expected("GET /dashboard", CLUSTER_VIEW, 302),
+          new Expected("GET /dashboard/index.html", CLUSTER_VIEW, 200),
+          new Expected("GET /dashboard/api/state", CLUSTER_VIEW, 200),
+          new Expected("GET /dashboard/api/groups", CLUSTER_VIEW, 200),
+          new Expected("POST /dashboard/api/dev/kill", "--cluster --operation alter", 404),
+          new Expected("GET " + RECORDS, "--topic orders --operation read", 200),
+          new Expected("POST " + RECORDS, "--topic orders --operation write", 200),
+          new Expected(
+              "POST /v1/fences/lock", "--topic _tidemark_fences --operation write,create", 200));
+
+  private record Expected(String request, String acl, int status) {}
+
+  @TempDir Path folder;
+  private SecuredNodes nodes;
+
+  @BeforeEach
+  void open() throws IOException {
+    nodes = new SecuredNodes(folder);
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    nodes.close();
+  }
+
+  private static int status(BrokerProcess node, String request, String user) throws Exception {
+    String[] words = request.split(" ", 2);
+    return http(node, words[0], words[1], user).statusCode();
+  }
+
+  @Test
+  void everyRouteRequiresExactlyItsPermission() throws Exception {
+    BrokerProcess node = nodes.start("broker,controller", Map.of());
+    assertThat(status(node, "POST " + RECORDS, "admin")).isEqualTo(200);
+    for (Route route : node.httpRoutes()) {
+      String pattern =
+          route.method() + " " + String.join("/", route.segments()).replaceAll("\\{\\w+}", "[^/]+");
+      assertThat(ROUTES).as(pattern).anyMatch(one -> one.request().matches(pattern));
+    }
+    nodes.allow(node, "bob", "--topic * --cluster --operation all");
+
+    for (String acl : ROUTES.stream().map(Expected::acl).distinct().toList()) {
+      boolean isPublic = acl.isEmpty();
+      if (!isPublic) {
+        nodes.allow(node, "alice", acl);
+        nodes.allow(node, "bob", acl + " --deny");
+      }
+      for (Expected route : ROUTES.stream().filter(one -> one.acl().equals(acl)).toList()) {
+        List<Integer> statuses = new ArrayList<>();
+        for (String user : Arrays.asList(null, "unknown", "nobody", "bob", "alice")) {
+          statuses.add(status(node, route.request(), user));
+        }
+        assertThat(statuses)
+            .as(route.request())
+            .isEqualTo(
+                isPublic
+                    ? Collections.nCopies(5, route.status())
+                    : List.of(401, 401, 403, 403, route.status()));
+      }
+      if (!isPublic) {
+        nodes.run(node, "admin", "acl remove --principal User:alice " + acl).requireSuccess();
+      }
+    }
+  }
+
+  @Test
+  void aWriteCreatesAMissingTopicOnlyWithThePermissionToCreateIt() throws Exception {
+    BrokerProcess node = nodes.start("broker,controller", Map.of());
+    nodes.allow(node, "alice", "--topic orders --producer");
+
+    HttpResponse<String> denied = http(node, "POST", RECORDS, "alice");
+    nodes.allow(node, "alice", "--topic orders --operation create");
+
+    assertThat(denied.body())
+        .contains("TOPIC_AUTHORIZATION_FAILED", "CREATE permission on topic orders");
+    assertThat(status(node, "GET " + RECORDS, "admin")).isEqualTo(404);
+    assertThat(status(node, "POST " + RECORDS, "alice")).isEqualTo(200);
+  }
+
+  @Test
+  void oneSaslListenerMakesHttpAuthenticateEvenWithoutAnAuthorizerAndBeforeItReadsABody()
+      throws Exception {
+    BrokerProcess node =
+        nodes.start(
+            "broker,controller",
+            Map.of(
+                "authorizer.class.name", "",
+                "tidemark.http.public.metrics", "true",
+                "listeners",
+                    "USERS://127.0.0.1:0,OPEN://127.0.0.1:0,CONTROLLER://127.0.0.1:"
+                        + nodes.controllerPort(),
+                "listener.security.protocol.map",
+                    "USERS:SASL_PLAINTEXT,OPEN:PLAINTEXT,CONTROLLER:SASL_PLAINTEXT"));
+    String url = "http://127.0.0.1:" + node.httpPort() + RECORDS;
+    String login = SecuredNodes.basic("nobody", SecuredNodes.password("nobody"));
+
+    assertThat(status(node, "GET /metrics", null)).isEqualTo(200);
+    assertThat(
+            http(node, "GET", RECORDS, null).headers().firstValue("WWW-Authenticate").orElseThrow())
+        .startsWith("Basic");
+    assertThat(Http.send("POST", url, new byte[1_000_000], "Authorization", login).statusCode())
+        .isEqualTo(200);
+    assertThat(
+            Http.send(
+                    "POST",
+                    url,
+                    new byte[1],
+                    "Authorization",
+                    login,
+                    "Origin",
+                    "http://other.example")
+                .statusCode())
+        .isEqualTo(403);
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.httpPort())) {
+      socket
+          .getOutputStream()
+          .write(
+              ("POST " + RECORDS + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: 99\r\n\r\n")
+                  .getBytes(UTF_8));
+      assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
+          .startsWith("HTTP/1.1 401");
+    }
+  }
+
+  @Test
+  void withoutAuthenticationACallerIsAnonymousAndSubjectToTheAcls() throws Exception {
+    BrokerProcess node =
+        nodes.start(
+            "broker,controller",
+            Map.of("listener.security.protocol.map", "USERS:PLAINTEXT,CONTROLLER:SASL_PLAINTEXT"));
+
+    assertThat(status(node, "POST " + RECORDS, null)).isEqualTo(403);
+    assertThat(status(node, "GET /metrics", "admin")).isEqualTo(403);
+  }
+
+  @Test
+  void aClientCertificateNamesTheCaller() throws Exception {
+    Map<String, String> tls =
+        TestCertificates.configs(TestCertificates.node(), TestCertificates.alice());
+    tls.put("tidemark.http.ssl.enable", "true");
+    tls.put("ssl.client.auth", "requested");
+    tls.put("ssl.principal.mapping.rules", "RULE:^CN=([^,]*).*$/$1/L");
+    BrokerProcess node = nodes.start("broker,controller", tls);
+    HttpClient alice =
+        HttpClient.newBuilder()
+            .sslContext(
+                TestCertificates.context(
+                    TestCertificates.configs(TestCertificates.alice(), TestCertificates.node())))
+            .build();
+    HttpRequest metrics =
+        HttpRequest.newBuilder(URI.create("https://localhost:" + node.httpPort() + "/metrics"))
+            .build();
+
+    assertThat(alice.send(metrics, HttpResponse.BodyHandlers.discarding()).statusCode())
+        .isEqualTo(403);
+    nodes.allow(node, "alice", CLUSTER_VIEW);
+    assertThat(alice.send(metrics, HttpResponse.BodyHandlers.discarding()).statusCode())
+        .isEqualTo(200);
+  }
+}

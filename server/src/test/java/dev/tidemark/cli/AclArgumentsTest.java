@@ -1,0 +1,26 @@
+package dev.tidemark.cli;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** An ACL that could never match is rejected before any broker is asked. */
+class AclArgumentsTest {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "--principal alice --topic t --producer | User:alice",
+        "--principal User:a --producer | one of --topic",
+        "--principal User:a --topic t | one of --operation",
+        "--principal User:a --group g --consumer | need --topic",
+        "--principal User:a --topic t --group g --producer | no operation is given for the group",
+        "--principal User:a --group g --operation write | use all, read, delete",
+        "--principal User:a --topic orders-* --producer | --prefixed",
+        "--principal User:a --topic * --prefixed --producer | taken literally",
+        "--principal User:a --topic t --producer --host localhost | host names never match"
+      })
+  void aMistakeNamesItsRemedy(String options, String remedy) {
+    CommandUnderTest.against("127.0.0.1:1", "", "acl add " + options)
+        .requireRefused(ExitCodes.USAGE, remedy);
+  }
+}

@@ -1,0 +1,79 @@
+package dev.tidemark.differential;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.tidemark.server.BrokerProcess;
+import dev.tidemark.server.FormatOptions;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Sends every version of every API that a broker or controller advertises as an anonymous user, as
+ * users who lack one permission or all, and as one with exactly the permissions needed.
+ */
+class AuthorizationWalkTest {
+  @TempDir Path folder;
+
+  @Test
+  void everyApiRequiresExactlyItsPermissions() throws Exception {
+    List<AclCase> cases = AclCase.load();
+    try (AclWalk walk = new AclWalk(cases)) {
+      BrokerProcess node = start(walk, folder);
+      try {
+        walk.prepare();
+        List<AclWalk.Result> results = walk.run();
+
+        assertThat(AclWalk.violations(results)).isEmpty();
+        assertThat(results)
+            .filteredOn(one -> !one.asked().flags().contains("alone"))
+            .as("closed connections")
+            .noneMatch(one -> one.response().has("connection"));
+        List<String> uncovered = advertised(results, false);
+        uncovered.addAll(advertised(results, true));
+        cases.forEach(
+            one -> uncovered.remove(describe(one.api(), one.version(), one.atController())));
+        assertThat(uncovered).as("missing from src/test/differential/authorization").isEmpty();
+      } finally {
+        node.stop();
+      }
+    }
+  }
+
+  static BrokerProcess start(AclWalk walk, Path folder) throws Exception {
+    Map<String, String> properties = walk.serverProperties();
+    properties.put("log.dirs", folder.toString());
+    return BrokerProcess.start(
+        properties, new FormatOptions(null, FormatOptions.Voters.STANDALONE, ""));
+  }
+
+  private static List<String> advertised(List<AclWalk.Result> results, boolean controller) {
+    JsonNode apis =
+        results.stream()
+            .filter(
+                one ->
+                    one.asked().api() == ApiKeys.API_VERSIONS
+                        && one.asked().atController() == controller)
+            .findFirst()
+            .orElseThrow()
+            .response()
+            .required("apiKeys");
+    List<String> all = new ArrayList<>();
+    for (JsonNode one : apis) {
+      ApiKeys api = ApiKeys.forId(one.get("apiKey").asInt());
+      for (int version = api.oldestVersion(); version <= one.get("maxVersion").asInt(); version++) {
+        all.add(describe(api, version, controller));
+      }
+    }
+    return all;
+  }
+
+  private static String describe(ApiKeys api, int version, boolean controller) {
+    return api.name + "/" + version + (controller ? " at the controller" : "");
+  }
+}
