@@ -10,12 +10,12 @@ import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 
 /** What a logger and those below it log, with stack traces, while this is open. */
-final class CapturedLog extends Handler implements AutoCloseable {
+public final class CapturedLog extends Handler implements AutoCloseable {
   private final Logger logger;
   private final Level levelBefore;
   private final Queue<String> lines = new ConcurrentLinkedQueue<>();
 
-  CapturedLog(String name, Level level) {
+  public CapturedLog(String name, Level level) {
     logger = Logger.getLogger(name);
     levelBefore = logger.getLevel();
     logger.setLevel(level);
@@ -23,7 +23,7 @@ final class CapturedLog extends Handler implements AutoCloseable {
     logger.addHandler(this);
   }
 
-  List<String> lines() {
+  public List<String> lines() {
     return List.copyOf(lines);
   }
 

@@ -3,13 +3,18 @@ package dev.tidemark.differential;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.tidemark.acl.CapturedLog;
+import dev.tidemark.node.NodeInsight;
 import dev.tidemark.server.BrokerProcess;
 import dev.tidemark.server.FormatOptions;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.logging.Level;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.image.MetadataImage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,10 +44,45 @@ class AuthorizationWalkTest {
         cases.forEach(
             one -> uncovered.remove(describe(one.api(), one.version(), one.atController())));
         assertThat(uncovered).as("missing from src/test/differential/authorization").isEmpty();
+        sendTheDifferentialScriptAnonymously(walk, node);
       } finally {
         node.stop();
       }
     }
+  }
+
+  /** Its odd and invalid requests meet the rules before any handler has validated them. */
+  private static void sendTheDifferentialScriptAnonymously(AclWalk walk, BrokerProcess node)
+      throws Exception {
+    MetadataImage before = node.ask(NodeInsight::applied);
+    try (CapturedLog errors = new CapturedLog("dev.tidemark", Level.SEVERE);
+        CapturedLog denials = new CapturedLog("kafka.authorizer.logger", Level.INFO)) {
+      for (byte[] frame : ScriptFrames.all(before.topics().getTopic("orders").id().toString())) {
+        try (WireConnection wire = new WireConnection(walk.port(false, true))) {
+          wire.send(ByteBuffer.wrap(frame));
+          var unused = wire.receive();
+        }
+      }
+      assertThat(errors.lines()).isEmpty();
+      assertThat(denials.lines()).isNotEmpty();
+    }
+    MetadataImage after = node.ask(NodeInsight::applied);
+    assertThat(
+            List.of(
+                after.topics(),
+                after.configs(),
+                after.acls(),
+                after.features(),
+                after.scram(),
+                after.clientQuotas()))
+        .isEqualTo(
+            List.of(
+                before.topics(),
+                before.configs(),
+                before.acls(),
+                before.features(),
+                before.scram(),
+                before.clientQuotas()));
   }
 
   static BrokerProcess start(AclWalk walk, Path folder) throws Exception {
