@@ -50,6 +50,7 @@ final class DevCluster {
       int port,
       int httpPort,
       Path folder,
+      DevSecurity security,
       @Nullable EphemeralFolder deletedAtEnd)
       throws CommandFailure {
     requireAll(brokers, folder);
@@ -58,13 +59,13 @@ final class DevCluster {
     DevVoters voting;
     try {
       voting = DevVoters.of(folder, isNew, voters);
-      nodes = nodes(brokers, voting, port, httpPort, folder);
+      nodes = nodes(brokers, voting, port, httpPort, folder).stream().map(security::apply).toList();
     } catch (IOException e) {
       throw BrokerRun.failed(e, true);
     }
     BrokerRun run = BrokerRun.start(nodes, voting.count(), deletedAtEnd);
     if (isNew && brokers == 2) {
-      lowerMinimum(run.ports().get(0));
+      lowerMinimum(run.ports().get(0), security);
     }
     return run;
   }
@@ -139,8 +140,9 @@ final class DevCluster {
   }
 
   /** Of two replicas both would have to be there for each write. */
-  private static void lowerMinimum(int port) {
+  private static void lowerMinimum(int port, DevSecurity security) {
     Properties client = new Properties();
+    client.putAll(security.adminConfigs());
     client.setProperty("bootstrap.servers", DevRun.HOST + ":" + port);
     client.setProperty("enable.metrics.push", "false");
     AlterConfigOp one =

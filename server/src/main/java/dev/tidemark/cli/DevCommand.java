@@ -55,8 +55,14 @@ final class DevCommand implements Callable<Integer> {
               + " fail. Stays as it was when the folder was new. Default: 1.")
   @Nullable Integer voters;
 
+  @Option(
+      names = "--secure",
+      description =
+          "Require TLS, a SCRAM login and ACLs. Creates a certificate, users and their client configs in the data folder, by default tidemark/dev-secure.")
+  boolean secure;
+
   @Override
   public Integer call() throws CommandFailure {
-    return DevRun.run(new DevOptions(port, httpPort, dataDir, ephemeral, brokers, voters));
+    return DevRun.run(new DevOptions(port, httpPort, dataDir, ephemeral, brokers, voters, secure));
   }
 }

@@ -37,13 +37,18 @@ final class DevHttp {
   }
 
   /** Enables the first broker's controls and prints the addresses. */
-  static void announce(RunningNodes nodes) {
-    DevActions actions = new DevActions(nodes);
+  static void announce(RunningNodes nodes, DevSecurity security) {
+    DevActions actions = new DevActions(nodes, security.adminConfigs());
     nodes.all().get(0).enable(actions);
     List<String> urls =
         nodes.all().stream().map(broker -> "http://localhost:" + broker.httpPort()).toList();
     System.out.println(
-        "  curl -L -d 'Hello, HTTP' " + urls.get(0) + "/v1/topics/greetings/partitions/0/records");
+        "  curl "
+            + security.curlOptions()
+            + " -d 'Hello, HTTP' "
+            + urls.get(0)
+            + "/v1/topics/greetings/partitions/0/records");
+    security.announce();
     System.out.println("HTTP API:  " + String.join(" ", urls));
     System.out.println("Dashboard: " + urls.get(0) + "/dashboard/#token=" + actions.token());
   }

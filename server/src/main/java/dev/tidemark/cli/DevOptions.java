@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param ephemeral the data are deleted at the end
  * @param brokers how many brokers, at ports from {@code port} on
  * @param voters how many of them vote as controllers; null: as many as the folder says, or one
+ * @param secure with TLS, SCRAM users and ACLs
  */
 record DevOptions(
     int port,
@@ -19,7 +20,8 @@ record DevOptions(
     @Nullable String dataDir,
     boolean ephemeral,
     int brokers,
-    @Nullable Integer voters) {
+    @Nullable Integer voters,
+    boolean secure) {
   static final int DEFAULT_PORT = 9092;
 
   /** Null when there is anything but these options in their plain form. */
@@ -46,6 +48,6 @@ record DevOptions(
         return null;
       }
     }
-    return new DevOptions(port, null, dataDir, ephemeral, brokers, null);
+    return new DevOptions(port, null, dataDir, ephemeral, brokers, null, false);
   }
 }

@@ -1,6 +1,7 @@
 package dev.tidemark.cli;
 
 import dev.tidemark.logdir.LogDirIdentity;
+import dev.tidemark.server.FormatOptions;
 import dev.tidemark.server.ServerLogging;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,17 +49,19 @@ final class DevRun {
     ServerLogging.dev();
     EphemeralFolder deletedAtEnd = options.ephemeral() ? ephemeralFolder() : null;
     Path folder;
+    DevSecurity security;
     BrokerRun run;
     try {
       folder = deletedAtEnd == null ? keptFolder(options) : deletedAtEnd.path();
-      run = start(options, folder, deletedAtEnd);
+      security = DevSecurity.of(options.secure(), folder);
+      run = start(options, folder, security, deletedAtEnd);
     } finally {
       if (deletedAtEnd != null) {
         deletedAtEnd.noteStartEnded();
       }
     }
-    printReady(run.ports(), folder);
-    DevHttp.announce(run.nodes());
+    printReady(run.ports(), folder, security);
+    DevHttp.announce(run.nodes(), security);
     return run.awaitEnd();
   }
 
@@ -73,11 +76,13 @@ final class DevRun {
 
   /** One broker has a folder of another form than several: neither may hide the other's data. */
   private static BrokerRun start(
-      DevOptions options, Path folder, @Nullable EphemeralFolder deletedAtEnd)
+      DevOptions options, Path folder, DevSecurity security, @Nullable EphemeralFolder deletedAtEnd)
       throws CommandFailure {
     if (options.brokers() == 1 && !DevCluster.isIn(folder)) {
-      return BrokerRun.start(
-          settings(options.port(), DevHttp.firstPort(options), folder), true, deletedAtEnd);
+      NodeStart alone =
+          new NodeStart(
+              settings(options.port(), DevHttp.firstPort(options), folder), FormatOptions.DEFAULTS);
+      return BrokerRun.start(List.of(security.apply(alone)), 1, deletedAtEnd);
     }
     if (Files.exists(folder.resolve(LogDirIdentity.FILE))) {
       throw CommandFailure.failed(
@@ -90,6 +95,7 @@ final class DevRun {
         options.port(),
         DevHttp.firstPort(options),
         folder,
+        security,
         deletedAtEnd);
   }
 
@@ -121,6 +127,7 @@ final class DevRun {
     String asked = options.dataDir();
     return asked == null
         ? usualFolder(System.getenv("XDG_DATA_HOME"), home())
+            .resolve(options.secure() ? "dev-secure" : "dev")
         : Path.of(asked).toAbsolutePath().normalize();
   }
 
@@ -135,19 +142,24 @@ final class DevRun {
         dataHome == null || dataHome.isEmpty()
             ? Path.of(home, ".local", "share")
             : Path.of(dataHome);
-    return base.resolve("tidemark").resolve("dev").toAbsolutePath();
+    return base.resolve("tidemark").toAbsolutePath();
   }
 
-  private static void printReady(List<Integer> ports, Path folder) {
+  private static void printReady(List<Integer> ports, Path folder, DevSecurity security)
+      throws CommandFailure {
     int port = ports.get(0);
-    String address = port == DevOptions.DEFAULT_PORT ? "" : " --bootstrap-server localhost:" + port;
+    String servers = ports.stream().map(one -> "localhost:" + one).collect(Collectors.joining(","));
+    String address = security.writeClientConfigs(servers);
+    if (address.isEmpty() && port != DevOptions.DEFAULT_PORT) {
+      address = " --bootstrap-server localhost:" + port;
+    }
     String self = CommandText.self();
     System.out.printf(
         Locale.ROOT,
         "Tidemark is ready at %s, data in %s%s. Try:%n"
             + "  echo 'Hello, tide' | %s produce greetings%s%n"
             + "  %s consume greetings --from-beginning%s%n",
-        ports.stream().map(one -> "localhost:" + one).collect(Collectors.joining(",")),
+        servers,
         folder,
         sinceStart(),
         self,

@@ -10,16 +10,19 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Gives each node of a cluster its id, roles, ports and settings. */
 final class ClusterLayout {
   private static final int FIRST_CONTROLLER = 101;
+  private static final String SECURITY = "security";
 
   /**
    * What the builder was told.
    *
    * @param combined whether the first brokers are the voters
    * @param port of broker 1; 0 for free ports
+   * @param users besides the super user; null for a cluster without security
    */
   record Plan(
       int brokers,
@@ -28,7 +31,8 @@ final class ClusterLayout {
       int port,
       List<String> racks,
       List<String> listeners,
-      Map<String, String> settings) {
+      Map<String, String> settings,
+      @Nullable List<String> users) {
     /** One node that is the whole cluster, without a controller listener. */
     boolean isAlone() {
       return brokers == 1 && voters == 1;
@@ -36,6 +40,7 @@ final class ClusterLayout {
   }
 
   private final Plan plan;
+  private final Engine engine;
   private final Path root;
   private final String clusterId;
 
@@ -46,6 +51,7 @@ final class ClusterLayout {
 
   ClusterLayout(Plan plan, Path root, Engine engine) throws IOException {
     this.plan = plan;
+    this.engine = engine;
     this.root = root;
     this.clusterId = engine.newId();
     this.voterPorts = freePorts(plan.isAlone() ? 0 : plan.voters);
@@ -65,12 +71,21 @@ final class ClusterLayout {
     return root;
   }
 
+  boolean isSecure() {
+    return plan.users != null;
+  }
+
+  /** What a client needs besides the addresses. */
+  Map<String, String> clientConfigs(String user) {
+    return engine.clientConfigs(root.resolve(SECURITY), user);
+  }
+
   Path folder(int id) {
     return root.resolve("node-" + id);
   }
 
   /** The nodes that are only controllers. */
-  List<Member> controllers() {
+  List<Member> controllers() throws IOException {
     List<Member> controllers = new ArrayList<>();
     for (int i = 0; !plan.combined && i < voterPorts.size(); i++) {
       int id = FIRST_CONTROLLER + i;
@@ -81,7 +96,8 @@ final class ClusterLayout {
               voterPorts.get(i),
               settings(id, "controller"),
               clusterId,
-              initialVoters));
+              initialVoters,
+              isSecure()));
     }
     return controllers;
   }
@@ -95,7 +111,17 @@ final class ClusterLayout {
     }
     int port = plan.port == 0 ? 0 : plan.port + id - 1;
     Member broker =
-        new Member(id, ClusterNodes.CLIENTS, port, settings, clusterId, votes ? initialVoters : "");
+        new Member(
+            id,
+            isSecure() ? Member.NODES : ClusterNodes.CLIENTS,
+            isSecure() ? 0 : port,
+            settings,
+            clusterId,
+            votes ? initialVoters : "",
+            isSecure());
+    if (isSecure()) {
+      broker.addListener(Member.USERS, port == 0 ? freePorts(1).get(0) : port);
+    }
     List<Integer> ports = freePorts(plan.listeners.size());
     for (int i = 0; i < ports.size(); i++) {
       broker.addListener(plan.listeners.get(i), ports.get(i));
@@ -106,7 +132,7 @@ final class ClusterLayout {
     return broker;
   }
 
-  private Map<String, String> settings(int id, String roles) {
+  private Map<String, String> settings(int id, String roles) throws IOException {
     Map<String, String> all = new LinkedHashMap<>();
     all.put("offsets.topic.num.partitions", "5");
     all.put("group.initial.rebalance.delay.ms", "0");
@@ -116,6 +142,15 @@ final class ClusterLayout {
     all.put("transaction.state.log.replication.factor", String.valueOf(Math.min(plan.brokers, 3)));
     all.put("transaction.state.log.min.isr", plan.brokers < 3 ? "1" : "2");
     all.put("transaction.abort.timed.out.transaction.cleanup.interval.ms", "200");
+    if (plan.users != null) {
+      List<String> forUsers = new ArrayList<>();
+      if (roles.contains("broker")) {
+        forUsers.add(Member.USERS);
+        forUsers.addAll(plan.listeners);
+        all.put("inter.broker.listener.name", Member.NODES);
+      }
+      all.putAll(engine.secure(root.resolve(SECURITY), plan.users, forUsers));
+    }
     all.putAll(plan.settings);
     all.put("process.roles", roles);
     if (!plan.isAlone()) {

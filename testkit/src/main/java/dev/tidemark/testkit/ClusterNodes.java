@@ -39,7 +39,7 @@ final class ClusterNodes {
   /** The client id that last initialized each transactional id. Written by the brokers. */
   private final Map<String, String> transactionalClients = new ConcurrentHashMap<>();
 
-  ClusterNodes(Engine engine, ClusterLayout layout, boolean deletesRoot) {
+  ClusterNodes(Engine engine, ClusterLayout layout, boolean deletesRoot) throws IOException {
     this.engine = engine;
     this.layout = layout;
     this.deletesRoot = deletesRoot;
@@ -74,6 +74,10 @@ final class ClusterNodes {
       any().unregisterBroker(id);
       engine.delete(folder(id));
     }
+  }
+
+  ClusterLayout layout() {
+    return layout;
   }
 
   Map<String, String> transactionalClients() {

@@ -38,7 +38,7 @@ final class InjectedClients implements Store.CloseableResource, AutoCloseable {
   /** A client of the parameter's type. */
   synchronized Object open(Parameter parameter, TidemarkCluster cluster) {
     if (Admin.class.isAssignableFrom(parameter.getType())) {
-      Admin admin = AdminClient.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
+      Admin admin = AdminClient.create(cluster.clientProps());
       closes.push(() -> admin.close(CLOSE_TIMEOUT));
       return admin;
     }

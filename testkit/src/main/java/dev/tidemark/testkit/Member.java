@@ -12,6 +12,12 @@ import org.jspecify.annotations.Nullable;
 final class Member {
   static final String HTTP_LISTENER = "tidemark.http.listener";
 
+  /** In a secured broker the first listener, with mutual TLS, for other nodes and the testkit. */
+  static final String NODES = "NODES";
+
+  /** In a secured broker the listener for the test's clients. */
+  static final String USERS = "SASL_SSL";
+
   private static final String HOST = "127.0.0.1";
 
   private final int id;
@@ -19,6 +25,7 @@ final class Member {
   private final Map<String, String> settings;
   private final String clusterId;
   private final String voters;
+  private final boolean secure;
   private final Map<String, Integer> furtherListeners = new LinkedHashMap<>();
   private int port;
   private int httpPort;
@@ -36,7 +43,9 @@ final class Member {
       int port,
       Map<String, String> settings,
       String clusterId,
-      String voters) {
+      String voters,
+      boolean secure) {
+    this.secure = secure;
     this.id = id;
     this.listener = listener;
     this.port = port;
@@ -55,6 +64,18 @@ final class Member {
 
   String address() {
     return HOST + ":" + port;
+  }
+
+  /** Where the test's clients connect. */
+  String clientAddress() {
+    return secure ? address(USERS) : address();
+  }
+
+  private String protocol(String name) {
+    if (!secure) {
+      return "PLAINTEXT";
+    }
+    return name.equals(NODES) || name.equals(ClusterNodes.CONTROLLER) ? "SSL" : "SASL_SSL";
   }
 
   boolean isBroker() {
@@ -115,10 +136,13 @@ final class Member {
     Map<String, String> all = new LinkedHashMap<>(settings);
     all.put("node.id", String.valueOf(id));
     StringBuilder listeners = new StringBuilder(listener + "://" + address());
-    StringBuilder protocols = new StringBuilder(listener + ":PLAINTEXT");
+    StringBuilder protocols = new StringBuilder(listener + ":" + protocol(listener));
     for (String further : furtherListeners.keySet()) {
       listeners.append(",").append(further).append("://").append(address(further));
-      protocols.append(",").append(further).append(":PLAINTEXT");
+      protocols.append(",").append(further).append(":").append(protocol(further));
+    }
+    if (secure && controllerPort() == 0) {
+      protocols.append(",").append(ClusterNodes.CONTROLLER).append(":SSL");
     }
     all.put("listeners", listeners.toString());
     all.put("listener.security.protocol.map", protocols.toString());

@@ -57,6 +57,12 @@ public @interface Tidemark {
   /** Whether the brokers serve HTTP; see {@link TidemarkCluster#httpUrl}. */
   boolean http() default false;
 
+  /** Whether it requires TLS, a login and ACLs; see {@link TidemarkClusterBuilder#secure}. */
+  boolean secure() default false;
+
+  /** Users without ACLs, besides {@code admin}; naming any implies {@link #secure}. */
+  String[] users() default {};
+
   /** Who has the cluster. */
   Scope scope() default Scope.CLASS;
 

@@ -2,7 +2,6 @@ package dev.tidemark.testkit;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -18,8 +17,7 @@ public final class TidemarkClients {
 
   /** A mutable producer config: the cluster's address, {@code acks=all} and String serializers. */
   public static Map<String, Object> producerProps(TidemarkCluster cluster) {
-    Map<String, Object> config = new HashMap<>();
-    config.put("bootstrap.servers", cluster.bootstrapServers());
+    Map<String, Object> config = cluster.clientProps();
     config.put("acks", "all");
     config.put("key.serializer", StringSerializer.class.getName());
     config.put("value.serializer", StringSerializer.class.getName());
@@ -31,8 +29,7 @@ public final class TidemarkClients {
    * and String deserializers.
    */
   public static Map<String, Object> consumerProps(TidemarkCluster cluster, String groupId) {
-    Map<String, Object> config = new HashMap<>();
-    config.put("bootstrap.servers", cluster.bootstrapServers());
+    Map<String, Object> config = cluster.clientProps();
     config.put("group.id", groupId);
     config.put("auto.offset.reset", "earliest");
     config.put("key.deserializer", StringDeserializer.class.getName());

@@ -6,6 +6,7 @@ import dev.tidemark.testkit.spi.WithContent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -54,7 +55,28 @@ public final class TidemarkCluster implements AutoCloseable {
 
   /** For clients' {@code bootstrap.servers}: all brokers, whether they run or not. */
   public synchronized String bootstrapServers() {
-    return nodes.brokers().stream().map(Member::address).collect(Collectors.joining(","));
+    return nodes.brokers().stream().map(Member::clientAddress).collect(Collectors.joining(","));
+  }
+
+  /**
+   * A mutable config that connects any Kafka client: {@code bootstrap.servers} and, for a {@link
+   * TidemarkClusterBuilder#secure} cluster, the trust store and the login of the super user.
+   */
+  public Map<String, Object> clientProps() {
+    return nodes.layout().isSecure()
+        ? clientProps("admin")
+        : new HashMap<>(Map.of("bootstrap.servers", bootstrapServers()));
+  }
+
+  /** The same for a user of a {@link TidemarkClusterBuilder#secure} cluster. */
+  public Map<String, Object> clientProps(String user) {
+    if (!nodes.layout().isSecure()) {
+      throw new IllegalStateException(
+          "The cluster has no users. Use builder().secure(...) or @Tidemark(secure = true).");
+    }
+    Map<String, Object> config = new HashMap<>(nodes.layout().clientConfigs(user));
+    config.put("bootstrap.servers", bootstrapServers());
+    return config;
   }
 
   /**

@@ -49,6 +49,7 @@ public final class TidemarkClusterBuilder {
   private int port;
   private boolean inMemory;
   private @Nullable Path folder;
+  private @Nullable List<String> users;
   private List<String> racks = List.of();
   private List<String> listeners = List.of();
 
@@ -127,8 +128,8 @@ public final class TidemarkClusterBuilder {
   }
 
   /**
-   * Gives each broker further listeners of these names, on free ports and without encryption.
-   * {@link TidemarkCluster#bootstrapServers(String)} tells their addresses.
+   * Gives each broker further listeners of these names, on free ports, secured as the first. {@link
+   * TidemarkCluster#bootstrapServers(String)} tells their addresses.
    */
   public TidemarkClusterBuilder listeners(String... names) {
     for (String name : names) {
@@ -148,6 +149,22 @@ public final class TidemarkClusterBuilder {
    */
   public TidemarkClusterBuilder http() {
     return setting(Member.HTTP_LISTENER, "127.0.0.1:0");
+  }
+
+  /**
+   * Requires TLS, a SCRAM-SHA-512 login and ACLs on all listeners. Creates a certificate, the super
+   * user {@code admin}, and these users, who have no ACLs. {@link TidemarkCluster#clientProps} has
+   * their configs; injected clients and {@link TidemarkClients} log in as {@code admin}.
+   */
+  public TidemarkClusterBuilder secure(String... userNames) {
+    for (String name : userNames) {
+      if (!name.matches("\\w[\\w.@-]*")) {
+        throw new IllegalArgumentException(
+            "'%s' is no name for a test user; use letters, digits and _ . @ -".formatted(name));
+      }
+    }
+    users = List.of(userNames);
+    return this;
   }
 
   /**
@@ -193,6 +210,11 @@ public final class TidemarkClusterBuilder {
           "%d voters do not fit on %d brokers; add brokers, or leave combined() out"
               .formatted(voters, brokers));
     }
+    if (users != null && (listeners.contains(Member.NODES) || listeners.contains(Member.USERS))) {
+      throw new IllegalArgumentException(
+          "a secure cluster has the listeners %s and %s already; choose other names"
+              .formatted(Member.NODES, Member.USERS));
+    }
     Engine engine = EngineLoader.engine();
     try {
       requireFreePorts();
@@ -201,7 +223,7 @@ public final class TidemarkClusterBuilder {
       requireUnused(root);
       var plan =
           new ClusterLayout.Plan(
-              brokers, voters, combined, port, racks, listeners, Map.copyOf(settings));
+              brokers, voters, combined, port, racks, listeners, Map.copyOf(settings), users);
       ClusterNodes nodes =
           new ClusterNodes(engine, new ClusterLayout(plan, root, engine), kept == null);
       TidemarkCluster cluster = new TidemarkCluster(nodes, topicsOfStart());

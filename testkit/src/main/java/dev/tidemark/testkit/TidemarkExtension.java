@@ -37,6 +37,8 @@ final class TidemarkExtension implements ParameterResolver, BeforeAllCallback, B
       String owner,
       boolean inMemory,
       boolean http,
+      boolean secure,
+      List<String> users,
       int brokers,
       int voters,
       boolean combined,
@@ -135,6 +137,8 @@ final class TidemarkExtension implements ParameterResolver, BeforeAllCallback, B
             owner.getUniqueId(),
             asked.inMemory(),
             asked.http(),
+            asked.secure() || asked.users().length > 0,
+            List.of(asked.users()),
             asked.brokers(),
             asked.voters(),
             asked.combined(),
@@ -159,6 +163,9 @@ final class TidemarkExtension implements ParameterResolver, BeforeAllCallback, B
             .racks(wanted.racks.toArray(String[]::new));
     if (wanted.http) {
       builder.http();
+    }
+    if (wanted.secure) {
+      builder.secure(wanted.users.toArray(String[]::new));
     }
     if (wanted.inMemory) {
       builder.inMemory();

@@ -11,6 +11,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -25,11 +26,14 @@ import java.util.stream.IntStream;
  */
 public final class DevActions implements DevControls {
   private final DevBrokers brokers;
+  private final Map<String, String> adminConfigs;
   private final String token = UUID.randomUUID().toString();
   private final Executor worker =
       Executors.newSingleThreadExecutor(new DefaultThreadFactory("dev-actions", true));
 
-  public DevActions(DevBrokers brokers) {
+  /** {@code adminConfigs} are the security configs of a client that may do everything. */
+  public DevActions(DevBrokers brokers, Map<String, String> adminConfigs) {
+    this.adminConfigs = adminConfigs;
     this.brokers = brokers;
   }
 
@@ -44,10 +48,8 @@ public final class DevActions implements DevControls {
         .thenComposeAsync(
             action ->
                 switch (action) {
-                  case "read" ->
-                      RecordRelay.send("GET", broker(parameters), parameters, call.body());
-                  case "produce" ->
-                      RecordRelay.send("POST", broker(parameters), parameters, call.body());
+                  case "read" -> RecordRelay.send("GET", broker(parameters), parameters, call);
+                  case "produce" -> RecordRelay.send("POST", broker(parameters), parameters, call);
                   default -> CompletableFuture.completedFuture(perform(action, parameters));
                 },
             worker);
@@ -69,7 +71,7 @@ public final class DevActions implements DevControls {
 
   private String dispatch(String action, Parameters parameters)
       throws IOException, InterruptedException, ExecutionException {
-    DevAdmin admin = new DevAdmin(running(1).port());
+    DevAdmin admin = new DevAdmin(running(1).port(), adminConfigs);
     switch (action) {
       case "kill" -> kill(id(parameters));
       case "restart" -> brokers.restart(id(parameters));

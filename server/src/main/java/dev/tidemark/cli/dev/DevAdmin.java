@@ -1,6 +1,7 @@
 package dev.tidemark.cli.dev;
 
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +17,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** The actions that go through the controller. Calls block. */
-record DevAdmin(int port) {
+record DevAdmin(int port, Map<String, String> security) {
   private static final String TOUR_TOPIC = "tidemark-tour";
   private static final int TIMEOUT_MS = 15_000;
 
@@ -76,7 +77,8 @@ record DevAdmin(int port) {
   }
 
   private Admin connect() {
-    return Admin.create(
+    Map<String, Object> configs = new HashMap<>(security);
+    configs.putAll(
         Map.of(
             "bootstrap.servers",
             "127.0.0.1:" + port,
@@ -84,5 +86,6 @@ record DevAdmin(int port) {
             TIMEOUT_MS,
             "default.api.timeout.ms",
             TIMEOUT_MS));
+    return Admin.create(configs);
   }
 }

@@ -1,6 +1,7 @@
 package dev.tidemark.cli.dev;
 
 import dev.tidemark.server.BrokerProcess;
+import dev.tidemark.server.http.HttpCall;
 import dev.tidemark.server.http.HttpError;
 import dev.tidemark.server.http.HttpReply;
 import dev.tidemark.server.http.Parameters;
@@ -23,7 +24,7 @@ final class RecordRelay {
 
   /** Completes with {@code {"status", "body"}}, so that a tour can show a redirect or an error. */
   static CompletableFuture<HttpReply> send(
-      String method, BrokerProcess broker, Parameters parameters, byte[] body) {
+      String method, BrokerProcess broker, Parameters parameters, HttpCall call) {
     TopicPartition partition = parameters.partition();
     String query = parameters.text("query", "");
     if (!query.matches("[\\w=&-]*")) {
@@ -39,13 +40,15 @@ final class RecordRelay {
                 + partition.partition()
                 + "/records?"
                 + query);
-    HttpRequest request =
+    HttpRequest.Builder request =
         HttpRequest.newBuilder(uri)
             .header("Content-Type", HttpReply.JSON)
-            .method(method, HttpRequest.BodyPublishers.ofByteArray(body))
-            .build();
+            .method(method, HttpRequest.BodyPublishers.ofByteArray(call.body()));
+    if (!call.header("Authorization").isEmpty()) {
+      request.header("Authorization", call.header("Authorization"));
+    }
     return CLIENT
-        .sendAsync(request, HttpResponse.BodyHandlers.ofString())
+        .sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
         .handle(
             (response, failure) -> {
               if (failure != null) {

@@ -1,11 +1,14 @@
 package dev.tidemark.testkit.engine;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.InvalidConfigException;
 import dev.tidemark.logdir.LogDirectories;
 import dev.tidemark.server.BrokerProcess;
 import dev.tidemark.server.FileDirectory;
 import dev.tidemark.server.FormatOptions;
+import dev.tidemark.server.LocalSecurity;
 import dev.tidemark.server.SecureRandomness;
 import dev.tidemark.testkit.spi.Engine;
 import dev.tidemark.testkit.spi.EngineNode;
@@ -22,6 +25,7 @@ import java.util.stream.Collectors;
 /** The shipped broker in this process. */
 public final class EmbeddedEngine implements Engine {
   private final Map<Path, UnsyncedDisk> disks = new ConcurrentHashMap<>();
+  private final Map<Path, LocalSecurity> secured = new ConcurrentHashMap<>();
 
   @Override
   public String newId() {
@@ -44,6 +48,12 @@ public final class EmbeddedEngine implements Engine {
             clusterId,
             voters.isEmpty() ? FormatOptions.Voters.DEFAULT : FormatOptions.Voters.LISTED,
             voters);
+    LocalSecurity security =
+        secured.get(
+            Path.of(settings.getOrDefault("ssl.truststore.location", "")).resolveSibling(""));
+    if (security != null && settings.getOrDefault("process.roles", "").contains("controller")) {
+      format = security.withUsers(format);
+    }
     NodeSurroundings around =
         new NodeSurroundings(
             Integer.parseInt(settings.getOrDefault("node.id", "0")),
@@ -60,6 +70,22 @@ public final class EmbeddedEngine implements Engine {
     } finally {
       caller.setContextClassLoader(before);
     }
+  }
+
+  @Override
+  public Map<String, String> secure(Path directory, List<String> users, List<String> listeners)
+      throws IOException {
+    LocalSecurity security = new LocalSecurity(directory, users);
+    secured.put(directory.toAbsolutePath(), security);
+    Map<String, String> configs = security.nodeConfigs();
+    listeners.forEach(listener -> configs.putAll(security.saslConfigs(listener)));
+    return configs;
+  }
+
+  @Override
+  public Map<String, String> clientConfigs(Path directory, String user) {
+    return requireNonNull(secured.get(directory.toAbsolutePath()), "the cluster is closed")
+        .clientConfigs(user);
   }
 
   @Override
@@ -96,6 +122,7 @@ public final class EmbeddedEngine implements Engine {
   @Override
   public void delete(Path folder) throws IOException {
     disks.keySet().removeIf(disk -> disk.startsWith(folder));
+    secured.keySet().removeIf(directory -> directory.startsWith(folder.toAbsolutePath()));
     FileDirectory.deleteAll(folder);
   }
 }

@@ -31,6 +31,19 @@ public interface Engine {
       BiConsumer<String, String> onInitProducer)
       throws IOException, InterruptedException;
 
+  /**
+   * Creates a certificate and users in a directory, unless it has them. Nodes whose settings
+   * include the result are formatted with those users.
+   *
+   * @param listeners the names of the SASL_SSL listeners
+   * @return keys of server.properties
+   */
+  Map<String, String> secure(Path directory, List<String> users, List<String> listeners)
+      throws IOException;
+
+  /** A user's client configs for a directory that {@link #secure} has prepared. */
+  Map<String, String> clientConfigs(Path directory, String user);
+
   /** One warning for each key that neither Tidemark nor Kafka has. */
   List<String> unknownKeys(Map<String, String> settings);
 

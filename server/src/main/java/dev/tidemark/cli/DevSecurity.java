@@ -1,0 +1,114 @@
+package dev.tidemark.cli;
+
+import dev.tidemark.logdir.LogDirIdentity;
+import dev.tidemark.server.FormatOptions;
+import dev.tidemark.server.LocalSecurity;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import org.jspecify.annotations.Nullable;
+
+/** What {@code dev --secure} adds to a development cluster: TLS, SCRAM users and ACLs. */
+final class DevSecurity {
+  static final DevSecurity NONE = new DevSecurity(Path.of(""), null);
+
+  private static final String DIRECTORY = "security";
+  private static final String USER = "alice";
+  private static final String LISTENER = "SASL_SSL";
+
+  private final Path directory;
+  private final @Nullable LocalSecurity files;
+
+  private DevSecurity(Path directory, @Nullable LocalSecurity files) {
+    this.directory = directory;
+    this.files = files;
+  }
+
+  /**
+   * A cluster stays as it was created: its users are in its metadata log, and its ACLs protect it.
+   */
+  static DevSecurity of(boolean secure, Path cluster) throws CommandFailure {
+    Path directory = cluster.resolve(DIRECTORY);
+    boolean wasSecure = Files.isDirectory(directory);
+    boolean exists = DevCluster.isIn(cluster) || Files.exists(cluster.resolve(LogDirIdentity.FILE));
+    if (secure != wasSecure && exists) {
+      throw CommandFailure.failed(
+          "%s holds a cluster that was created %s --secure: start it the same way, or choose another folder with --data-dir"
+              .formatted(cluster, wasSecure ? "with" : "without"));
+    }
+    try {
+      return secure
+          ? new DevSecurity(directory, new LocalSecurity(directory, List.of(USER)))
+          : NONE;
+    } catch (IOException e) {
+      throw CommandFailure.failed(
+          "cannot create a certificate and users in " + directory + ": " + FailureText.of(e));
+    }
+  }
+
+  NodeStart apply(NodeStart node) {
+    if (files == null) {
+      return node;
+    }
+    Map<String, String> settings = new LinkedHashMap<>(node.settings());
+    settings.replaceAll((key, value) -> value.replace("PLAINTEXT://", LISTENER + "://"));
+    settings.put(
+        "listener.security.protocol.map", "SASL_SSL:SASL_SSL," + DevVoters.LISTENER + ":SSL");
+    settings.putAll(files.nodeConfigs());
+    settings.putAll(files.saslConfigs(LISTENER));
+    FormatOptions format = Objects.requireNonNull(node.format());
+    boolean isController = settings.getOrDefault("process.roles", "").contains("controller");
+    return new NodeStart(settings, isController ? files.withUsers(format) : format);
+  }
+
+  /** Empty without security. */
+  Map<String, String> adminConfigs() {
+    return files == null ? Map.of() : files.clientConfigs(LocalSecurity.ADMIN);
+  }
+
+  /** Writes each user's client configs. Returns the option for the super user's; "" if none. */
+  String writeClientConfigs(String bootstrapServers) throws CommandFailure {
+    if (files == null) {
+      return "";
+    }
+    for (String user : List.of(LocalSecurity.ADMIN, USER)) {
+      Properties configs = new Properties();
+      configs.putAll(files.clientConfigs(user));
+      configs.put("bootstrap.servers", bootstrapServers);
+      try (Writer out = Files.newBufferedWriter(configFile(user))) {
+        configs.store(out, null);
+      } catch (IOException e) {
+        throw CommandFailure.failed("cannot write " + configFile(user) + ": " + FailureText.of(e));
+      }
+    }
+    return " --command-config " + CommandText.quote(configFile(LocalSecurity.ADMIN).toString());
+  }
+
+  private Path configFile(String user) {
+    return directory.resolve(user + ".properties");
+  }
+
+  /** The options with which curl follows redirects and logs in. */
+  String curlOptions() {
+    return files == null
+        ? "-L"
+        : "--location-trusted -u \"%s:$(cat %s)\""
+            .formatted(
+                LocalSecurity.ADMIN,
+                CommandText.quote(files.passwordFile(LocalSecurity.ADMIN).toString()));
+  }
+
+  void announce() {
+    if (files != null) {
+      System.out.printf(
+          "Users:     %s is a super user, %s has no ACLs yet; their configs and passwords are in %s%n",
+          LocalSecurity.ADMIN, USER, directory);
+    }
+  }
+}
