@@ -6,6 +6,7 @@ import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.process.LinkedNetwork;
 import dev.tidemark.process.NodeCluster;
 import dev.tidemark.process.NodeUnderTest;
+import dev.tidemark.process.TestSecurity;
 import dev.tidemark.sim.check.PartitionHistory;
 import dev.tidemark.sim.check.StoredRecord;
 import java.util.ArrayList;
@@ -19,9 +20,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 final class FaultRun {
   private static final int NODES = 3;
   private static final int PARTITIONS = 3;
+  private static final String HTTP = "tidemark.http.listener=127.0.0.1:0";
   static final String TOPIC = "tides";
   static final boolean WITH_CUTS = LinkedNetwork.isPossible();
 
@@ -63,11 +73,37 @@ final class FaultRun {
 
   /** Injects faults for so long, then checks. */
   void run(int seconds) throws Exception {
-    String http = "tidemark.http.listener=127.0.0.1:0";
     try (NodeCluster cluster =
-        WITH_CUTS ? NodeCluster.startLinked(NODES, http) : NodeCluster.start(NODES, http)) {
-      run(cluster, started -> inject(cluster, started, seconds));
+        WITH_CUTS ? NodeCluster.startLinked(NODES, HTTP) : NodeCluster.start(NODES, HTTP)) {
+      injectAndCheck(cluster, seconds);
     }
+  }
+
+  /** The same with TLS everywhere, SCRAM logins, and clients that may only use the topic. */
+  void runSecured(int seconds) throws Exception {
+    try (NodeCluster cluster = NodeCluster.startSecured(HTTP)) {
+      ResourcePattern topic = new ResourcePattern(ResourceType.TOPIC, TOPIC, PatternType.LITERAL);
+      String user = "User:" + TestSecurity.USER;
+      cluster
+          .admin()
+          .createAcls(
+              Stream.of(AclOperation.READ, AclOperation.WRITE)
+                  .map(
+                      operation ->
+                          new AclBinding(
+                              topic,
+                              new AccessControlEntry(
+                                  user, "*", operation, AclPermissionType.ALLOW)))
+                  .toList())
+          .all()
+          .get();
+      cluster.awaitMetadata();
+      injectAndCheck(cluster, seconds);
+    }
+  }
+
+  private void injectAndCheck(NodeCluster cluster, int seconds) throws Exception {
+    run(cluster, started -> inject(cluster, started, seconds));
     assertThat(ServedRead.countByLevel(Objects.requireNonNull(load).served()))
         .as("%s", this)
         .containsOnlyKeys(ServedRead.Level.values());

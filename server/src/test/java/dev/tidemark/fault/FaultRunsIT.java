@@ -35,4 +35,12 @@ class FaultRunsIT {
       }
     }
   }
+
+  @Test
+  @Tag("nightly")
+  void theSameHoldsWithTlsScramAndAcls() throws Exception {
+    FaultRun run = new FaultRun(SEED);
+    run.runSecured(SECONDS);
+    System.out.println(run);
+  }
 }

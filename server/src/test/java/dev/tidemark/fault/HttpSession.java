@@ -6,9 +6,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.tidemark.client.Token;
 import dev.tidemark.fault.ServedRead.Level;
 import dev.tidemark.process.NodeUnderTest;
+import dev.tidemark.process.TestSecurity;
 import dev.tidemark.server.Http;
+import dev.tidemark.server.tls.TestCertificates;
 import java.io.IOException;
+import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +37,8 @@ final class HttpSession {
   private static final Set<Integer> REFUSALS = Set.of(307, 421, 503, 404);
 
   private final NodeUnderTest node;
+  private final boolean secured;
+  private final HttpClient client;
   private final String topic;
   private final int partitions;
   private final Map<Integer, Token> tokens;
@@ -44,8 +50,18 @@ final class HttpSession {
   private volatile boolean stopped;
 
   /** Starts the thread; {@code tokens} holds the newest token of each partition. */
-  HttpSession(NodeUnderTest node, String topic, int partitions, Map<Integer, Token> tokens) {
+  HttpSession(
+      NodeUnderTest node,
+      Map<String, String> connection,
+      String topic,
+      int partitions,
+      Map<Integer, Token> tokens) {
     this.node = node;
+    this.secured = connection.containsKey("sasl.mechanism");
+    this.client =
+        secured
+            ? HttpClient.newBuilder().sslContext(TestCertificates.context(connection)).build()
+            : HttpClient.newHttpClient();
     this.topic = topic;
     this.partitions = partitions;
     this.tokens = tokens;
@@ -74,15 +90,15 @@ final class HttpSession {
 
   private void writeAndRead(String address, int partition, int turn) throws Exception {
     String url =
-        "http://%s/v1/topics/%s/partitions/%d/records?timeout-ms=300"
-            .formatted(address, topic, partition);
+        "%s://%s/v1/topics/%s/partitions/%d/records?timeout-ms=300"
+            .formatted(secured ? "https" : "http", address, topic, partition);
     Level[] levels = Level.values();
     // Each level comes first in turn, since a read can make the replica fresh for the next one.
     for (int i = 0; i < levels.length; i++) {
       read(url, partition, levels[(turn + i) % levels.length]);
     }
     String key = WRITER + "-" + WRITES.incrementAndGet();
-    HttpResponse<String> response = Http.send("POST", url + "&key=" + key, key.getBytes(UTF_8));
+    HttpResponse<String> response = send("POST", url + "&key=" + key, key.getBytes(UTF_8));
     if (succeeded(response)) {
       JsonNode body = Http.json(response);
       acknowledged.add(new Writer.Acknowledged(partition, body.get("offset").asLong(), key));
@@ -100,7 +116,7 @@ final class HttpSession {
     String query = "&max-records=1&max-bytes=1&offset=" + offset + "&" + level.query;
     long sentNs = System.nanoTime();
     HttpResponse<String> response =
-        Http.get(url + query + (token == null ? "" : "&token=" + token));
+        send("GET", url + query + (token == null ? "" : "&token=" + token), new byte[0]);
     if (!succeeded(response)) {
       return;
     }
@@ -121,6 +137,14 @@ final class HttpSession {
             keys));
     highWatermarks.put(partition, highWatermark);
     keepToken(body);
+  }
+
+  private HttpResponse<String> send(String method, String url, byte[] body) throws Exception {
+    String login = TestSecurity.USER + ":" + TestSecurity.password(TestSecurity.USER);
+    String basic = "Basic " + Base64.getEncoder().encodeToString(login.getBytes(UTF_8));
+    return secured
+        ? Http.send(client, method, url, body, "Authorization", basic)
+        : Http.send(client, method, url, body);
   }
 
   /** All tokens name committed records, so none may be reported lost or expired. */

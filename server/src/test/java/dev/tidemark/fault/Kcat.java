@@ -1,12 +1,15 @@
 package dev.tidemark.fault;
 
+import dev.tidemark.process.TestSecurity;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** A run of kcat, the C client, whose outputs are files. */
 final class Kcat implements AutoCloseable {
@@ -21,10 +24,20 @@ final class Kcat implements AutoCloseable {
   private final Path err;
   private final Process process;
 
-  Kcat(String bootstrap, List<String> arguments) throws IOException {
+  Kcat(Map<String, String> connection, List<String> arguments) throws IOException {
     out = Files.createTempFile("kcat", ".out");
     err = Files.createTempFile("kcat", ".err");
-    List<String> command = new ArrayList<>(List.of(PROGRAM.toString(), "-b", bootstrap));
+    List<String> command =
+        new ArrayList<>(List.of(PROGRAM.toString(), "-b", connection.get("bootstrap.servers")));
+    if (connection.containsKey("sasl.mechanism")) {
+      Stream.of(
+              "security.protocol=" + connection.get("security.protocol"),
+              "ssl.ca.location=" + connection.get("ssl.truststore.location"),
+              "sasl.mechanism=" + connection.get("sasl.mechanism"),
+              "sasl.username=" + TestSecurity.USER,
+              "sasl.password=" + TestSecurity.password(TestSecurity.USER))
+          .forEach(config -> command.addAll(List.of("-X", config)));
+    }
     command.addAll(arguments);
     process =
         new ProcessBuilder(command)

@@ -11,14 +11,14 @@ import java.util.TreeMap;
  * begins anew.
  */
 final class KcatReader {
-  private final String bootstrap;
+  private final Map<String, String> connection;
   private final List<String> arguments;
   private final List<Kcat> runs = new ArrayList<>();
   private final List<Polled> polled = new ArrayList<>();
   private final List<String> violations = new ArrayList<>();
 
-  KcatReader(String bootstrap, String topic) throws IOException {
-    this.bootstrap = bootstrap;
+  KcatReader(Map<String, String> connection, String topic) throws IOException {
+    this.connection = connection;
     this.arguments =
         List.of(
             "-C",
@@ -38,7 +38,7 @@ final class KcatReader {
   /** Begins anew if the last one has given up. */
   void keepReading() throws IOException {
     if (runs.isEmpty() || !runs.get(runs.size() - 1).isRunning()) {
-      runs.add(new Kcat(bootstrap, arguments));
+      runs.add(new Kcat(connection, arguments));
     }
   }
 

@@ -3,6 +3,7 @@ package dev.tidemark.fault;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,7 @@ final class KcatWriter {
   private static final Pattern DELIVERED =
       Pattern.compile("% Message delivered to partition (\\d+) \\(offset (\\d+)\\)");
 
-  private final String bootstrap;
+  private final Map<String, String> connection;
   private final List<String> arguments;
   private final Thread thread;
   private final List<Writer.Acknowledged> acknowledged = new ArrayList<>();
@@ -27,8 +28,8 @@ final class KcatWriter {
   private volatile boolean stopped;
   private volatile @Nullable Kcat current;
 
-  KcatWriter(String bootstrap, String topic, int partition) {
-    this.bootstrap = bootstrap;
+  KcatWriter(Map<String, String> connection, String topic, int partition) {
+    this.connection = connection;
     this.arguments =
         List.of(
             "-P",
@@ -54,7 +55,7 @@ final class KcatWriter {
   private void run() {
     try {
       while (!stopped && name <= LAST_NAME) {
-        try (Kcat kcat = new Kcat(bootstrap, arguments)) {
+        try (Kcat kcat = new Kcat(connection, arguments)) {
           current = kcat;
           write(kcat);
           kcat.finish();

@@ -2,10 +2,12 @@ package dev.tidemark.fault;
 
 import dev.tidemark.process.NodeCluster;
 import dev.tidemark.process.NodeUnderTest;
+import dev.tidemark.process.TestSecurity;
 import dev.tidemark.sim.check.LeaderAnswer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
@@ -42,16 +44,18 @@ final class LeaderWatch {
       answers.add(new ConcurrentLinkedQueue<>());
     }
     for (NodeUnderTest node : cluster.nodes()) {
-      Thread thread = new Thread(() -> ask(node), "leader-watch-" + node.id());
+      Thread thread =
+          new Thread(
+              () -> ask(node, cluster.connection(TestSecurity.USER)), "leader-watch-" + node.id());
       threads.add(thread);
       thread.start();
     }
   }
 
-  private void ask(NodeUnderTest node) {
+  private void ask(NodeUnderTest node, Map<String, String> configs) {
     try {
       while (!stopped) {
-        try (TimedConnection connection = new TimedConnection(node.bootstrap())) {
+        try (TimedConnection connection = new TimedConnection(node.bootstrap(), configs)) {
           for (int number = 0; !stopped; number++) {
             askOnce(node.id(), connection, number);
             Thread.sleep(PAUSE_MS);

@@ -3,6 +3,7 @@ package dev.tidemark.fault;
 import dev.tidemark.client.Token;
 import dev.tidemark.process.NodeCluster;
 import dev.tidemark.process.NodeUnderTest;
+import dev.tidemark.process.TestSecurity;
 import dev.tidemark.sim.check.LeaderAnswer;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -25,15 +26,15 @@ final class Load {
 
   Load(NodeCluster cluster, String topic, int partitions, long seed) throws IOException {
     this.partitions = partitions;
-    String bootstrap = cluster.bootstrap();
-    reader = new Reader(bootstrap, topic, partitions, "");
+    Map<String, String> connection = cluster.connection(TestSecurity.USER);
+    reader = new Reader(connection, topic, partitions, "");
     watch = new LeaderWatch(cluster, topic, partitions);
     for (String name : List.of("a", "b")) {
-      writers.add(new Writer(name, bootstrap, topic, partitions, seed + name.charAt(0)));
+      writers.add(new Writer(name, connection, topic, partitions, seed + name.charAt(0)));
     }
     if (Kcat.isInstalled()) {
-      kcatWriters.add(new KcatWriter(bootstrap, topic, KCAT_PARTITION));
-      kcatReaders.add(new KcatReader(bootstrap, topic));
+      kcatWriters.add(new KcatWriter(connection, topic, KCAT_PARTITION));
+      kcatReaders.add(new KcatReader(connection, topic));
     }
   }
 
@@ -41,7 +42,8 @@ final class Load {
   void startSessions(NodeCluster cluster, String topic) {
     Map<Integer, Token> tokens = new ConcurrentHashMap<>();
     for (NodeUnderTest node : cluster.nodes()) {
-      sessions.add(new HttpSession(node, topic, partitions, tokens));
+      sessions.add(
+          new HttpSession(node, cluster.connection(TestSecurity.USER), topic, partitions, tokens));
     }
   }
 

@@ -34,11 +34,11 @@ final class Reader {
   private volatile boolean stopped;
 
   /** Starts to read; {@code rack} is where the reader is, empty for nowhere. */
-  Reader(String bootstrap, String topic, int count, String rack) {
+  Reader(Map<String, String> connection, String topic, int count, String rack) {
     this.partitions =
         IntStream.range(0, count).mapToObj(index -> new TopicPartition(topic, index)).toList();
     Map<String, Object> settings = new TreeMap<>();
-    settings.put("bootstrap.servers", bootstrap);
+    settings.putAll(connection);
     settings.put("client.rack", rack);
     settings.put("enable.auto.commit", false);
     settings.put("auto.offset.reset", "none");

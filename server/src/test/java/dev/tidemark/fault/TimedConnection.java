@@ -1,12 +1,24 @@
 package dev.tidemark.fault;
 
+import dev.tidemark.protocol.SaslLogin;
+import dev.tidemark.server.Caller;
+import dev.tidemark.server.sasl.SaslLogins;
+import dev.tidemark.server.tls.TestCertificates;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import javax.net.SocketFactory;
+import javax.security.sasl.SaslClient;
+import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.SaslAuthenticateResponseData;
+import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,15 +26,58 @@ import org.jspecify.annotations.Nullable;
  */
 final class TimedConnection implements AutoCloseable {
   private static final int WAIT_MS = 20;
+  private static final int LOGIN_TIMEOUT_MS = 5_000;
   private static final int LENGTH_BYTES = 4;
 
   private final Socket socket;
 
-  TimedConnection(String address) throws IOException {
+  /** {@code configs} are a Kafka client's, for PLAINTEXT or SASL_SSL. */
+  TimedConnection(String address, Map<String, String> configs) throws IOException {
     int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
-    socket = new Socket(InetAddress.getLoopbackAddress(), port);
-    socket.setTcpNoDelay(true);
-    socket.setSoTimeout(WAIT_MS);
+    boolean secured = configs.containsKey("sasl.mechanism");
+    SocketFactory sockets =
+        secured ? TestCertificates.context(configs).getSocketFactory() : SocketFactory.getDefault();
+    socket = sockets.createSocket(InetAddress.getLoopbackAddress(), port);
+    try {
+      socket.setTcpNoDelay(true);
+      if (secured) {
+        logIn(configs);
+      }
+      socket.setSoTimeout(WAIT_MS);
+    } catch (IOException e) {
+      socket.close();
+      throw e;
+    }
+  }
+
+  private void logIn(Map<String, String> configs) throws IOException {
+    socket.setSoTimeout(LOGIN_TIMEOUT_MS);
+    try (SaslLogin login = SaslLogins.client(configs)) {
+      SaslClient client = login.newClient("localhost");
+      exchange(new SaslHandshakeRequestData().setMechanism(login.mechanism()));
+      byte[] token = client.evaluateChallenge(new byte[0]);
+      while (!client.isComplete()) {
+        var response =
+            (SaslAuthenticateResponseData)
+                exchange(new SaslAuthenticateRequestData().setAuthBytes(token));
+        if (response.errorCode() != 0) {
+          throw new IllegalStateException("the login failed: " + response.errorMessage());
+        }
+        token = client.evaluateChallenge(response.authBytes());
+      }
+    }
+  }
+
+  private ApiMessage exchange(ApiMessage request) throws IOException {
+    Caller overSocket =
+        (host, port, frame, timeoutMs) -> {
+          socket.getOutputStream().write(frame.array(), frame.arrayOffset(), frame.remaining());
+          DataInputStream in = new DataInputStream(socket.getInputStream());
+          byte[] response = new byte[in.readInt()];
+          in.readFully(response);
+          return ByteBuffer.wrap(response);
+        };
+    return overSocket.call("", 0, request, 1);
   }
 
   /**

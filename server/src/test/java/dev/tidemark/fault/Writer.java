@@ -41,13 +41,13 @@ final class Writer {
   }
 
   /** Starts to write; the writer's name is the first part of all its keys. */
-  Writer(String name, String bootstrap, String topic, int partitions, long seed) {
+  Writer(String name, Map<String, String> connection, String topic, int partitions, long seed) {
     this.name = name;
     this.topic = topic;
     this.partitions = partitions;
     this.random = new Random(seed);
     Map<String, Object> settings = new TreeMap<>();
-    settings.put("bootstrap.servers", bootstrap);
+    settings.putAll(connection);
     settings.put("acks", "all");
     settings.put("linger.ms", 5);
     settings.put("request.timeout.ms", 3000);

@@ -26,36 +26,36 @@ final class MetadataPropagation {
   private MetadataPropagation() {}
 
   /** Asserts nothing: tests also call it without a quorum, and with nodes that are starting. */
-  static void await(List<NodeUnderTest> nodes) {
-    List<NodeUnderTest> serving = nodes.stream().filter(node -> appliedOffset(node) >= 0).toList();
+  static void await(Caller caller, List<String> nodes) {
+    List<String> serving = nodes.stream().filter(node -> appliedOffset(caller, node) >= 0).toList();
     if (serving.size() < 2) {
       return;
     }
-    long committed = committedOffset(serving.get(0));
+    long committed = committedOffset(caller, serving.get(0));
     long deadlineNs = System.nanoTime() + MAX_WAIT_NS;
-    for (NodeUnderTest node : serving) {
-      while (appliedOffset(node) < committed && System.nanoTime() < deadlineNs) {
+    for (String node : serving) {
+      while (appliedOffset(caller, node) < committed && System.nanoTime() < deadlineNs) {
         LockSupport.parkNanos(POLL_INTERVAL_NS);
       }
     }
   }
 
-  private static long appliedOffset(NodeUnderTest node) {
+  private static long appliedOffset(Caller caller, String node) {
     ApiVersionsRequestData request =
         new ApiVersionsRequestData().setClientSoftwareName("test").setClientSoftwareVersion("1");
     try {
-      return ((ApiVersionsResponseData) call(node, request, 3)).finalizedFeaturesEpoch();
+      return ((ApiVersionsResponseData) call(caller, node, request, 3)).finalizedFeaturesEpoch();
     } catch (IOException e) {
       return -1;
     }
   }
 
-  private static long committedOffset(NodeUnderTest node) {
+  private static long committedOffset(Caller caller, String node) {
     TopicPartition metadata = Topic.CLUSTER_METADATA_TOPIC_PARTITION;
     try {
       DescribeQuorumResponseData response =
           (DescribeQuorumResponseData)
-              call(node, DescribeQuorumRequest.singletonRequest(metadata), 1);
+              call(caller, node, DescribeQuorumRequest.singletonRequest(metadata), 1);
       return response.topics().isEmpty()
           ? -1
           : response.topics().get(0).partitions().get(0).highWatermark() - 1;
@@ -64,10 +64,9 @@ final class MetadataPropagation {
     }
   }
 
-  private static ApiMessage call(NodeUnderTest node, ApiMessage request, int version)
+  private static ApiMessage call(Caller caller, String node, ApiMessage request, int version)
       throws IOException {
-    URI address = URI.create("//" + node.bootstrap());
-    return Caller.PLAINTEXT.call(
-        address.getHost(), address.getPort(), request, version, REQUEST_TIMEOUT_MS);
+    URI address = URI.create("//" + node);
+    return caller.call(address.getHost(), address.getPort(), request, version, REQUEST_TIMEOUT_MS);
   }
 }

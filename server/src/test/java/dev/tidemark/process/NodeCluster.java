@@ -3,8 +3,10 @@ package dev.tidemark.process;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.tidemark.cli.CommandUnderTest;
+import dev.tidemark.server.Caller;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -16,26 +18,38 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
 /** Nodes that are brokers and voters, each in a process of its own. */
 public final class NodeCluster implements AutoCloseable {
 
   private final List<NodeUnderTest> nodes;
   private final NodeNetwork network;
+  private final @Nullable TestSecurity security;
   private final Admin admin;
 
-  private NodeCluster(List<NodeUnderTest> nodes, NodeNetwork network) {
+  private NodeCluster(
+      List<NodeUnderTest> nodes, NodeNetwork network, @Nullable TestSecurity security) {
     this.nodes = nodes;
     this.network = network;
-    this.admin =
-        Admin.create(
-            Map.of(
-                "bootstrap.servers",
-                bootstrap(),
-                "request.timeout.ms",
-                3000,
-                "default.api.timeout.ms",
-                10_000));
+    this.security = security;
+    Map<String, Object> configs = new HashMap<>(connection(TestSecurity.ADMIN));
+    configs.putAll(Map.of("request.timeout.ms", 3000, "default.api.timeout.ms", 10_000));
+    this.admin = Admin.create(configs);
+  }
+
+  /** Three nodes with TLS, SCRAM and an authorizer, and with {@link #links} where possible. */
+  public static NodeCluster startSecured(String more) throws Exception {
+    TestSecurity security = TestSecurity.create();
+    NodeNetwork network = LinkedNetwork.isPossible() ? new LinkedNetwork(3) : new DirectNetwork(3);
+    return start(3, network, security.nodeConfigs() + more, Installation.get(), security);
+  }
+
+  /** A client's addresses and, for a secured cluster, its trust store and that user's login. */
+  public Map<String, String> connection(String user) {
+    return security == null
+        ? Map.of("bootstrap.servers", bootstrap())
+        : security.clientConfigs(bootstrap(), user);
   }
 
   /** Formats and starts so many nodes, and waits until all say that they are ready. */
@@ -69,6 +83,16 @@ public final class NodeCluster implements AutoCloseable {
 
   static NodeCluster start(int count, NodeNetwork network, String more, Installation installation)
       throws Exception {
+    return start(count, network, more, installation, null);
+  }
+
+  private static NodeCluster start(
+      int count,
+      NodeNetwork network,
+      String more,
+      Installation installation,
+      @Nullable TestSecurity security)
+      throws Exception {
     List<NodeUnderTest> nodes = new ArrayList<>();
     List<String> controllers = new ArrayList<>();
     for (int id = 1; id <= count; id++) {
@@ -78,9 +102,24 @@ public final class NodeCluster implements AutoCloseable {
     String clusterId = clusterId();
     for (NodeUnderTest node : nodes) {
       node.install(installation);
-      node.format(clusterId, String.join(",", controllers));
+      List<String> options =
+          new ArrayList<>(
+              List.of(
+                  "--cluster-id",
+                  clusterId,
+                  "--initial-controllers",
+                  String.join(",", controllers)));
+      if (security != null) {
+        options.addAll(
+            List.of(
+                "--add-scram",
+                TestSecurity.scramOption(TestSecurity.ADMIN),
+                "--add-scram",
+                TestSecurity.scramOption(TestSecurity.USER)));
+      }
+      node.format(options);
     }
-    return startFormatted(nodes, network);
+    return startFormatted(nodes, network, security);
   }
 
   /** Starts nodes that find each other by controller.quorum.voters alone. */
@@ -99,12 +138,13 @@ public final class NodeCluster implements AutoCloseable {
       node.formatWith(clusterId).requireSuccess();
       nodes.add(node);
     }
-    return startFormatted(nodes, network);
+    return startFormatted(nodes, network, null);
   }
 
-  private static NodeCluster startFormatted(List<NodeUnderTest> nodes, NodeNetwork network)
+  private static NodeCluster startFormatted(
+      List<NodeUnderTest> nodes, NodeNetwork network, @Nullable TestSecurity security)
       throws Exception {
-    NodeCluster cluster = new NodeCluster(nodes, network);
+    NodeCluster cluster = new NodeCluster(nodes, network, security);
     try {
       for (NodeUnderTest node : nodes) {
         node.start();
@@ -147,7 +187,7 @@ public final class NodeCluster implements AutoCloseable {
   }
 
   /** Where the controllers are asked, of all nodes. */
-  String controllers() {
+  public String controllers() {
     return nodes.stream()
         .map(node -> network.controller(node.id()))
         .collect(Collectors.joining(","));
@@ -170,7 +210,14 @@ public final class NodeCluster implements AutoCloseable {
   /** Lets every broker that can catch up apply the changes that are acknowledged so far. */
   public void awaitMetadata() {
     if (!(network instanceof LinkedNetwork linked && linked.hasCuts())) {
-      MetadataPropagation.await(nodes.stream().filter(NodeUnderTest::isResponsive).toList());
+      try (Caller caller = Caller.of(connection(TestSecurity.ADMIN))) {
+        MetadataPropagation.await(
+            caller,
+            nodes.stream()
+                .filter(NodeUnderTest::isResponsive)
+                .map(NodeUnderTest::bootstrap)
+                .toList());
+      }
     }
   }
 

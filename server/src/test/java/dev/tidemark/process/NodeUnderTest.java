@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -112,6 +113,11 @@ public final class NodeUnderTest {
             Map.of(), "format", "--config", config.toString(), "--cluster-id", clusterId);
     command.command().addAll(List.of(options));
     return Ran.of(command, "");
+  }
+
+  /** Adds lines to its server.properties, which override earlier ones from the next start on. */
+  public void configure(String lines) throws IOException {
+    Files.writeString(config, lines, StandardOpenOption.APPEND);
   }
 
   Path config() {

@@ -23,6 +23,13 @@ public final class Http {
   /** {@code headers} alternate between name and value. */
   public static HttpResponse<String> send(String method, String url, byte[] body, String... headers)
       throws Exception {
+    return send(CLIENT, method, url, body, headers);
+  }
+
+  /** The same with a client of the test's own, such as one with a trust store. */
+  public static HttpResponse<String> send(
+      HttpClient client, String method, String url, byte[] body, String... headers)
+      throws Exception {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(url))
             .timeout(Duration.ofSeconds(60))
@@ -30,7 +37,7 @@ public final class Http {
     if (headers.length > 0) {
       request.headers(headers);
     }
-    return CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    return client.send(request.build(), HttpResponse.BodyHandlers.ofString());
   }
 
   public static JsonNode json(HttpResponse<String> response) throws IOException {
