@@ -36,7 +36,7 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
 
   private final Sink sink;
   private final ByteBuf scratch;
-  private final ArrayDeque<ByteBuf> decrypted = new ArrayDeque<>(0);
+  private final ArrayDeque<ByteBuf> backlog = new ArrayDeque<>(0);
   private FrameMemory memory;
   private int maxFrameBytes;
   private int limitedFrameBytes = Integer.MAX_VALUE;
@@ -104,6 +104,19 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
 
   /** Takes in what was read into the buffer that {@link #allocate} gave; releases it. */
   void onRead(ByteBuf buffer) {
+    if (isBehind()) { // epoll reads once more when the peer closes, even if reading is paused
+      backlog.add(ownCopy(scratch));
+      buffer.release();
+    } else {
+      consume(buffer);
+    }
+  }
+
+  private boolean isBehind() {
+    return held != null || hasRest();
+  }
+
+  private void consume(ByteBuf buffer) {
     try {
       ByteBuf begun = frame;
       if (begun == null) {
@@ -119,19 +132,19 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
   /** Takes over decrypted bytes. They wait while the sink wants no more. */
   void onDecrypted(ByteBuf bytes) {
     receivedBytes += bytes.readableBytes();
-    decrypted.add(bytes);
-    readDecrypted();
+    backlog.add(bytes);
+    readBacklog();
   }
 
-  private void readDecrypted() {
-    while (!decrypted.isEmpty() && held == null && rest == null && sink.wantsMore()) {
-      ByteBuf source = decrypted.element();
-      ByteBuf target = allocate(memory.allocator());
+  private void readBacklog() {
+    while (!backlog.isEmpty() && held == null && rest == null && sink.wantsMore()) {
+      ByteBuf source = backlog.element();
+      ByteBuf target = nextTarget();
       target.writeBytes(source, Math.min(target.writableBytes(), source.readableBytes()));
       if (!source.isReadable()) {
-        decrypted.remove().release();
+        backlog.remove().release();
       }
-      onRead(target);
+      consume(target);
     }
   }
 
@@ -180,7 +193,7 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
 
   /** True if bytes that were read wait until the sink wants more. */
   boolean hasRest() {
-    return rest != null || !decrypted.isEmpty();
+    return rest != null || !backlog.isEmpty();
   }
 
   /** The sink wants more again: goes on with what was read before. */
@@ -190,7 +203,7 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
       rest = null;
       readFrames(read);
     }
-    readDecrypted();
+    readBacklog();
   }
 
   /** Completes the size prefix; false when more bytes are needed or the size is refused. */
@@ -248,8 +261,8 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
   void close() {
     held = null;
     rest = null;
-    decrypted.forEach(ByteBuf::release);
-    decrypted.clear();
+    backlog.forEach(ByteBuf::release);
+    backlog.clear();
     ByteBuf begun = frame;
     if (begun != null) {
       frame = null;
@@ -265,6 +278,10 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
 
   @Override
   public ByteBuf allocate(ByteBufAllocator unused) {
+    return isBehind() ? scratch.clear().retain() : nextTarget();
+  }
+
+  private ByteBuf nextTarget() {
     ByteBuf begun = frame;
     if (begun == null) {
       return scratch.clear().retain();

@@ -8,6 +8,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.SocketChannel;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -56,6 +57,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
   private boolean inBurst;
   private boolean needsFlush;
   private boolean awaitsDrain;
+  private boolean inputEnded;
   private boolean closing;
   private @Nullable Future<?> idleTimer;
   private boolean isHolder;
@@ -246,7 +248,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
   private void resume(int reason) {
     if ((pauses & reason) != 0) {
       pauses &= ~reason;
-      if (pauses == 0 && reader.hasRest()) {
+      if (pauses == 0 && (reader.hasRest() || inputEnded)) {
         // As an event of its own: whoever resumes may be in the midst of a frame of this peer.
         channel.eventLoop().execute(this::readRest);
       } else if (pauses == 0) {
@@ -288,8 +290,25 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
       channel.pipeline().fireExceptionCaught(e);
     }
     endBurst();
-    if (pauses == 0 && !closing) {
+    if (inputEnded) {
+      closeIfAllIsDelivered();
+    } else if (pauses == 0 && !closing) {
       channel.config().setAutoRead(true);
+    }
+  }
+
+  /** A producer with acks=0 may close as soon as it has written, while we are still paused. */
+  @Override
+  public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    if (event instanceof ChannelInputShutdownEvent) {
+      inputEnded = true;
+      closeIfAllIsDelivered();
+    }
+  }
+
+  private void closeIfAllIsDelivered() {
+    if (pauses == 0 && !reader.hasRest()) {
+      close();
     }
   }
 

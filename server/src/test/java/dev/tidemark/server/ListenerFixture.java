@@ -3,6 +3,7 @@ package dev.tidemark.server;
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.InboundFrame;
 import dev.tidemark.env.OutboundFrame;
+import dev.tidemark.server.tls.ListenerTls;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -80,8 +81,15 @@ abstract class ListenerFixture {
   /** The port of {@link #connect} is that of the last listener. */
   void listen(ShardNetwork shared, Connection.Acceptor acceptor)
       throws IOException, InterruptedException {
+    listen(shared, "PLAINTEXT", null, acceptor);
+  }
+
+  void listen(
+      ShardNetwork shared, String protocol, @Nullable ListenerTls tls, Connection.Acceptor acceptor)
+      throws IOException, InterruptedException {
     network = shared;
-    NettyListener listener = ClientListeners.create(shared, "PLAINTEXT", acceptor);
+    ConnectionAdmission admission = new ConnectionAdmission(shared, null, false);
+    NettyListener listener = new NettyListener(admission, protocol, protocol, tls, acceptor);
     listeners.add(listener);
     port = listener.bind(loopback(0)).getPort();
     listener.accept();

@@ -29,9 +29,6 @@ import org.junit.jupiter.api.Test;
 /** Frames, memory limits and backpressure through TLS, against the JDK's sockets. */
 class TlsFramingTest extends ListenerFixture {
   private NodeTls tls;
-  private NettyListener listener;
-  private ShardNetwork shared;
-  private int tlsPort;
 
   TlsFramingTest() {
     super(NettyIo.choose());
@@ -43,22 +40,15 @@ class TlsFramingTest extends ListenerFixture {
     configs.put("queued.max.request.bytes", "" + memoryBytes);
     BrokerConfig config = BrokerConfig.parse(configs);
     tls = new NodeTls(config);
-    shared = new ShardNetwork(shard(), NetworkSettings.of(config));
-    listener =
-        new NettyListener(
-            new ConnectionAdmission(shared, null, false),
-            "SSL",
-            "SSL",
-            tls.of("SSL"),
-            any -> handler);
-    tlsPort = listener.bind(loopback(0)).getPort();
-    listener.accept();
+    listen(
+        new ShardNetwork(shard(), NetworkSettings.of(config)),
+        "SSL",
+        tls.of("SSL"),
+        any -> handler);
   }
 
   @AfterEach
-  void closeListener() throws InterruptedException {
-    listener.close();
-    shared.close();
+  void closeTls() throws InterruptedException {
     tls.close();
   }
 
@@ -67,7 +57,7 @@ class TlsFramingTest extends ListenerFixture {
         (SSLSocket)
             TestCertificates.context(configs(null, node()))
                 .getSocketFactory()
-                .createSocket("127.0.0.1", tlsPort);
+                .createSocket("127.0.0.1", port());
     socket.setSoTimeout(20_000);
     return socket;
   }
@@ -82,7 +72,7 @@ class TlsFramingTest extends ListenerFixture {
     }
     peers.forEach(CompletableFuture::join);
 
-    Await.until("free memory", () -> onShard(() -> shared.memory().usedBytes()) == 0);
+    Await.until("free memory", () -> onShard(() -> network().memory().usedBytes()) == 0);
   }
 
   private void echoRandomFrames(Random random) throws IOException {
@@ -128,14 +118,15 @@ class TlsFramingTest extends ListenerFixture {
     listenWithTls(-1, file);
     try (SSLSocket socket = connectWithTls()) {
       socket.getOutputStream().write(new byte[4]);
-      Await.until("a full socket", () -> onShard(() -> shared.unsent().bytes()) > 0);
+      Await.until("a full socket", () -> onShard(() -> network().unsent().bytes()) > 0);
 
-      assertThat(onShard(() -> shared.unsent().bytes())).isEqualTo(ChunkedFrameWriter.CHUNK_BYTES);
+      assertThat(onShard(() -> network().unsent().bytes()))
+          .isEqualTo(ChunkedFrameWriter.CHUNK_BYTES);
       assertThat(file.readBytes).hasValueLessThan(32 << 20);
     }
 
     Await.until("the release", () -> file.releases.get() == 1);
-    Await.until("no unsent bytes", () -> onShard(() -> shared.unsent().bytes()) == 0);
+    Await.until("no unsent bytes", () -> onShard(() -> network().unsent().bytes()) == 0);
   }
 
   @Test
