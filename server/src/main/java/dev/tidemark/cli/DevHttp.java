@@ -48,8 +48,8 @@ final class DevHttp {
             + " -d 'Hello, HTTP' "
             + urls.get(0)
             + "/v1/topics/greetings/partitions/0/records");
-    security.announce();
     System.out.println("HTTP API:  " + String.join(" ", urls));
     System.out.println("Dashboard: " + urls.get(0) + "/dashboard/#token=" + actions.token());
+    security.announce();
   }
 }

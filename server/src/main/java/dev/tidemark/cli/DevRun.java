@@ -1,7 +1,6 @@
 package dev.tidemark.cli;
 
 import dev.tidemark.logdir.LogDirIdentity;
-import dev.tidemark.server.FormatOptions;
 import dev.tidemark.server.ServerLogging;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -78,11 +77,9 @@ final class DevRun {
   private static BrokerRun start(
       DevOptions options, Path folder, DevSecurity security, @Nullable EphemeralFolder deletedAtEnd)
       throws CommandFailure {
-    if (options.brokers() == 1 && !DevCluster.isIn(folder)) {
-      NodeStart alone =
-          new NodeStart(
-              settings(options.port(), DevHttp.firstPort(options), folder), FormatOptions.DEFAULTS);
-      return BrokerRun.start(List.of(security.apply(alone)), 1, deletedAtEnd);
+    if (options.brokers() == 1 && !options.secure() && !DevCluster.isIn(folder)) {
+      return BrokerRun.start(
+          settings(options.port(), DevHttp.firstPort(options), folder), true, deletedAtEnd);
     }
     if (Files.exists(folder.resolve(LogDirIdentity.FILE))) {
       throw CommandFailure.failed(

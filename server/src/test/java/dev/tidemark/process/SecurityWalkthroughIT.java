@@ -87,6 +87,12 @@ class SecurityWalkthroughIT {
           .containsIgnoringCase("authorization failed");
       assertThat(Http.get(url + "/v1/topics/greetings/partitions/0/records").statusCode())
           .isEqualTo(401);
+      String control =
+          "curl -sf -X POST -u admin:$(cat data/security/admin.password) -H 'Tidemark-Dev-Token: %s' '%s/dashboard/api/dev/"
+              .formatted(dev.announcement().get(5).replaceFirst(".*#token=", ""), url);
+      shell(folder, control + "end-tour'").requireSuccess();
+      assertThat(shell(folder, control + "read?broker=1&topic=greetings&partition=0'").out())
+          .contains("Hello, tide");
     }
     assertThat(shell(folder, "tidemark dev --port 0 --brokers 1 --data-dir data").err())
         .contains("was created with --secure");
