@@ -99,6 +99,7 @@ final class FaultRun {
           .get();
       cluster.awaitMetadata();
       injectAndCheck(cluster, seconds);
+      assertThat(cluster.logs()).as("%s", this).doesNotContain("is Denied", "SCRAM nonce");
     }
   }
 

@@ -13,6 +13,7 @@ import dev.tidemark.process.NodeUnderTest;
 import dev.tidemark.process.TestSecurity;
 import dev.tidemark.sim.check.PartitionHistory;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,7 +97,7 @@ class RollingSecurityIT {
     }
     for (String old : (cluster.bootstrap() + "," + cluster.controllers()).split(",", -1)) {
       int port = Integer.parseInt(old.substring(old.indexOf(':') + 1));
-      assertThatThrownBy(() -> new Socket("127.0.0.1", port).close())
+      assertThatThrownBy(() -> new Socket(InetAddress.getLoopbackAddress(), port).close())
           .isInstanceOf(ConnectException.class);
     }
   }

@@ -60,11 +60,13 @@ public record TestSecurity(Path directory) {
         sasl.enabled.mechanisms=SCRAM-SHA-512
         sasl.mechanism.inter.broker.protocol=SCRAM-SHA-512
         listener.name.plaintext.scram-sha-512.sasl.jaas.config=%2$s
+        listener.name.plaintext.sasl.enabled.mechanisms=SCRAM-SHA-512,PLAIN
+        listener.name.plaintext.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required user_app="%3$s";
         listener.name.peers.scram-sha-512.sasl.jaas.config=%2$s
         authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
         super.users=User:CN=node-1;User:CN=node-2;User:CN=node-3;User:admin
         """
-        .formatted(directory, login(ADMIN));
+        .formatted(directory, login(ADMIN), password(USER));
   }
 
   public Map<String, String> clientConfigs(String bootstrap, String user) {
