@@ -8,9 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.tidemark.process.Await;
 import dev.tidemark.server.BrokerProcess;
 import dev.tidemark.server.Http;
+import dev.tidemark.server.tls.TestCertificates;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Writer;
+import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,6 +41,7 @@ class CommandConfigTest {
       node.settings().putAll(configs(node(), node(), alice()));
       node.settings().put("ssl.client.auth", "required");
       node.settings().put("listener.security.protocol.map", "PLAINTEXT:SSL,CONTROLLER:SSL");
+      node.settings().put("tidemark.http.ssl.enable", "true");
       brokers.add(node.start());
     }
     address = "localhost:" + brokers.get(0).port();
@@ -90,11 +93,18 @@ class CommandConfigTest {
 
   @Test
   void theDashboardReachesTheOtherBrokers() throws Exception {
-    String url = "http://localhost:" + brokers.get(0).httpPort() + "/dashboard/api/state";
+    String url = "https://localhost:" + brokers.get(0).httpPort() + "/dashboard/api/state";
+    HttpClient client =
+        HttpClient.newBuilder()
+            .sslContext(TestCertificates.context(configs(alice(), node())))
+            .build();
 
     Await.until(
         "three serving brokers",
-        () -> Http.get(url).body().split("(?i)\"serving\"", -1).length - 1 >= 3);
+        () ->
+            Http.send(client, "GET", url, new byte[0]).body().split("(?i)\"serving\"", -1).length
+                    - 1
+                >= 3);
   }
 
   @Test
