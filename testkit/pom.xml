@@ -192,6 +192,8 @@
                   <exclude>dev.tidemark.testkit.Tidemark#combined()</exclude>
                   <exclude>dev.tidemark.testkit.Tidemark#partitions()</exclude>
                   <exclude>dev.tidemark.testkit.Tidemark#topicConfigs()</exclude>
+                  <exclude>dev.tidemark.testkit.Tidemark#secure()</exclude>
+                  <exclude>dev.tidemark.testkit.Tidemark#users()</exclude>
                 </excludes>
                 <includeExclusively>true</includeExclusively>
                 <accessModifier>protected</accessModifier>
