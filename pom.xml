@@ -99,6 +99,7 @@
     <jacoco.skip>true</jacoco.skip>
     <tidemark.faults.runs>3</tidemark.faults.runs>
     <tidemark.faults.seconds>30</tidemark.faults.seconds>
+    <tidemark.test.classArchive>false</tidemark.test.classArchive>
     <tidemark.test.timeout>10 m</tidemark.test.timeout>
     <!-- Short test JVMs spend more on the optimizing compiler than it saves them. -->
     <tidemark.test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</tidemark.test.jvm>
@@ -421,6 +422,7 @@
       <properties>
         <tidemark.includedTags>slow</tidemark.includedTags>
         <tidemark.excludedTags>nightly</tidemark.excludedTags>
+        <tidemark.test.classArchive>true</tidemark.test.classArchive>
       </properties>
     </profile>
     <profile>
@@ -437,6 +439,7 @@
         <tidemark.excludedTags/>
         <tidemark.faults.runs>20</tidemark.faults.runs>
         <tidemark.faults.seconds>60</tidemark.faults.seconds>
+        <tidemark.test.classArchive>true</tidemark.test.classArchive>
         <tidemark.test.timeout>120 m</tidemark.test.timeout>
         <tidemark.test.jvm>-XX:+UseSerialGC</tidemark.test.jvm>
       </properties>

@@ -202,6 +202,7 @@
           <systemPropertyVariables>
             <tidemark.test.tar>${project.build.directory}/tidemark-${project.version}.tar.gz</tidemark.test.tar>
             <tidemark.test.version>${project.version}</tidemark.test.version>
+            <tidemark.test.classArchive>${tidemark.test.classArchive}</tidemark.test.classArchive>
             <tidemark.faults.runs>${tidemark.faults.runs}</tidemark.faults.runs>
             <tidemark.faults.seconds>${tidemark.faults.seconds}</tidemark.faults.seconds>
             <tidemark.test.olderClient>${project.build.directory}/older-client/kafka-clients-${kafka3.version}.jar</tidemark.test.olderClient>

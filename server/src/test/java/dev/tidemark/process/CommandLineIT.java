@@ -95,16 +95,6 @@ class CommandLineIT {
     }
   }
 
-  @Test
-  void aUserWithoutACacheDirectoryStartsWithoutAnArchive() throws Exception {
-    String config = installation.home().resolve("config/server.properties").toString();
-    String logDirs = "log.dirs=" + installation.newFolder("data");
-    ProcessBuilder format =
-        installation.command(Map.of(), "format", "--config", config, "--override", logDirs);
-    format.environment().remove("XDG_CACHE_HOME");
-    assertThat(Ran.of(format, "").requireSuccess().err()).isEmpty();
-  }
-
   /** The flag with which the JVM does not start unless it can use its archive. */
   private static String failsWithoutArchive() {
     return Runtime.version().feature() >= 25 ? "-XX:AOTMode=on" : "-Xshare:on";

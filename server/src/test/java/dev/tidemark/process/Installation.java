@@ -45,7 +45,9 @@ public final class Installation {
       Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(work)));
       try (Stream<Path> top = Files.list(unpacked)) {
         Installation installation = new Installation(work, top.findFirst().orElseThrow());
-        installation.makeClassArchive();
+        if (Boolean.getBoolean("tidemark.test.classArchive")) {
+          installation.makeClassArchive();
+        }
         return installation;
       }
     } catch (IOException e) {
@@ -53,7 +55,7 @@ public final class Installation {
     }
   }
 
-  /** As a user's first start does. Without the archive, each process starts half as fast. */
+  /** As a user's first start does. It pays off only in runs that start many processes. */
   private void makeClassArchive() throws IOException {
     run("mkdir", "-m", "777", cache().toString());
     run(
@@ -108,7 +110,10 @@ public final class Installation {
     builder.directory(work.toFile());
     builder.environment().put("JAVA_HOME", System.getProperty("java.home", ""));
     builder.environment().put("HOME", "/nonexistent");
-    builder.environment().put("XDG_CACHE_HOME", cache().toString());
+    builder.environment().remove("XDG_CACHE_HOME");
+    if (Files.exists(cache())) {
+      builder.environment().put("XDG_CACHE_HOME", cache().toString());
+    }
     builder.environment().remove("XDG_DATA_HOME");
     builder.environment().remove("JAVA_TOOL_OPTIONS");
     builder.environment().putAll(environment);
