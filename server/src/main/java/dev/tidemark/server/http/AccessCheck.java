@@ -27,7 +27,7 @@ final class AccessCheck {
     boolean loopback = listener.getAddress().isLoopbackAddress();
     if (access == Route.Access.LOOPBACK && !loopback && !authenticates) {
       throw HttpError.forbidden(
-          "Records are served only on a loopback listener, because there is no authentication. Bind tidemark.http.listener to 127.0.0.1, or use a Kafka client.");
+          "Records are served only on a loopback listener, because this node authenticates nobody. Bind tidemark.http.listener to 127.0.0.1, enable SASL (docs/security.md), or use a Kafka client.");
     }
     String host = call.header("Host");
     if (loopback && !isLocal(host)) {
