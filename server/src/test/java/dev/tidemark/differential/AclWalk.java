@@ -126,7 +126,9 @@ final class AclWalk implements AutoCloseable {
       admin.listConsumerGroupOffsets("team").all().get();
       admin.alterConsumerGroupOffsets("team", offsets).all().get();
       admin.alterConsumerGroupOffsets("hidden", offsets).all().get();
-      admin.fenceProducers(List.of("txn", "hidden")).all().get();
+      // In this order, so that "txn" never gets producer id 0, which Masking takes for no id.
+      admin.fenceProducers(List.of("hidden")).all().get();
+      admin.fenceProducers(List.of("txn")).all().get();
     }
     Await.until(
         "an assignment in group modern",
