@@ -18,12 +18,7 @@ public final class AuthorizerConfigs {
           "",
           text -> checked(text, text.isEmpty() || text.equals(STANDARD_AUTHORIZER)),
           "must be " + STANDARD_AUTHORIZER + " or empty; other authorizers are not supported");
-  static final ConfigDefinition<String> SUPER_USERS =
-      new ConfigDefinition<>(
-          "super.users",
-          "",
-          text -> checked(text, arePrincipals(text)),
-          "must be principals separated by semicolons, such as User:admin;User:CN=broker,O=Example");
+  static final ConfigDefinition<String> SUPER_USERS = ConfigDefinition.ofText("super.users", "");
   static final ConfigDefinition<Boolean> ALLOW_EVERYONE =
       ConfigDefinition.ofBoolean("allow.everyone.if.no.acl.found", false);
   static final ConfigDefinition<List<String>> EARLY_START_LISTENERS =
@@ -57,8 +52,14 @@ public final class AuthorizerConfigs {
       }
       return;
     }
-    if (texts.getOrDefault(SUPER_USERS.name(), "").isEmpty()
-        && !listeners.controllers().isEmpty()) {
+    String superUsers = texts.getOrDefault(SUPER_USERS.name(), "");
+    if (!arePrincipals(superUsers)) {
+      throw InvalidConfigException.of(
+          SUPER_USERS.name(),
+          superUsers,
+          "must be principals separated by semicolons, such as User:admin;User:CN=broker,O=Example");
+    }
+    if (superUsers.isEmpty() && !listeners.controllers().isEmpty()) {
       warnings.add(
           "super.users is empty, so no other node can join this controller; add the nodes' principals.");
     }

@@ -50,6 +50,7 @@ class SecurityConfigsTest {
   @ParameterizedTest
   @CsvSource({
     "super.users, User:a",
+    "super.users, admin",
     "ssl.client.auth, required",
     "sasl.enabled.mechanisms, PLAIN",
     "listener.name.other.ssl.keystore.location, /keys"

@@ -2,6 +2,7 @@ package dev.tidemark.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.tidemark.config.EditedText;
 import java.io.BufferedReader;
 import java.io.Console;
 import java.io.IOException;
@@ -71,7 +72,7 @@ final class UserSetCommand extends AdminCommand {
   @SuppressWarnings("SystemConsoleNull") // it is null without a terminal on Java 17 and 25
   private @Nullable String readPassword() throws IOException, CommandFailure {
     if (passwordFile != null) {
-      return Files.readString(passwordFile).lines().findFirst().orElse(null);
+      return EditedText.decode(Files.readAllBytes(passwordFile)).lines().findFirst().orElse(null);
     }
     Console terminal = System.console();
     if (terminal == null) {

@@ -53,7 +53,7 @@ class UserAndQuotaCommandsTest {
 
   @Test
   void aUserIsCreatedListedAndDeleted() throws Exception {
-    Path file = Files.writeString(directory.resolve("password"), "from a file\r\n");
+    Path file = Files.writeString(directory.resolve("password"), "\uFEFFfrom a file\r\n");
     run("two words\n", "user set bob").requireSuccess();
     run("", "user set bob --mechanism scram-sha-512 --iterations 5000 --password-file " + file)
         .requireSuccess();
