@@ -120,7 +120,7 @@ public final class SecurityConfigs {
           : "it applies to no SSL or SASL_SSL listener of this node";
     }
     if (plain.contains("sasl.") || plain.endsWith("connections.max.reauth.ms")) {
-      return key.startsWith(prefixOf("HTTP"))
+      return key.startsWith(prefixOf(HTTP_LISTENER))
               || protocols.stream().anyMatch(ListenerProtocols::usesSasl)
           ? null
           : "it applies to no SASL_PLAINTEXT or SASL_SSL listener of this node";

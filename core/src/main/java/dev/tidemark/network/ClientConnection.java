@@ -63,16 +63,6 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   private boolean takingLonger;
   private Runnable whenEnded = () -> {};
 
-  /** For a listener without SASL and quotas. */
-  public ClientConnection(
-      Connection connection,
-      Shard shard,
-      HandlerRegistry handlers,
-      RequestMetrics metrics,
-      ClientErrorLogLimiter mistakes) {
-    this(connection, shard, handlers, metrics, mistakes, null, null);
-  }
-
   /** {@code saslListener} is required if the connection's protocol has SASL. */
   public ClientConnection(
       Connection connection,
@@ -401,7 +391,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     onClosed(connection);
     connection.closeAfterSending(); // what was answered before still leaves
     if (!isAuthenticated()) {
-      connection.close(); // a stranger that does not read must not keep the socket
+      connection.close(); // an unauthenticated peer that does not read must not keep the socket
     }
   }
 

@@ -18,11 +18,7 @@ public final class HandlerRegistry {
   private final Map<ApiKeys, Short> maxVersions = new EnumMap<>(ApiKeys.class);
   private final @Nullable Authorization authorization;
 
-  /** For a node without an authorizer, which evaluates no rule. */
-  public HandlerRegistry() {
-    this(null);
-  }
-
+  /** {@code authorization} is null on a node without an authorizer, which evaluates no rule. */
   public HandlerRegistry(@Nullable Authorization authorization) {
     this.authorization = authorization;
   }

@@ -25,7 +25,7 @@ import org.apache.kafka.image.MetadataImage;
 final class SecurityHandlers {
   private SecurityHandlers() {}
 
-  /** {@code deciding} has what the controller decides answered by the active one. */
+  /** {@code deciding} wraps a handler so that its requests go to the active controller. */
   static void register(
       HandlerRegistry registry,
       Supplier<MetadataImage> image,

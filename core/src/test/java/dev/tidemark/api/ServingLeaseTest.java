@@ -42,7 +42,7 @@ class ServingLeaseTest {
   private final ServingLease lease =
       new ServingLease(granted.lease(), 1, shard.clock(), shard.timers());
   private final Deque<Request> handled = new ArrayDeque<>();
-  private final HandlerRegistry registry = new HandlerRegistry();
+  private final HandlerRegistry registry = new HandlerRegistry(null);
   private final FakeConnection peer = new FakeConnection();
   private final ClientConnection connection =
       new ClientConnection(
@@ -50,7 +50,9 @@ class ServingLeaseTest {
           shard,
           registry,
           new RequestMetrics(shard.clock()),
-          new ClientErrorLogLimiter(shard.clock(), shard.timers()));
+          new ClientErrorLogLimiter(shard.clock(), shard.timers()),
+          null,
+          null);
 
   ServingLeaseTest() {
     new LeasedRegistry(registry, lease)

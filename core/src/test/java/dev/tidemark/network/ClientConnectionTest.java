@@ -29,7 +29,7 @@ class ClientConnectionTest {
   private final Deque<Request> produces = new ArrayDeque<>();
   private final Deque<Request> metadatas = new ArrayDeque<>();
   private final HandlerRegistry handlers =
-      new HandlerRegistry()
+      new HandlerRegistry(null)
           .add(ApiKeys.PRODUCE, AccessRule.OPEN, this::onProduce)
           .add(ApiKeys.METADATA, AccessRule.OPEN, metadatas::add)
           .add(
@@ -42,7 +42,8 @@ class ClientConnectionTest {
       new ClientErrorLogLimiter(shard.clock(), shard.timers());
   private final FakeConnection peer = new FakeConnection();
   private final ClientConnection connection =
-      new ClientConnection(peer, shard, handlers, new RequestMetrics(shard.clock()), mistakes);
+      new ClientConnection(
+          peer, shard, handlers, new RequestMetrics(shard.clock()), mistakes, null, null);
 
   private void onProduce(Request request) {
     produces.add(request);
@@ -223,7 +224,7 @@ class ClientConnectionTest {
   @Test
   void aHandlerThatFailsBecomesAnErrorAnswer() {
     HandlerRegistry failing =
-        new HandlerRegistry()
+        new HandlerRegistry(null)
             .add(
                 ApiKeys.METADATA,
                 AccessRule.OPEN,
@@ -231,7 +232,8 @@ class ClientConnectionTest {
                   throw new IllegalStateException("broken on purpose");
                 });
     ClientConnection broken =
-        new ClientConnection(peer, shard, failing, new RequestMetrics(shard.clock()), mistakes);
+        new ClientConnection(
+            peer, shard, failing, new RequestMetrics(shard.clock()), mistakes, null, null);
     broken.onFrame(peer, peer.frame(metadata(), 9));
     assertThat(peer.answered()).containsExactly(9);
     assertThat(peer.closed).isFalse();

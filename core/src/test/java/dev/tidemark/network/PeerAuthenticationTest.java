@@ -35,7 +35,7 @@ class PeerAuthenticationTest {
 
   private PeerConnection connect(String protocol, String password) {
     HandlerRegistry handlers =
-        new HandlerRegistry()
+        new HandlerRegistry(null)
             .add(ApiKeys.FIND_COORDINATOR, AccessRule.OPEN, this::echoLater)
             .add(ApiKeys.SASL_HANDSHAKE, AccessRule.OPEN, new NoSaslHandler())
             .add(ApiKeys.SASL_AUTHENTICATE, AccessRule.OPEN, new NoSaslHandler());

@@ -45,7 +45,7 @@ class SaslSessionTest {
           shard);
   private final List<String> served = new ArrayList<>();
   private final HandlerRegistry handlers =
-      new HandlerRegistry()
+      new HandlerRegistry(null)
           .add(ApiKeys.METADATA, AccessRule.OPEN, this::serve)
           .add(
               ApiKeys.API_VERSIONS,

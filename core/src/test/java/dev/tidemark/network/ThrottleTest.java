@@ -44,7 +44,7 @@ class ThrottleTest {
   private ClientQuotasImage image = ClientQuotasImage.EMPTY;
   private final ClientQuotas quotas = new ClientQuotas(() -> image, clock, 1, 11);
   private final HandlerRegistry handlers =
-      new HandlerRegistry()
+      new HandlerRegistry(null)
           .add(ApiKeys.PRODUCE, AccessRule.OPEN, this::onProduce)
           .add(ApiKeys.FETCH, AccessRule.OPEN, this::onFetch)
           .add(ApiKeys.METADATA, AccessRule.OPEN, this::onMetadata);

@@ -42,7 +42,7 @@ class UnsentRecordsTest {
 
   private void answerWith(FetchResponseData response) {
     HandlerRegistry handlers =
-        new HandlerRegistry()
+        new HandlerRegistry(null)
             .add(ApiKeys.FETCH, AccessRule.OPEN, request -> request.answer(response));
     FakeConnection peer = new FakeConnection();
     ClientConnection connection =
@@ -51,7 +51,9 @@ class UnsentRecordsTest {
             shard,
             handlers,
             new RequestMetrics(shard.clock()),
-            new ClientErrorLogLimiter(shard.clock(), shard.timers()));
+            new ClientErrorLogLimiter(shard.clock(), shard.timers()),
+            null,
+            null);
     connection.onFrame(
         peer, peer.frame(new FetchRequest(new FetchRequestData(), VERSION_WITHOUT_SESSIONS), 1));
   }

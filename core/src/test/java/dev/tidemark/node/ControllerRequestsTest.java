@@ -54,7 +54,7 @@ class ControllerRequestsTest {
   private final FakeShard data = new FakeShard();
   private final FakeShard control = new FakeShard();
   private final MetadataView view = new MetadataView();
-  private final HandlerRegistry registry = new HandlerRegistry();
+  private final HandlerRegistry registry = new HandlerRegistry(null);
   private final List<Integer> probed = new ArrayList<>();
   private FakeConnection peer = new FakeConnection();
   private ClientConnection last = newConnection();
@@ -85,7 +85,9 @@ class ControllerRequestsTest {
         data,
         registry,
         new RequestMetrics(data.clock()),
-        new ClientErrorLogLimiter(data.clock(), data.timers()));
+        new ClientErrorLogLimiter(data.clock(), data.timers()),
+        null,
+        null);
   }
 
   private void runAll() {

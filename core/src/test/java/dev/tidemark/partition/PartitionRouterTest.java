@@ -49,7 +49,7 @@ class PartitionRouterTest {
     leader = local.open(0, 0);
     CurrentLeaders leaders = new CurrentLeaders(new MetadataView(), 1);
     HandlerRegistry handlers =
-        new HandlerRegistry()
+        new HandlerRegistry(null)
             .add(
                 ApiKeys.PRODUCE,
                 AccessRule.OPEN,
@@ -72,7 +72,9 @@ class PartitionRouterTest {
             shard,
             handlers,
             new RequestMetrics(shard.clock()),
-            new ClientErrorLogLimiter(shard.clock(), shard.timers()));
+            new ClientErrorLogLimiter(shard.clock(), shard.timers()),
+            null,
+            null);
   }
 
   private void produce(int correlationId, MemoryRecords records) {

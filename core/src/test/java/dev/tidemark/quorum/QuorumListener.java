@@ -19,7 +19,7 @@ public final class QuorumListener {
 
   public static Connection.Acceptor acceptor(
       RaftMetadataLog log, Shard shard, String clusterId, int nodeId) {
-    HandlerRegistry registry = new HandlerRegistry();
+    HandlerRegistry registry = new HandlerRegistry(null);
     registry.add(
         ApiKeys.API_VERSIONS,
         AccessRule.OPEN,
@@ -29,6 +29,7 @@ public final class QuorumListener {
         .forEach(api -> registry.add(api, AccessRule.OPEN, new QuorumHandler(log)));
     RequestMetrics metrics = new RequestMetrics(shard.clock());
     ClientErrorLogLimiter errors = new ClientErrorLogLimiter(shard.clock(), shard.timers());
-    return connection -> new ClientConnection(connection, shard, registry, metrics, errors);
+    return connection ->
+        new ClientConnection(connection, shard, registry, metrics, errors, null, null);
   }
 }

@@ -4,6 +4,7 @@ import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.ListenerAddress;
 import dev.tidemark.config.ListenerProtocols;
 import dev.tidemark.config.SaslConfigs;
+import dev.tidemark.config.SecurityConfigs;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Shard;
 import dev.tidemark.network.SaslListener;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * listener it loads no mechanism and starts no thread.
  */
 final class NodeSasl {
-  private static final String HTTP = "HTTP";
+  private static final String HTTP = SecurityConfigs.HTTP_LISTENER;
 
   /** A mechanism that blocks takes one thread for each shard; the rest serve the others. */
   private static final int THREADS = 6;

@@ -36,7 +36,7 @@ final class SecuredCaller implements Caller {
   private static final String ID = "0";
 
   private final Map<String, String> configs;
-  private final Map<InetSocketAddress, Line> idle = new HashMap<>();
+  private final Map<InetSocketAddress, Connection> idle = new HashMap<>();
   private boolean closed;
 
   SecuredCaller(Map<String, String> clientConfigs) {
@@ -48,54 +48,54 @@ final class SecuredCaller implements Caller {
   public ByteBuffer send(String host, int port, ByteBuffer frame, int timeoutMs)
       throws IOException {
     InetSocketAddress address = new InetSocketAddress(host, port);
-    Line line = take(address);
+    Connection connection = take(address);
     // Kafka loads classes through the thread's loader, which in the testkit has another version.
     Thread thread = Thread.currentThread();
     ClassLoader callers = thread.getContextClassLoader();
     thread.setContextClassLoader(SecuredCaller.class.getClassLoader());
     try {
-      if (line == null) {
-        line = new Line();
-        line.connect(address, timeoutMs);
+      if (connection == null) {
+        connection = new Connection();
+        connection.connect(address, timeoutMs);
       }
-      ByteBuffer response = line.exchange(frame, timeoutMs);
-      line = keep(address, line);
+      ByteBuffer response = connection.exchange(frame, timeoutMs);
+      connection = keep(address, connection);
       return response;
     } finally {
       thread.setContextClassLoader(callers);
-      if (line != null) {
-        line.close();
+      if (connection != null) {
+        connection.close();
       }
     }
   }
 
-  private synchronized @Nullable Line take(InetSocketAddress address) throws IOException {
-    Line line = idle.remove(address);
-    if (line != null && !line.isOpen()) {
-      line.close();
+  private synchronized @Nullable Connection take(InetSocketAddress address) throws IOException {
+    Connection connection = idle.remove(address);
+    if (connection != null && !connection.isOpen()) {
+      connection.close();
       return null;
     }
-    return line;
+    return connection;
   }
 
   /** Returns the connection that is not kept, if any. */
-  private synchronized @Nullable Line keep(InetSocketAddress address, Line line) {
-    return closed ? line : idle.put(address, line);
+  private synchronized @Nullable Connection keep(InetSocketAddress address, Connection connection) {
+    return closed ? connection : idle.put(address, connection);
   }
 
   @Override
   public synchronized void close() {
     closed = true;
-    idle.values().forEach(Line::close);
+    idle.values().forEach(Connection::close);
     idle.clear();
   }
 
   /** One connection. Each reads the key store again, so it uses a renewed certificate. */
-  private final class Line {
+  private final class Connection {
     private final Metrics metrics;
     private final Selector selector;
 
-    Line() throws IOException {
+    Connection() throws IOException {
       LogContext log = new LogContext();
       ChannelBuilder channels;
       try {

@@ -183,7 +183,7 @@ final class QuorumVoterProcess implements MetadataLog.Listener {
   }
 
   private Connection.Listener accept(Connection connection) {
-    HandlerRegistry registry = new HandlerRegistry();
+    HandlerRegistry registry = new HandlerRegistry(null);
     registry.add(
         ApiKeys.API_VERSIONS,
         AccessRule.OPEN,
@@ -193,6 +193,6 @@ final class QuorumVoterProcess implements MetadataLog.Listener {
         .forEach(api -> registry.add(api, AccessRule.OPEN, new QuorumHandler(log)));
     RequestMetrics metrics = new RequestMetrics(shard.clock());
     ClientErrorLogLimiter errors = new ClientErrorLogLimiter(shard.clock(), shard.timers());
-    return new ClientConnection(connection, shard, registry, metrics, errors);
+    return new ClientConnection(connection, shard, registry, metrics, errors, null, null);
   }
 }

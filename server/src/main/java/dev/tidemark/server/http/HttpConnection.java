@@ -164,7 +164,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Reads no further meanwhile, so that strangers cannot fill the memory for bodies. */
+  /** Reads no further meanwhile, so that unauthenticated clients cannot fill the body memory. */
   private void authenticate(HttpCall current, HttpRequest head) {
     transitionTo(State.HANDLING);
     var unused =

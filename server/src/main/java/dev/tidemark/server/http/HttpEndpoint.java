@@ -29,10 +29,6 @@ public final class HttpEndpoint {
   private final Set<HttpConnection> connections = new HashSet<>();
   private @Nullable Router router;
 
-  public HttpEndpoint(Supplier<Router> routes) {
-    this(routes, channel -> {});
-  }
-
   /** {@code security} prepares each channel that is kept. */
   public HttpEndpoint(Supplier<Router> routes, Consumer<Channel> security) {
     this.security = security;

@@ -3,6 +3,7 @@ package dev.tidemark.server.http;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.ListenerConfig;
 import dev.tidemark.config.ListenerProtocols;
+import dev.tidemark.config.SecurityConfigs;
 import dev.tidemark.env.Shard;
 import dev.tidemark.network.ClientErrorLogLimiter;
 import dev.tidemark.server.sasl.HttpAuthenticator;
@@ -50,7 +51,7 @@ public final class HttpSecurity {
    */
   private static boolean anyListenerAuthenticates(BrokerConfig config) {
     ListenerConfig all = config.allListeners();
-    return (config.usesHttps() && requiresCertificate(config, "HTTP"))
+    return (config.usesHttps() && requiresCertificate(config, SecurityConfigs.HTTP_LISTENER))
         || (config.cluster().isBroker() ? all.clients() : all.controllers())
             .stream()
                 .anyMatch(

@@ -36,7 +36,10 @@ public final class ListenerSaslConfig {
           SaslConfigs.SASL_LOGIN_CLASS,
           SaslConfigs.SASL_LOGIN_CALLBACK_HANDLER_CLASS);
 
-  /** Enough for large JWTs. With Kafka's 512 KiB, strangers could hold all request memory. */
+  /**
+   * Enough for large JWTs. With Kafka's 512 KiB, unauthenticated clients could hold all request
+   * memory.
+   */
   private static final int DEFAULT_MAX_FRAME_BYTES = 64 << 10;
 
   private final String listener;

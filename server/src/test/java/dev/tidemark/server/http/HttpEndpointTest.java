@@ -48,7 +48,8 @@ class HttpEndpointTest {
               RouteRule.PUBLIC,
               (call, parameters) -> CompletableFuture.completedFuture(text("fine"))));
   private final HttpEndpoint endpoint =
-      new HttpEndpoint(() -> new Router(routes, new InetSocketAddress(boundHost, 0), security()));
+      new HttpEndpoint(
+          () -> new Router(routes, new InetSocketAddress(boundHost, 0), security()), channel -> {});
 
   private HttpSecurity security() {
     return new HttpSecurity(
