@@ -14,6 +14,7 @@ import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.errors.ElectionNotNeededException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** The actions that go through the controller. Calls block. */
@@ -51,6 +52,10 @@ record DevAdmin(int port, Map<String, String> security) {
           .all()
           .get();
       admin.electLeaders(ElectionType.PREFERRED, Set.of(partition)).all().get();
+    } catch (ExecutionException e) {
+      if (!(e.getCause() instanceof ElectionNotNeededException)) {
+        throw e;
+      }
     }
   }
 
