@@ -2,6 +2,7 @@ package dev.tidemark.log;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Directory.OpenMode;
+import dev.tidemark.env.FileSlice;
 import dev.tidemark.env.LogFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -113,6 +114,17 @@ final class IndexFile {
   /** How entries are compared: one of their fields. */
   interface Key {
     long of(ByteBuffer entries, int index);
+  }
+
+  /** Whether {@link #floor} finds its entry among those that are not written yet. */
+  boolean isInMemory(Key key, long target) {
+    return tail != null && tail.position() > 0 && key.of(tail, 0) <= target;
+  }
+
+  /** The written entries, for a {@link Prefetch}; null if a search would not wait for the disk. */
+  @Nullable FileSlice sliceUnlessResident() throws IOException {
+    int bytes = written() * entryBytes;
+    return bytes == 0 || open().isResident(0, bytes) ? null : open().slice(0, bytes);
   }
 
   /** The last entry whose key is at most {@code target}, -1 without one. */

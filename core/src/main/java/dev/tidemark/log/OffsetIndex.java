@@ -38,6 +38,17 @@ final class OffsetIndex {
     return entry < 0 ? 0 : entries.intAt(entry, Integer.BYTES);
   }
 
+  /** As {@link #positionBefore}, but only among the newest entries, which need no file. */
+  int positionInMemoryBefore(long offset) throws IOException {
+    return entries.isInMemory(OFFSET, offset - baseOffset) ? positionBefore(offset) : 0;
+  }
+
+  /** Begin of the first indexed batch after {@code position}; {@code size} without one. */
+  int boundaryAfter(long position, int size) throws IOException {
+    int entry = entries.floor(POSITION, position) + 1;
+    return entry < entries.count() ? entries.intAt(entry, Integer.BYTES) : size;
+  }
+
   /** Begin of the last indexed batch; 0 without one. */
   int lastPosition() throws IOException {
     int count = entries.count();

@@ -222,6 +222,12 @@ public final class PartitionLog implements AutoCloseable {
     }
   }
 
+  /** For a {@link Prefetch}, which may open the files that a read would. */
+  LogState stateForRead() throws IOException {
+    requireOpen();
+    return state;
+  }
+
   /** Bytes of the batches between two batch bounds, without those that were deleted. */
   public long bytesBetween(long startOffset, long endOffsetExclusive) throws IOException {
     requireOpen();

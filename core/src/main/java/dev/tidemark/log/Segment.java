@@ -80,7 +80,7 @@ final class Segment {
     return size;
   }
 
-  private OffsetIndex offsetIndex() {
+  OffsetIndex offsetIndex() {
     if (offsetIndex == null) {
       offsetIndex = new OffsetIndex(folder, baseOffset);
     }

@@ -1,8 +1,13 @@
 package dev.tidemark.partition;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.tidemark.env.Shard;
+import dev.tidemark.freshness.ContractRead;
 import dev.tidemark.freshness.ReadGates;
 import dev.tidemark.freshness.ReadWait;
+import dev.tidemark.freshness.RecordResult;
+import dev.tidemark.log.Prefetch;
 import dev.tidemark.replica.PartitionReplica;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +32,51 @@ final class ConsumerReads {
 
   /** Returns an action that cancels the wait, or null if the fetch has completed. */
   @Nullable Runnable fetch(
+      ConsumerFetch fetch, Consumer<FetchResult> done, Consumer<RuntimeException> onFailure) {
+    return new PrefetchedRead(
+            shard.background(),
+            () -> plan(fetch),
+            () -> fetchResident(fetch, done, onFailure),
+            onFailure)
+        .start();
+  }
+
+  /** Serves a read with a consistency level; returns an action that cancels it. */
+  Runnable read(
+      ContractRead read, Consumer<RecordResult> done, Consumer<RuntimeException> onFailure) {
+    PendingRead pending = new PendingRead(partitions, gates, read, done);
+    return requireNonNull(
+        new PrefetchedRead(
+                shard.background(),
+                () -> plan(read),
+                () -> gates.await(read.timeoutMs(), pending, onFailure)::cancel,
+                onFailure)
+            .start());
+  }
+
+  private Prefetch plan(ConsumerFetch fetch) {
+    Prefetch prefetch = new Prefetch(fetch.maxBytes());
+    for (PartitionFetch one : fetch.partitions()) {
+      PartitionReplica replica = one.key().roleIn(partitions);
+      if (replica != null) {
+        prefetch.add(replica.log(), one.fetchOffset(), one.maxBytes(), replica.highWatermark());
+      }
+    }
+    return prefetch;
+  }
+
+  private Prefetch plan(ContractRead read) {
+    Prefetch prefetch = new Prefetch(read.maxBytes());
+    PartitionReplica replica = partitions.role(read.topic(), read.partition());
+    if (replica != null) {
+      long offset =
+          read.offset() == ContractRead.EARLIEST ? replica.log().logStartOffset() : read.offset();
+      prefetch.add(replica.log(), offset, read.maxBytes(), replica.highWatermark());
+    }
+    return prefetch;
+  }
+
+  private @Nullable Runnable fetchResident(
       ConsumerFetch fetch, Consumer<FetchResult> done, Consumer<RuntimeException> onFailure) {
     if (gates.topics().areAllDefault()) {
       return read(fetch, replica -> Errors.NONE, done, onFailure);

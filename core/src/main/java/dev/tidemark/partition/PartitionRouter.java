@@ -43,7 +43,6 @@ import org.jspecify.annotations.Nullable;
 public final class PartitionRouter implements OfflinePartitions {
   private final Shard shard;
   private final Partitions partitions;
-  private final ReadGates gates;
   private final RejectedSequences sequences = new RejectedSequences();
   private final ConsumerReads reads;
   private final FollowerSessions followers;
@@ -64,7 +63,6 @@ public final class PartitionRouter implements OfflinePartitions {
       Supplier<ServedSession> newFollowerSession) {
     this.shard = shard;
     this.partitions = partitions;
-    this.gates = gates;
     this.reads = new ConsumerReads(shard, partitions, selector, gates);
     this.followers = new FollowerSessions(newFollowerSession);
     this.offsets = new OffsetLookups(partitions, gates);
@@ -122,9 +120,7 @@ public final class PartitionRouter implements OfflinePartitions {
   public Runnable read(
       ContractRead read, Consumer<RecordResult> done, Consumer<RuntimeException> onFailure) {
     shard.requireCurrent();
-    return guarded(
-        gates.await(read.timeoutMs(), new PendingRead(partitions, gates, read, done), onFailure)
-            ::cancel);
+    return guarded(reads.read(read, done, onFailure));
   }
 
   /** The position of a record that was just appended; null if the log no longer has it. */

@@ -4,6 +4,7 @@ import dev.tidemark.freshness.ReadGates;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogOpening;
 import dev.tidemark.log.LogSettings;
+import dev.tidemark.log.PageCache;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.replica.CommittedPartition;
@@ -27,6 +28,7 @@ public final class LocalPartitions {
 
   private final VirtualClock clock = new VirtualClock(1_000_000);
   public final FakeShard shard = new FakeShard(clock, 1);
+  final PageCache cache = new PageCache();
   final Partitions partitions = new Partitions(new MetadataView());
 
   public PartitionLeader open(int partition, int leaderEpoch) throws IOException {
@@ -34,7 +36,7 @@ public final class LocalPartitions {
     PartitionLog log =
         PartitionLog.open(
             id,
-            new VirtualDisk(1).root().directory(id.folderName()),
+            cache.over(new VirtualDisk(1).root().directory(id.folderName())),
             LogSettings.defaults(),
             LogOpening.unknown(),
             clock);

@@ -24,6 +24,14 @@ public interface LogFile extends AutoCloseable {
    */
   int read(ByteBuffer target, long position) throws IOException;
 
+  /**
+   * Whether reading the range is unlikely to wait for the disk. Cheap, and only an estimate: true
+   * for what was just written or {@linkplain FileSlice#load loaded}.
+   */
+  default boolean isResident(long position, int length) {
+    return true;
+  }
+
   /** Cuts the file to {@code size} bytes; without effect if it is not longer. */
   void truncate(long size) throws IOException;
 

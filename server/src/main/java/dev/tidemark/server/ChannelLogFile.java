@@ -31,6 +31,7 @@ final class ChannelLogFile implements LogFile {
   @Override
   public void write(ByteBuffer source, long position) throws IOException {
     long start = position - source.position();
+    long end = position + source.remaining();
     file.use(
         "write to",
         channel -> {
@@ -39,6 +40,7 @@ final class ChannelLogFile implements LogFile {
           }
           return 0;
         });
+    file.resident().onWritten(position, end, System.nanoTime());
   }
 
   private void writeSome(FileChannel channel, ByteBuffer source, long position) throws IOException {
@@ -72,7 +74,13 @@ final class ChannelLogFile implements LogFile {
   }
 
   @Override
+  public boolean isResident(long position, int length) {
+    return file.resident().contains(position, position + length, System.nanoTime());
+  }
+
+  @Override
   public void truncate(long size) throws IOException {
+    file.beforeTruncation(size);
     file.use("truncate", channel -> channel.truncate(size).size());
   }
 

@@ -4,17 +4,30 @@ import dev.tidemark.env.FileSlice;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 
-/** A range of an open file. */
+/** A range of an open file. Immutable, so any thread may use it. */
 final class ChannelSlice implements FileSlice {
+  private static final Path NULL_DEVICE = Path.of("/dev/null");
+
+  /** Up to this size, copying costs less than opening the null device. */
+  private static final int COPY_BYTES = 16 << 10;
+
+  /** Others, such as macOS, map the file and write it to the null device without reading it. */
+  private static final boolean LOADS_BY_SENDFILE = "Linux".equals(System.getProperty("os.name"));
+
   private final OpenFile file;
   private final long position;
   private final int length;
+  private final OpenFile.Cut nextCut;
 
   ChannelSlice(OpenFile file, long position, int length) {
     this.file = file;
     this.position = position;
     this.length = length;
+    this.nextCut = file.nextCut();
   }
 
   OpenFile file() {
@@ -23,6 +36,11 @@ final class ChannelSlice implements FileSlice {
 
   long position() {
     return position;
+  }
+
+  /** True if the file was cut below the slice's end since; the range may hold other bytes now. */
+  boolean wasTruncated() {
+    return nextCut.reachedBelow(position + length);
   }
 
   @Override
@@ -38,6 +56,32 @@ final class ChannelSlice implements FileSlice {
       return ChannelLogFile.readFully(file, target, position + offset);
     } finally {
       target.limit(limit);
+    }
+  }
+
+  @Override
+  public void load() throws IOException {
+    if (LOADS_BY_SENDFILE && length > COPY_BYTES) {
+      file.use("read", this::sendToNullDevice);
+    } else {
+      ByteBuffer scratch = ByteBuffer.allocate(Math.min(length, COPY_BYTES));
+      for (long offset = 0; offset < length; offset += COPY_BYTES) {
+        read(scratch.clear(), (int) offset);
+      }
+    }
+    file.resident().onLoaded(position, position + length, System.nanoTime());
+  }
+
+  /** The kernel reads the pages and copies none of them. */
+  private long sendToNullDevice(FileChannel source) throws IOException {
+    try (FileChannel sink = FileChannel.open(NULL_DEVICE, StandardOpenOption.WRITE)) {
+      long total = 0;
+      long sent;
+      do {
+        sent = source.transferTo(position + total, length - total, sink);
+        total += sent;
+      } while (sent > 0 && total < length);
+      return total;
     }
   }
 

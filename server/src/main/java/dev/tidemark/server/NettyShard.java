@@ -5,9 +5,9 @@ import dev.tidemark.env.Clock;
 import dev.tidemark.env.Randomness;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
+import dev.tidemark.server.metrics.Scrape;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.IoEventLoop;
-import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +25,7 @@ public final class NettyShard implements Shard {
   private final NettyIo io;
   private final ShardThreadFactory threads;
   private final IoEventLoop loop;
+  private final LoopStalls stalls = new LoopStalls();
   private final Timers timers;
   private final Background background;
   private final Randomness randomness;
@@ -46,8 +47,7 @@ public final class NettyShard implements Shard {
     this.name = name;
     this.io = io;
     this.threads = new ShardThreadFactory(name);
-    // Without a group: its end would start a thread of Netty's that lives on for a second.
-    this.loop = new SingleThreadIoEventLoop(null, threads, io.handlers());
+    this.loop = new ShardLoop(threads, io.handlers(), stalls);
     this.timers = new LoopTimers();
     this.background = new ShardBackground(this, pool);
     this.randomness = randomness;
@@ -111,6 +111,11 @@ public final class NettyShard implements Shard {
   @Override
   public Randomness randomness() {
     return randomness;
+  }
+
+  /** Adds the event loop's metrics. Callable from any thread, also while the shard is stalled. */
+  void visit(Scrape scrape) {
+    stalls.addTo(scrape, name);
   }
 
   NettyIo io() {

@@ -1,6 +1,5 @@
 package dev.tidemark.server;
 
-import dev.tidemark.env.Shard;
 import dev.tidemark.monitor.ReplicationSnapshot;
 import dev.tidemark.monitor.SnapshotQuery;
 import dev.tidemark.node.Broker;
@@ -17,7 +16,11 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData;
 
 /** Collects a running node's metrics in short events on its shards. Blocks the calling thread. */
 record NodeScraper(
-    Broker broker, boolean isBroker, Shard data, Shard control, List<NettyListener> listeners) {
+    Broker broker,
+    boolean isBroker,
+    NettyShard data,
+    NettyShard control,
+    List<NettyListener> listeners) {
   private static final long TIMEOUT_MS = 5_000;
 
   /** The control shard waits for syncs; a slow disk there must not cost the other metrics. */
@@ -26,6 +29,7 @@ record NodeScraper(
   void collect(Scrape scrape) throws InterruptedException, ExecutionException, TimeoutException {
     CompletableFuture<Optional<DescribeQuorumResponseData.PartitionData>> quorum =
         new CompletableFuture<>();
+    List.of(data, control).forEach(shard -> shard.visit(scrape));
     control.execute(() -> broker.describeQuorum(quorum::complete));
     if (isBroker) {
       collectBroker(scrape, broker.metrics());

@@ -33,6 +33,8 @@ final class OpenFile {
   private final Set<StandardOpenOption> options = EnumSet.of(StandardOpenOption.READ);
   private final AtomicInteger users = new AtomicInteger(1);
   private final ReentrantLock lock = new ReentrantLock();
+  private final ResidentRanges resident = new ResidentRanges();
+  private volatile Cut nextCut = new Cut();
   private volatile Path path;
   private @Nullable FileChannel channel;
   private @Nullable Object inode;
@@ -69,6 +71,41 @@ final class OpenFile {
 
   OpenFiles files() {
     return files;
+  }
+
+  ResidentRanges resident() {
+    return resident;
+  }
+
+  /** A link in the chain of a file's truncations. Only slices keep past ones alive. */
+  static final class Cut {
+    private long size;
+    private volatile @Nullable Cut next;
+
+    /** Whether this truncation has happened, and it or a later one cut below {@code end}. */
+    boolean reachedBelow(long end) {
+      Cut cut = this;
+      for (Cut later = next; later != null; cut = later, later = cut.next) {
+        if (cut.size < end) {
+          return true;
+        }
+      }
+      return false;
+    }
+  }
+
+  /** The truncation that has not happened yet. */
+  Cut nextCut() {
+    return nextCut;
+  }
+
+  /** Called before the file is cut, so that whoever reads other bytes afterwards learns of it. */
+  void beforeTruncation(long size) {
+    Cut cut = nextCut;
+    Cut next = new Cut();
+    cut.size = size;
+    cut.next = next;
+    nextCut = next;
   }
 
   /** Held to keep the file from being reopened while its name changes. */

@@ -63,10 +63,28 @@ final class PlainFrameWriter implements FrameWriter {
           "a slice of %d bytes ends after %d; the file was truncated meanwhile"
               .formatted(slice.length(), offset + count));
     }
+    requireWhole(slice);
     target.writerIndex(target.writerIndex() + length);
   }
 
-  private void writeParts(OutboundFrame frame) {
+  /** The log's shard may have truncated and appended since it made the slice. */
+  private static void requireWhole(FileSlice slice) throws IOException {
+    if (slice instanceof ChannelSlice ofFile && ofFile.wasTruncated()) {
+      throw new IOException(ofFile.file().path() + " was truncated meanwhile");
+    }
+  }
+
+  private void writeParts(OutboundFrame frame) throws IOException {
+    try {
+      for (OutboundFrame.Part part : frame.parts()) {
+        if (part instanceof OutboundFrame.Slice slice) {
+          requireWhole(slice.slice());
+        }
+      }
+    } catch (IOException e) {
+      frame.release();
+      throw e;
+    }
     for (OutboundFrame.Part part : frame.parts()) {
       if (part instanceof OutboundFrame.Bytes bytes) {
         channel.write(Unpooled.wrappedBuffer(bytes.buffer()), channel.voidPromise());

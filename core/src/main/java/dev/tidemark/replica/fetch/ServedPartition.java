@@ -1,6 +1,7 @@
 package dev.tidemark.replica.fetch;
 
 import dev.tidemark.log.EpochEnd;
+import dev.tidemark.log.Prefetch;
 import dev.tidemark.protocol.FetchedPartitionData;
 import dev.tidemark.protocol.FileRecords;
 import dev.tidemark.protocol.ReceivedRequest;
@@ -40,6 +41,8 @@ final class ServedPartition implements LeaderObserver {
   private int toldError;
   private boolean sentFinalEnd;
   private boolean responseRequested;
+  private boolean loading;
+  private int loads;
 
   /** Among those that may have something to answer. */
   boolean queued;
@@ -60,6 +63,7 @@ final class ServedPartition implements LeaderObserver {
    */
   void ask(FollowerFetch question) {
     asked = question;
+    loads = 0;
     toldError = Errors.NONE.code();
     toldHighWatermark = question.highWatermark();
     toldLogStartOffset = question.logStartOffset();
@@ -74,6 +78,7 @@ final class ServedPartition implements LeaderObserver {
     if (now != leader) {
       detach();
       leader = now;
+      loading = false; // the earlier log's disk may hang
       sentFinalEnd = false;
       if (now != null) {
         now.addObserver(this);
@@ -139,6 +144,28 @@ final class ServedPartition implements LeaderObserver {
   boolean waitsFor(ReplicationThrottle throttle) {
     attach();
     return leader != null && throttle.covers(leader.log().id()) && !isInSync(leader);
+  }
+
+  /** Whether its records can be read without waiting for the disk; plans their loading if not. */
+  Prefetch.Ready plan(Prefetch prefetch) {
+    attach();
+    if (leader == null || loads >= Prefetch.MAX_ROUNDS) {
+      return Prefetch.Ready.NOW;
+    }
+    if (loading) {
+      prefetch.reserve(asked.maxBytes());
+      return Prefetch.Ready.LATER;
+    }
+    Prefetch.Ready ready =
+        prefetch.add(leader.log(), asked.fetchOffset(), asked.maxBytes(), Long.MAX_VALUE);
+    loading = ready == Prefetch.Ready.WHEN_LOADED;
+    return ready;
+  }
+
+  void onLoaded() {
+    loading = false;
+    loads++;
+    owner.onNews(this);
   }
 
   /** What there is to answer now. Whoever gets it sends or {@linkplain #release releases} it. */

@@ -1,6 +1,7 @@
 package dev.tidemark.replica.fetch;
 
 import dev.tidemark.env.Timers;
+import dev.tidemark.log.Prefetch;
 import dev.tidemark.protocol.FetchedPartitionData;
 import dev.tidemark.replica.FollowerFetch;
 import dev.tidemark.replica.ReplicaContext;
@@ -30,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A waiting fetch is answered at the end of the event that brings data, so that what one event
  * appends to many partitions goes out in one answer. A high watermark alone waits a moment for data
  * to ride on. What is under a throttle that is used up is told without its records, which follow as
- * soon as the quota is free. Owned by the shard.
+ * soon as the quota is free. Records outside the page cache follow when they are loaded, and do not
+ * hold up other partitions. Owned by the shard.
  */
 public final class ServedSession implements ServedPartition.Owner {
   /** Takes an answer over, records included. */
@@ -319,6 +321,8 @@ public final class ServedSession implements ServedPartition.Owner {
     boolean usedUp = throttle.isUsedUp(nowMs);
     int bytes = 0;
     int limit = Math.min(request.maxBytes(), settings.maxBytes());
+    Prefetch prefetch = new Prefetch(limit);
+    List<ServedPartition> loading = new ArrayList<>(0);
     for (int left = changed.size(); left > 0; left--) {
       ServedPartition partition = changed.remove();
       partition.queued = false;
@@ -328,8 +332,13 @@ public final class ServedSession implements ServedPartition.Owner {
       reads++;
       withheld.remove(partition);
       boolean waits = usedUp && partition.waitsFor(throttle);
-      int room = waits ? 0 : Math.max(0, limit - bytes);
-      PartitionData data = partition.read(room, !waits && bytes == 0);
+      Prefetch.Ready ready = waits ? Prefetch.Ready.LATER : partition.plan(prefetch);
+      if (ready == Prefetch.Ready.WHEN_LOADED) {
+        loading.add(partition);
+      }
+      boolean readsNow = ready == Prefetch.Ready.NOW;
+      int room = readsNow ? Math.max(0, limit - bytes) : 0;
+      PartitionData data = partition.read(room, readsNow && bytes == 0);
       bytes += FetchResponse.recordsSize(data);
       if (partition.isNews(data) || partition.isMinorNews(data)) {
         parts.add(new Part(partition, data));
@@ -338,6 +347,9 @@ public final class ServedSession implements ServedPartition.Owner {
       } else if (partition.hasMoreThan(data)) {
         mark(partition); // there was no room: first next time
       }
+    }
+    if (!prefetch.isEmpty()) {
+      prefetch.start(context.background(), () -> loading.forEach(ServedPartition::onLoaded));
     }
     return parts;
   }

@@ -66,6 +66,21 @@ class ServedSessionTest {
   }
 
   @Test
+  void recordsOutsideThePageCacheFollowWhenLoadedAndHoldUpNoOthers() throws Exception {
+    start(2);
+    brokers.produce(0, "cold");
+    brokers.leaderCache.evictAll();
+    brokers.produce(1, "hot");
+    timers.advanceMs(3L * fetching.maxWaitMs());
+    assertThat(List.of(brokers.end(0), brokers.end(1))).containsExactly(0L, 1L);
+    assertThat(brokers.background.size()).isEqualTo(1);
+    brokers.background.runNext();
+    timers.advanceMs(2 * ROUND_TRIP_MS);
+    assertThat(brokers.end(0)).isEqualTo(1);
+    assertThat(brokers.leaderCache.coldReads).isEmpty();
+  }
+
+  @Test
   void aHighWatermarkAloneGoesOutAfterTheLinger() throws Exception {
     start(1);
     brokers.produce(0, "a");

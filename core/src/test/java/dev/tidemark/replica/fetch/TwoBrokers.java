@@ -1,10 +1,12 @@
 package dev.tidemark.replica.fetch;
 
+import dev.tidemark.env.Directory;
 import dev.tidemark.log.AppendOrigin;
 import dev.tidemark.log.Batches;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogOpening;
 import dev.tidemark.log.LogSettings;
+import dev.tidemark.log.PageCache;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.replica.BrokerRegistry;
 import dev.tidemark.replica.CommittedPartition;
@@ -37,6 +39,7 @@ final class TwoBrokers {
   final FollowerContacts contacts = new FollowerContacts();
   final List<IsrProposal> proposals = new ArrayList<>();
   final List<PartitionFollower> followers = new ArrayList<>();
+  final PageCache leaderCache = new PageCache();
   private final VirtualDisk leaderDisk = new VirtualDisk(1);
   private final VirtualDisk followerDisk = new VirtualDisk(2);
   final ReplicationThrottle leaderThrottle = new ReplicationThrottle(QuotaWindow.defaults());
@@ -95,8 +98,13 @@ final class TwoBrokers {
   private PartitionLog open(VirtualDisk disk, int partition, LogSettings settings)
       throws IOException {
     LogId id = new LogId("events", partition, TOPIC_ID);
+    Directory folder = disk.root().directory(id.folderName());
     return PartitionLog.open(
-        id, disk.root().directory(id.folderName()), settings, LogOpening.unknown(), clock);
+        id,
+        disk == leaderDisk ? leaderCache.over(folder) : folder,
+        settings,
+        LogOpening.unknown(),
+        clock);
   }
 
   /** The next partition: with a leader, and a follower whom nobody fetches for yet. */

@@ -57,6 +57,11 @@ public final class Scrape implements MetricVisitor {
     counter(name, labels(labels), (double) value);
   }
 
+  /** A counter of time, given in nanoseconds. */
+  public void seconds(String name, List<String> labels, long valueNs) {
+    counter(name, labels(labels), valueNs / 1e9);
+  }
+
   void counter(String name, Labels labels, double value) {
     counters
         .computeIfAbsent(

@@ -1,0 +1,151 @@
+package dev.tidemark.log;
+
+import dev.tidemark.env.Background;
+import dev.tidemark.env.FileSlice;
+import dev.tidemark.env.LogFile;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Brings what some reads will touch into the page cache, on background threads, so that the reads
+ * themselves wait for no disk on their shard. It changes nothing else: a read that follows checks
+ * leadership and offsets as any other does, and reports the failures that are only logged here.
+ *
+ * <p>Used once, on the logs' shard. If it {@linkplain #isEmpty is not empty}, it must be started.
+ */
+public final class Prefetch {
+  private static final Logger LOG = LoggerFactory.getLogger(Prefetch.class);
+
+  /** A read may need two rounds: one for the offset index, and one for the batches it points to. */
+  public static final int MAX_ROUNDS = 2;
+
+  /** Per shard and log directory, so that cold readers cannot take all background threads. */
+  private static final int QUEUES = 2;
+
+  /** A reader is likely to go on, so the next reads of its size are loaded too. */
+  private static final int READS_AHEAD = 3;
+
+  private static final int MAX_AHEAD_BYTES = 4 << 20;
+
+  private final Map<String, List<FileSlice>> byLogDir = new LinkedHashMap<>(0);
+  private int queue;
+  private int bytesLeft;
+  private int running;
+
+  /** For reads that return {@code maxBytes} together, or the first batch if that is larger. */
+  public Prefetch(int maxBytes) {
+    this.bytesLeft = Math.max(1, maxBytes);
+  }
+
+  /** When a read can run without waiting for the disk. */
+  public enum Ready {
+    NOW,
+    /** When this prefetch is done; then it is to be added to another, for the next round. */
+    WHEN_LOADED,
+    /** Unknown, because earlier reads have used up this prefetch's bytes. */
+    LATER
+  }
+
+  /** Plans for {@link PartitionLog#read} with these arguments. */
+  public Ready add(PartitionLog log, long startOffset, int maxBytes, long endOffsetExclusive) {
+    if (startOffset < log.logStartOffset()
+        || startOffset >= Math.min(endOffsetExclusive, log.logEndOffset())) {
+      return Ready.NOW;
+    }
+    try {
+      return add(log.stateForRead(), startOffset, Math.max(0, Math.min(maxBytes, bytesLeft)));
+    } catch (IOException e) {
+      LOG.debug("Cannot plan a read of {} at {}; the read reports it", log.id(), startOffset, e);
+      return Ready.NOW;
+    }
+  }
+
+  /** Counts a read that an earlier prefetch is still loading. */
+  public void reserve(int maxBytes) {
+    bytesLeft -= Math.max(0, Math.min(maxBytes, bytesLeft));
+  }
+
+  private Ready add(LogState state, long startOffset, int maxBytes) throws IOException {
+    Segment segment = state.segments.get(Math.max(0, state.segments.floor(startOffset)));
+    LogFile file = segment.file();
+    int size = segment.size();
+    int exact = state.positions().get(startOffset, segment.baseOffset());
+    int start = exact >= 0 ? exact : segment.offsetIndex().positionInMemoryBefore(startOffset);
+    if (file.isResident(start, size - start)) {
+      // Without an exact position this could be too much, and leave later reads out.
+      bytesLeft -= exact >= 0 ? Math.min(maxBytes, size - start) : 0;
+      return Ready.NOW;
+    }
+    if (bytesLeft <= 0) {
+      return Ready.LATER;
+    }
+    OffsetIndex index = segment.offsetIndex();
+    FileSlice entries = index.entries.sliceUnlessResident();
+    if (entries != null) {
+      keep(state, entries);
+      bytesLeft -= Math.min(maxBytes, size - start);
+      return Ready.WHEN_LOADED;
+    }
+    start = exact >= 0 ? exact : Math.min(Math.max(0, index.positionBefore(startOffset)), size);
+    long latestStart = exact >= 0 ? exact : index.boundaryAfter(start, size);
+    long end = index.boundaryAfter(latestStart + maxBytes, size) + (long) BatchScanner.NEAR_BYTES;
+    int length = (int) Math.max(0, Math.min(end, size) - start);
+    bytesLeft -= Math.min(maxBytes, length);
+    if (file.isResident(start, length)) {
+      return Ready.NOW;
+    }
+    long ahead = Math.min((long) READS_AHEAD * length, MAX_AHEAD_BYTES);
+    keep(state, file.slice(start, (int) Math.min(length + ahead, size - start)));
+    return Ready.WHEN_LOADED;
+  }
+
+  private void keep(LogState state, FileSlice slice) {
+    if (isEmpty()) {
+      queue = Math.floorMod(state.id.folderName().hashCode(), QUEUES);
+    }
+    String path = state.folder.path();
+    String logDir = path.substring(0, Math.max(0, path.lastIndexOf('/')));
+    byLogDir.computeIfAbsent(logDir, unused -> new ArrayList<>()).add(slice);
+  }
+
+  /** True if nothing has to be loaded. */
+  public boolean isEmpty() {
+    return byLogDir.isEmpty();
+  }
+
+  /** Loads what was added, which is not nothing; {@code done} is a later event of the shard. */
+  public void start(Background background, Runnable done) {
+    running = byLogDir.size();
+    byLogDir.forEach(
+        (logDir, slices) ->
+            background.run(
+                "read " + queue + " in " + logDir,
+                () -> loadAndRelease(slices),
+                (unused, failure) -> {
+                  if (failure != null) {
+                    LOG.warn("Prefetching in {} failed", logDir, failure);
+                  }
+                  if (--running == 0) {
+                    done.run();
+                  }
+                }));
+  }
+
+  private static boolean loadAndRelease(List<FileSlice> slices) {
+    for (FileSlice slice : slices) {
+      try {
+        slice.load();
+      } catch (IOException e) {
+        LOG.debug("Cannot load a slice; the read reports it", e);
+      } finally {
+        slice.release();
+      }
+    }
+    return true;
+  }
+}

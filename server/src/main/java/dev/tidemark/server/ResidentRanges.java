@@ -1,0 +1,76 @@
+package dev.tidemark.server;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The ranges of one file that are taken to be in the page cache: the end that was written in the
+ * last seconds, and what was just loaded. Java 17 cannot ask the kernel without mapping the file.
+ * Doubt costs a reader one trip to a background thread; an error costs a read on the shard.
+ *
+ * <p>Writes are reported by one thread at a time; all else is thread-safe.
+ */
+final class ResidentRanges {
+  /** Written bytes count for one to two such periods. Linux starts to write them out after 30 s. */
+  static final long WRITE_PERIOD_NS = 10_000_000_000L;
+
+  /** Of a file that grows fast, only this much counts. */
+  static final long MAX_WRITTEN_BYTES = 32 << 20;
+
+  static final long LOADED_NS = 2_000_000_000L;
+
+  /** Readers at different places of one file that do not disturb each other. */
+  private static final int MAX_LOADED_RANGES = 8;
+
+  private record Range(long start, long end, long sinceNs) {}
+
+  /** Where the writes of the previous period and of this one began, and when this one did. */
+  private record Written(long previousStart, long start, long sinceNs) {}
+
+  private static final Written NOTHING = new Written(Long.MAX_VALUE, Long.MAX_VALUE, 0);
+
+  private volatile Written written = NOTHING;
+  private volatile long writtenEnd = -1;
+  private volatile List<Range> loaded = List.of();
+
+  void onWritten(long start, long end, long nowNs) {
+    Written last = written;
+    long ageNs = nowNs - last.sinceNs;
+    if (start != writtenEnd || ageNs >= 2 * WRITE_PERIOD_NS) {
+      written = new Written(start, start, nowNs);
+    } else if (ageNs >= WRITE_PERIOD_NS) {
+      written = new Written(last.start, start, nowNs);
+    }
+    writtenEnd = end;
+  }
+
+  synchronized void onLoaded(long start, long end, long nowNs) {
+    loaded =
+        Stream.concat(Stream.of(new Range(start, end, nowNs)), loaded.stream())
+            .filter(range -> nowNs - range.sinceNs < LOADED_NS)
+            .limit(MAX_LOADED_RANGES)
+            .toList();
+  }
+
+  boolean contains(long start, long end, long nowNs) {
+    if (isJustWritten(start, end, nowNs)) {
+      return true;
+    }
+    for (Range range : loaded) {
+      if (range.start <= start && end <= range.end && nowNs - range.sinceNs < LOADED_NS) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean isJustWritten(long start, long end, long nowNs) {
+    Written last = written;
+    long lastEnd = writtenEnd;
+    long ageNs = nowNs - last.sinceNs;
+    return ageNs < 2 * WRITE_PERIOD_NS
+        && start >= (ageNs < WRITE_PERIOD_NS ? last.previousStart : last.start)
+        && start >= lastEnd - MAX_WRITTEN_BYTES
+        && end <= lastEnd;
+  }
+}
