@@ -2,11 +2,37 @@ package dev.tidemark.logdir;
 
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogSettings;
+import dev.tidemark.metadata.ShardPlacement.Share;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.metadata.Replicas;
 
 /**
  * A log that cluster metadata says is to be here.
  *
  * @param directoryId the data folder that it is assigned to (KIP-858)
  */
-public record AssignedLog(LogId id, Uuid directoryId, LogSettings settings) {}
+public record AssignedLog(LogId id, Uuid directoryId, LogSettings settings) {
+  /** The replicas that {@code image} assigns to a broker within a share, by topic and partition. */
+  public static List<AssignedLog> allOf(
+      MetadataImage image, int nodeId, Share share, Function<String, LogSettings> settings) {
+    List<AssignedLog> assigned = new ArrayList<>();
+    for (TopicImage topic : new TreeMap<>(image.topics().topicsByName()).values()) {
+      LogSettings ofTopic = settings.apply(topic.name());
+      new TreeMap<>(topic.partitions())
+          .forEach(
+              (index, state) -> {
+                if (share.owns(topic.name(), index) && Replicas.contains(state.replicas, nodeId)) {
+                  LogId id = new LogId(topic.name(), index, topic.id());
+                  assigned.add(new AssignedLog(id, state.directory(nodeId), ofTopic));
+                }
+              });
+    }
+    return assigned;
+  }
+}

@@ -3,70 +3,75 @@ package dev.tidemark.logdir;
 import dev.tidemark.env.Directory;
 import dev.tidemark.log.CorruptLog;
 import dev.tidemark.log.LogId;
+import dev.tidemark.metadata.ShardPlacement.Share;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files of one data folder that tell how far its logs can be trusted. They are gathered on the
- * data shard and written in the background; before a log gets shorter the data shard lowers them at
- * once. What was gathered before that may be written after it, so each lowering is remembered until
- * something gathered later has been written.
+ * The checkpoint files of one log directory, into which each data shard writes its share. All
+ * methods but {@link #hasAllOf} block, and run in the directory's {@linkplain
+ * LogDirWork#CHECKPOINTS checkpoint queue} or before any log is opened.
  *
- * <p>A change of leaders may shorten many logs at once: what was read for the first of them is kept
- * for the others, until the next checkpoint is written.
- *
- * <p>This is one of few places with a lock: gathering, writing and lowering come from two threads.
- * The data shard waits here for a write that is under way, which only a truncation makes it do.
+ * <p>The boot id vouches for every entry. So the file keeps the previous one until all shards have
+ * replaced their entries, and until then a kill passes for a power loss.
  */
-public final class CheckpointFiles {
+final class CheckpointFiles {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointFiles.class);
 
+  /** The end offset of a log that leaves the directory. */
+  static final long GONE = -1;
+
   private final Directory directory;
-  private final Map<LogId, Lowered> lowered = new HashMap<>();
-  private long moment;
+  private final String bootId;
+  private final Set<Share> completeShares = ConcurrentHashMap.newKeySet();
+  private @Nullable String writtenBootId;
+
+  // A change of leaders truncates many logs, so what was read is kept until the next checkpoint.
   private @Nullable LogDirCheckpoint lastRead;
   private @Nullable Map<LogId, Long> lastReadCleaned;
 
-  private record Lowered(long moment, long endOffset) {}
-
-  /** The end of a log that has left the folder. */
-  private static final long GONE = -1;
-
-  CheckpointFiles(Directory directory) {
+  CheckpointFiles(Directory directory, String bootId) {
     this.directory = directory;
+    this.bootId = bootId;
   }
 
-  Directory directory() {
-    return directory;
+  /** Whether the file holds what this process knows of a share; callable from any thread. */
+  boolean hasAllOf(Share share) {
+    return completeShares.contains(share);
   }
 
-  /** The moment of what is gathered now, to be named when it is written. */
-  public synchronized long gathering() {
-    return moment;
-  }
-
-  /** Writes all that is known of the folder, as it was at that moment. Blocks. */
-  public synchronized void write(long gathered, LogDirCheckpoint all) throws IOException {
+  /** Replaces all entries of a share. */
+  void writeAll(Share share, List<LogDirCheckpoint.Entry> entries, Map<LogId, Long> limits)
+      throws IOException {
     lastRead = null;
-    LogDirCheckpoint now = new LogDirCheckpoint(all.bootId());
-    all.all().forEach(entry -> putCapped(now, gathered, entry));
+    completeShares.remove(share);
+    int shares = share.placement().count();
+    LogDirCheckpoint before = shares == 1 ? new LogDirCheckpoint("") : readOrEmpty();
+    if (!before.bootId().equals(writtenBootId)) {
+      completeShares.clear();
+    }
+    before.keepOnly(id -> !share.owns(id.topic(), id.partition()));
+    LogDirCheckpoint now =
+        before.withBootId(completeShares.size() + 1 == shares ? bootId : before.bootId());
+    entries.forEach(entry -> put(now, entry, limits));
     LogDirectory.writeDown(directory, now);
-    lowered.values().removeIf(one -> one.moment() <= gathered);
+    writtenBootId = now.bootId();
+    completeShares.add(share);
   }
 
-  /** Writes what has changed, as it was at that moment. Blocks. */
-  public synchronized void write(
-      long gathered, String bootId, List<LogId> gone, List<LogDirCheckpoint.Entry> entries)
+  /** Changes some entries of a share that was written in full before. */
+  void writeChanges(List<LogId> gone, List<LogDirCheckpoint.Entry> entries, Map<LogId, Long> limits)
       throws IOException {
     lastRead = null;
     LogDirCheckpoint known = LogDirCheckpoint.read(directory);
-    if (!known.bootId().equals(bootId)) {
+    if (!known.bootId().equals(writtenBootId)) {
       throw new IOException(
           "%s/%s was not written by this broker"
               .formatted(directory.path(), LogDirCheckpoint.FILE));
@@ -76,120 +81,99 @@ public final class CheckpointFiles {
       changes |= known.of(id) != null;
       known.remove(id);
     }
-    entries.forEach(entry -> putCapped(known, gathered, entry));
+    entries.forEach(entry -> put(known, entry, limits));
     if (changes) {
       LogDirectory.writeDown(directory, known);
     }
-    lowered.values().removeIf(one -> one.moment() <= gathered);
   }
 
-  /** Writes up to where logs were compacted, as it was at that moment. Blocks. */
-  public synchronized void writeCleaned(long gathered, Map<LogId, Long> offsets)
+  /** Replaces the cleaner offsets of a share. */
+  void writeCleaned(Share share, Map<LogId, Long> offsets, Map<LogId, Long> limits)
       throws IOException {
-    Map<LogId, Long> now = new LinkedHashMap<>(offsets);
-    now.keySet().removeIf(id -> endSince(gathered, id) == GONE);
-    now.replaceAll((id, offset) -> Math.min(offset, endSince(gathered, id)));
+    Map<LogId, Long> now = readCleaned();
     lastReadCleaned = null;
+    now.keySet().removeIf(id -> share.owns(id.topic(), id.partition()));
+    now.putAll(offsets);
+    boolean unused = lowerCleaned(now, limits);
     CleanerCheckpoint.write(directory, now);
   }
 
-  private void putCapped(LogDirCheckpoint known, long gathered, LogDirCheckpoint.Entry entry) {
-    long end = endSince(gathered, entry.id());
-    if (end != GONE) {
-      known.put(end == Long.MAX_VALUE ? entry : lowered(entry, end));
+  private static void put(
+      LogDirCheckpoint known, LogDirCheckpoint.Entry entry, Map<LogId, Long> limits) {
+    Long end = limits.get(entry.id());
+    if (end == null) {
+      known.put(entry);
+    } else if (end == GONE) {
+      known.remove(entry.id());
+    } else {
+      known.put(
+          new LogDirCheckpoint.Entry(
+              entry.id(),
+              Math.min(entry.recoveryPoint(), end),
+              Math.min(entry.logStartOffset(), end),
+              Math.min(entry.highWatermark(), end)));
     }
   }
 
-  private long endSince(long gathered, LogId id) {
-    Lowered one = lowered.get(id);
-    return one == null || one.moment() <= gathered ? Long.MAX_VALUE : one.endOffset();
-  }
-
-  private static LogDirCheckpoint.Entry lowered(LogDirCheckpoint.Entry entry, long endOffset) {
-    return new LogDirCheckpoint.Entry(
-        entry.id(),
-        Math.min(entry.recoveryPoint(), endOffset),
-        Math.min(entry.logStartOffset(), endOffset),
-        Math.min(entry.highWatermark(), endOffset));
-  }
-
-  /**
-   * A log is about to end at {@code endOffset}. Returns once nothing on the disk claims more of it.
-   */
-  public synchronized void lower(LogId id, long endOffset) throws IOException {
-    moment++;
-    Lowered before = lowered.get(id);
-    long end = before == null ? endOffset : Math.min(before.endOffset(), endOffset);
-    lowered.put(id, new Lowered(moment, end));
-    LogDirCheckpoint known = readOrNull();
-    LogDirCheckpoint.Entry entry = known == null ? null : known.of(id);
-    if (known != null && entry != null && claimsMore(entry, endOffset)) {
-      lastRead = null; // until it is written, it is not what the disk has
-      known.put(lowered(entry, endOffset));
+  /** Returns once nothing on the disk claims more of these logs than their new end offsets. */
+  void lower(Map<LogId, Long> endOffsets) throws IOException {
+    LogDirCheckpoint known = lastRead == null ? readOrEmpty() : lastRead;
+    lastRead = null; // until it is written, it is not what the disk has
+    boolean changes = false;
+    for (Map.Entry<LogId, Long> one : endOffsets.entrySet()) {
+      LogDirCheckpoint.Entry entry = known.of(one.getKey());
+      if (entry != null && claimsMore(entry, one.getValue())) {
+        put(known, entry, endOffsets);
+        changes = true;
+      }
+    }
+    if (changes) {
       known.write(directory);
-      lastRead = known;
     }
-    lowerCleaned(id, endOffset);
+    lastRead = known;
+
+    Map<LogId, Long> cleaned = readCleaned();
+    lastReadCleaned = null;
+    if (lowerCleaned(cleaned, endOffsets)) {
+      CleanerCheckpoint.write(directory, cleaned);
+    }
+    lastReadCleaned = cleaned;
   }
 
-  /**
-   * A partition is about to leave the folder, and may come back at any time: nothing on the disk
-   * says that it is there once this returns, so that the next start does not miss it.
-   */
-  synchronized void forget(LogId id) throws IOException {
-    moment++;
-    lowered.put(id, new Lowered(moment, GONE));
-    LogDirCheckpoint known = readOrNull();
-    if (known != null && known.of(id) != null) {
-      lastRead = null; // until it is written, it is not what the disk has
-      known.remove(id);
-      known.write(directory);
-      lastRead = known;
-    }
-  }
-
-  /** A summary tells of files as they are, and they change. */
+  /** A summary describes the files as they are, and they are about to change. */
   private static boolean claimsMore(LogDirCheckpoint.Entry entry, long endOffset) {
     return entry.summary() != null
         || entry.recoveryPoint() > endOffset
         || entry.highWatermark() > endOffset;
   }
 
-  private void lowerCleaned(LogId id, long endOffset) throws IOException {
-    Map<LogId, Long> cleaned = readCleaned();
-    if (cleaned.getOrDefault(id, 0L) > endOffset) {
-      lastReadCleaned = null;
-      cleaned.put(id, endOffset);
-      CleanerCheckpoint.write(directory, cleaned);
-      lastReadCleaned = cleaned;
+  private static boolean lowerCleaned(Map<LogId, Long> cleaned, Map<LogId, Long> endOffsets) {
+    boolean changes = false;
+    for (Map.Entry<LogId, Long> one : endOffsets.entrySet()) {
+      long end = one.getValue();
+      if (cleaned.getOrDefault(one.getKey(), GONE) > end) {
+        cleaned.compute(one.getKey(), (id, before) -> end == GONE ? null : end);
+        changes = true;
+      }
     }
+    return changes;
   }
 
   private Map<LogId, Long> readCleaned() throws IOException {
-    Map<LogId, Long> known = lastReadCleaned;
-    if (known == null) {
-      try {
-        known = CleanerCheckpoint.read(directory);
-      } catch (CorruptLog e) {
-        known = new HashMap<>(); // it tells nothing
-      }
-      lastReadCleaned = known;
+    try {
+      return lastReadCleaned == null ? CleanerCheckpoint.read(directory) : lastReadCleaned;
+    } catch (CorruptLog e) {
+      return new LinkedHashMap<>(); // it claims nothing
     }
-    return known;
   }
 
-  private @Nullable LogDirCheckpoint readOrNull() throws IOException {
-    LogDirCheckpoint known = lastRead;
-    if (known != null) {
-      return known;
-    }
+  private LogDirCheckpoint readOrEmpty() throws IOException {
     try {
-      known = LogDirCheckpoint.read(directory);
-      lastRead = known;
-      return known;
+      return LogDirCheckpoint.read(directory);
     } catch (CorruptLog e) {
       LOG.warn("{}; the next checkpoint writes it anew", e.getMessage());
-      return null;
+      completeShares.clear();
+      return new LogDirCheckpoint("");
     }
   }
 }

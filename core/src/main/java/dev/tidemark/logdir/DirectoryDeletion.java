@@ -1,85 +1,211 @@
 package dev.tidemark.logdir;
 
-import dev.tidemark.env.Background;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Timers;
 import dev.tidemark.log.LogId;
 import dev.tidemark.replica.LostTails;
+import dev.tidemark.replica.PartitionReplica;
 import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.function.Function;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes folders of partitions: the name is free at once, the data goes later and in the
- * background. Owned by the data shard.
+ * Deletes the directories of one shard's partitions in one log directory, in the background. Each
+ * is renamed soon, which frees its name, and removed after a delay. Owned by the data shard.
  */
 public final class DirectoryDeletion {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryDeletion.class);
 
-  private final Timers timers;
-  private final Function<LogDirectory, Background> works;
+  /** Directories per background task. */
+  private static final int MAX_BATCH = 128;
 
-  /** {@code works}: where slow work on a folder goes. */
-  public DirectoryDeletion(Timers timers, Function<LogDirectory, Background> works) {
-    this.timers = timers;
-    this.works = works;
-  }
+  private final Timers timers;
+  private final LogDirectory folder;
+  private final LogDirWork work;
+  private final ShardCheckpoint checkpoint;
+  private final Runnable onNamesFreed;
+  private final Set<String> occupied = new HashSet<>();
+  private final ArrayDeque<Deletion> ready = new ArrayDeque<>(0);
+  private boolean isRenaming;
+  private @Nullable Runnable whenIdle;
 
   /**
-   * Deletes the folder of a partition, {@code delayMs} after its name is free.
+   * A partition to delete.
    *
-   * @param isLeft others have the partition now: its lost tails stay
+   * @param isLeft other brokers have the partition now, so its lost tails stay
+   * @param isSyncing a sync or truncation may still use the directory's name
+   * @param delayMs from the rename until the files are removed
    */
-  public void delete(LogDirectory folder, LogId id, boolean isLeft, long delayMs) {
-    try {
-      String renamed = isLeft ? folder.renameForLeaving(id) : folder.renameForDeletion(id);
-      deleteLater(folder, renamed, delayMs);
-      LOG.info("Deleted the log of {}; its files go in a moment", id);
-    } catch (IOException e) {
-      LOG.error("The log of {} cannot be deleted; its folder stays", id, e);
+  public record Deletion(LogId id, boolean isLeft, boolean isSyncing, long delayMs) {}
+
+  public DirectoryDeletion(
+      Timers timers,
+      LogDirectory folder,
+      LogDirWork work,
+      ShardCheckpoint checkpoint,
+      Runnable onNamesFreed) {
+    this.timers = timers;
+    this.folder = folder;
+    this.work = work;
+    this.checkpoint = checkpoint;
+    this.onNamesFreed = onNamesFreed;
+  }
+
+  /** True while a deleted partition still has the name that {@code id} needs. */
+  public boolean occupies(LogId id) {
+    return !occupied.isEmpty() && occupied.contains(id.folderName());
+  }
+
+  /** Runs {@code action} once no rename is pending. */
+  public void whenIdle(Runnable action) {
+    if (occupied.isEmpty()) {
+      action.run();
+    } else {
+      whenIdle = action;
+    }
+  }
+
+  /** Deletes the directory of a closed log. */
+  public void delete(Deletion one) {
+    if (!occupied.add(one.id().folderName())) {
+      return;
+    }
+    if (!one.isLeft()) {
+      renameAfterSyncs(one);
+      return;
+    }
+    // It may be assigned here again, and must not count as missing then.
+    folder.forget(one.id());
+    checkpoint.forget(
+        one.id(),
+        failure -> {
+          if (failure != null) {
+            folder.warnNotForgotten(one.id(), failure);
+          }
+          renameAfterSyncs(one);
+        });
+  }
+
+  private void renameAfterSyncs(Deletion one) {
+    if (one.isSyncing()) {
+      work.run(PartitionReplica.SYNCS, () -> one, (done, none) -> enqueue(one));
+    } else {
+      enqueue(one);
+    }
+  }
+
+  private void enqueue(Deletion one) {
+    ready.add(one);
+    renameNext();
+  }
+
+  private void renameNext() {
+    if (isRenaming || ready.isEmpty()) {
+      return;
+    }
+    isRenaming = true;
+    List<Deletion> batch = new ArrayList<>();
+    while (batch.size() < MAX_BATCH && !ready.isEmpty()) {
+      batch.add(ready.remove());
+    }
+    work.run(
+        LogDirWork.NAMES,
+        () -> rename(batch),
+        (namesByDelay, failure) -> {
+          if (namesByDelay == null) {
+            LOG.error("Deleted logs stay in {}", folder.directory().path(), failure);
+          } else {
+            namesByDelay.forEach((ms, names) -> timers.schedule(ms, () -> remove(names)));
+          }
+          onRenamed(batch);
+        });
+  }
+
+  /** In the background. */
+  private Map<Long, List<String>> rename(List<Deletion> batch) {
+    Map<Long, List<String>> namesByDelay = new TreeMap<>();
+    for (Deletion one : batch) {
+      LogId id = one.id();
+      try {
+        if (folder.holds(id)) {
+          String name = one.isLeft() ? folder.renameForLeaving(id) : folder.renameForDeletion(id);
+          namesByDelay.computeIfAbsent(one.delayMs(), ms -> new ArrayList<>()).add(name);
+          LOG.info("Deleted the log of {}; its files go in a moment", id);
+        }
+      } catch (IOException e) {
+        LOG.error("The log of {} cannot be deleted; its folder stays", id, e);
+      }
+    }
+    return namesByDelay;
+  }
+
+  private void onRenamed(List<Deletion> batch) {
+    isRenaming = false;
+    batch.forEach(one -> occupied.remove(one.id().folderName()));
+    renameNext();
+    onNamesFreed.run();
+    Runnable action = whenIdle;
+    if (action != null && occupied.isEmpty()) {
+      whenIdle = null;
+      action.run();
     }
   }
 
   /** Deletes a folder that has no partition's name any more. */
-  public void deleteLater(LogDirectory folder, String name, long delayMs) {
-    timers.schedule(delayMs, () -> delete(folder, name));
+  public void deleteLater(String name, long delayMs) {
+    timers.schedule(delayMs, () -> remove(List.of(name)));
   }
 
-  private void delete(LogDirectory folder, String name) {
-    Directory directory = folder.directory();
-    works
-        .apply(folder)
-        .run(
-            "delete",
-            () -> {
-              LostTailDirectory.deleteRest(directory, name);
-              return name;
-            },
-            (done, failure) -> {
-              if (failure != null) {
-                LOG.error("{}/{} cannot be deleted", directory.path(), name, failure);
-              }
-            });
+  private void remove(List<String> names) {
+    work.run(
+        "delete",
+        () -> {
+          names.forEach(name -> remove(folder.directory(), name));
+          return names;
+        },
+        (done, failure) -> {
+          if (failure != null) {
+            LOG.error("Deleted logs stay in {}", folder.directory().path(), failure);
+          }
+        });
   }
 
-  /** What partitions of deleted topics had left of lost tails goes too. */
-  public void deleteLostTails(LogDirectory folder, List<Uuid> topicIds) {
+  private static void remove(Directory directory, String name) {
+    try {
+      LostTailDirectory.deleteRest(directory, name);
+    } catch (IOException e) {
+      LOG.error("{}/{} cannot be deleted", directory.path(), name, e);
+    }
+  }
+
+  /** Deletes the lost tails that partitions of deleted topics have left. */
+  public void deleteLostTails(List<Uuid> topicIds) {
     Directory directory = folder.directory();
-    works
-        .apply(folder)
-        .run(
-            LostTails.QUEUE,
-            () -> {
-              LostTailDirectory.deleteAllOf(topicIds, directory);
-              return directory;
-            },
-            (done, failure) -> {
-              if (failure != null) {
-                LOG.error("Lost tails in {} cannot be deleted", directory.path(), failure);
-              }
-            });
+    // Behind the renames that leave such directories; shared, as every shard finds them all.
+    work.run(
+        LogDirWork.NAMES,
+        () -> topicIds,
+        (ids, none) ->
+            work.shared()
+                .run(
+                    LostTails.QUEUE,
+                    () -> {
+                      LostTailDirectory.deleteAllOf(topicIds, directory);
+                      return directory;
+                    },
+                    (done, failure) -> {
+                      if (failure != null) {
+                        LOG.error("Lost tails in {} cannot be deleted", directory.path(), failure);
+                      }
+                    }));
   }
 }

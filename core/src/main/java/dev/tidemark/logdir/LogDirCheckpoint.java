@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.Uuid;
@@ -31,13 +32,28 @@ public final class LogDirCheckpoint {
   private static final int MAX_TEXT_BYTES = 512;
 
   private final String bootId;
-  private final Map<String, Entry> entries = new LinkedHashMap<>();
+  private final Map<String, Entry> entries;
 
   /**
    * {@code bootId}: the run of the kernel under which this was known; empty if it cannot be told.
    */
   public LogDirCheckpoint(String bootId) {
+    this(bootId, new LinkedHashMap<>());
+  }
+
+  private LogDirCheckpoint(String bootId, Map<String, Entry> entries) {
     this.bootId = bootId;
+    this.entries = entries;
+  }
+
+  /** The same entries, not a copy of them, under another boot id. */
+  LogDirCheckpoint withBootId(String other) {
+    return new LogDirCheckpoint(other, entries);
+  }
+
+  /** A copy without order, of which each thread may change its own partitions. */
+  LogDirCheckpoint concurrentCopy() {
+    return new LogDirCheckpoint(bootId, new ConcurrentHashMap<>(entries));
   }
 
   /**

@@ -14,6 +14,12 @@ public final class LogDirWork implements Background {
   /** The queue of probes. */
   public static final String PROBES = "probe";
 
+  /** The {@linkplain #shared shared} queue of checkpoints, broker epoch files and markers. */
+  public static final String CHECKPOINTS = "checkpoint";
+
+  /** The queue that creates and renames the directories of partitions. */
+  public static final String NAMES = "names";
+
   /**
    * So long one sync or one probe may take. Syncing a whole segment to a slow and busy disk stays
    * below; it is also when Linux begins to complain of a task that hangs.
@@ -21,37 +27,44 @@ public final class LogDirWork implements Background {
   public static final long MAX_MS = 120_000;
 
   private final Background background;
+  private final Background shared;
   private final String suffix;
   private final IoWatchdog syncs;
   private final IoWatchdog probes;
 
-  /** {@code onHang} is called on the shard when a sync or a probe took longer than it may. */
-  public LogDirWork(Shard shard, Directory folder, Runnable onHang) {
+  /**
+   * @param first data shard 0
+   * @param onHang called on the shard when a sync or a probe took longer than it may
+   */
+  public LogDirWork(Shard shard, Shard first, Directory folder, Runnable onHang) {
+    this.shared = new SharedQueues(first, shard, folder);
     this.background = shard.background();
     this.suffix = " " + folder.path();
     this.syncs = new IoWatchdog(shard.clock(), shard.timers(), MAX_MS, onHang);
     this.probes = new IoWatchdog(shard.clock(), shard.timers(), MAX_MS, onHang);
   }
 
+  /** The queues for files that other shards write too. */
+  public Background shared() {
+    return shared;
+  }
+
   @Override
   public <T> void run(String queue, Work<T> work, Completion<T> completion) {
     if (queue.equals(PartitionLeader.SYNCS)) {
-      run(syncs, queue, work, completion);
+      background.run(queue + suffix, work, watched(syncs, completion));
     } else if (queue.equals(PROBES)) {
-      run(probes, queue, work, completion);
+      shared.run(queue, work, watched(probes, completion));
     } else {
       background.run(queue + suffix, work, completion);
     }
   }
 
-  private <T> void run(IoWatchdog watch, String queue, Work<T> work, Completion<T> completion) {
+  private static <T> Completion<T> watched(IoWatchdog watch, Completion<T> completion) {
     watch.begun();
-    background.run(
-        queue + suffix,
-        work,
-        (result, failure) -> {
-          watch.ended();
-          completion.onDone(result, failure);
-        });
+    return (result, failure) -> {
+      watch.ended();
+      completion.onDone(result, failure);
+    };
   }
 }

@@ -10,12 +10,13 @@ import dev.tidemark.log.OffsetCheckpoint;
 import dev.tidemark.log.TailCopy;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -25,7 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One of the folders under {@code log.dirs}: which partitions it holds, and what was known of them
- * when the broker last ran. Everything here touches files and blocks.
+ * when the broker last ran. All data shards share it, and each changes only the entries of its own
+ * partitions. Methods that throw {@link IOException} block.
  */
 public final class LogDirectory {
   private static final Logger LOG = LoggerFactory.getLogger(LogDirectory.class);
@@ -48,7 +50,7 @@ public final class LogDirectory {
   /** What was set aside before, and what of it was taken back. */
   private final Set<String> strays = new TreeSet<>();
 
-  private final Set<String> takenBack = new TreeSet<>();
+  private final Set<String> takenBack = ConcurrentHashMap.newKeySet();
   private List<String> lostTailFolders = List.of();
   private BrokerEpochFiles.Stored storedEpoch = BrokerEpochFiles.UNTRUSTED;
   private boolean isNew;
@@ -60,15 +62,15 @@ public final class LogDirectory {
       Set<String> copies,
       boolean cleanStop,
       LogDirCheckpoint known,
-      boolean sameBoot) {
+      String bootId) {
     this.directory = directory;
-    this.checkpoint = new CheckpointFiles(directory);
+    this.checkpoint = new CheckpointFiles(directory, bootId);
     this.directoryId = directoryId;
     this.partitionFolders = partitionFolders;
     this.copies = copies;
     this.cleanStop = cleanStop;
-    this.known = known;
-    this.sameBoot = sameBoot;
+    this.known = known.concurrentCopy();
+    this.sameBoot = !bootId.isEmpty() && bootId.equals(known.bootId());
   }
 
   /**
@@ -79,8 +81,8 @@ public final class LogDirectory {
   public static LogDirectory load(Directory directory, Uuid directoryId, String bootId)
       throws IOException {
     LogDirCheckpoint known = readOrNothing(directory);
-    Set<String> partitionFolders = new TreeSet<>();
-    Set<String> copies = new TreeSet<>();
+    Set<String> partitionFolders = ConcurrentHashMap.newKeySet();
+    Set<String> copies = ConcurrentHashMap.newKeySet();
     Set<String> strays = new TreeSet<>();
     List<String> deleted = new ArrayList<>();
     List<String> lostTails = new ArrayList<>();
@@ -106,9 +108,8 @@ public final class LogDirectory {
       LostTailDirectory.deleteRest(directory, name);
     }
     boolean clean = directory.exists(BrokerEpochFiles.CLEAN_MARKER);
-    boolean sameBoot = !bootId.isEmpty() && bootId.equals(known.bootId());
     LogDirectory folder =
-        new LogDirectory(directory, directoryId, partitionFolders, copies, clean, known, sameBoot);
+        new LogDirectory(directory, directoryId, partitionFolders, copies, clean, known, bootId);
     folder.strays.addAll(strays);
     folder.lostTailFolders = lostTails;
     folder.isNew = !clean && !directory.exists(LogDirCheckpoint.FILE);
@@ -154,7 +155,7 @@ public final class LogDirectory {
   }
 
   /** Its files that tell how far its logs can be trusted. */
-  public CheckpointFiles checkpoint() {
+  CheckpointFiles checkpoint() {
     return checkpoint;
   }
 
@@ -215,19 +216,22 @@ public final class LogDirectory {
     return copies.contains(futureName(id));
   }
 
-  /** Forgets the copies of moves that had begun, but for those needed; returns their names. */
-  public List<String> takeCopies(Collection<String> needed) {
-    List<String> taken = copies.stream().filter(name -> !needed.contains(name)).toList();
-    copies.removeAll(taken);
-    return taken;
+  /** The future logs that interrupted moves have left, by name. */
+  public List<String> copies() {
+    return copies.stream().sorted().toList();
+  }
+
+  /** Forgets a future log that is about to be deleted; false if there is none of that name. */
+  public boolean takeCopy(String name) {
+    return copies.remove(name);
   }
 
   int size() {
     return partitionFolders.size();
   }
 
-  Set<String> partitionFolders() {
-    return partitionFolders;
+  List<String> partitionFolders() {
+    return partitionFolders.stream().sorted().toList();
   }
 
   /** Throws when the partition was in this folder before and no power loss can have taken it. */
@@ -317,19 +321,28 @@ public final class LogDirectory {
     return lostTailFolders;
   }
 
-  /** A partition leaves this folder, and may be assigned to it again. Blocks. */
+  /** Forgets what was known of a partition that leaves, and may be assigned here again. */
   public void forget(LogId id) {
     known.remove(id);
+  }
+
+  /** The same, also in the checkpoint file. Blocks; only before any log is opened. */
+  void forgetAtStartup(LogId id) {
+    forget(id);
     try {
-      checkpoint.forget(id);
+      checkpoint.lower(Collections.singletonMap(id, CheckpointFiles.GONE));
     } catch (IOException e) {
-      LOG.warn(
-          "{} is still noted as being in {}; if it comes back before the next checkpoint it will be"
-              + " missed",
-          id,
-          directory.path(),
-          e);
+      warnNotForgotten(id, e);
     }
+  }
+
+  void warnNotForgotten(LogId id, Throwable e) {
+    LOG.warn(
+        "{} is still noted as being in {}; if it comes back before the next checkpoint it will be"
+            + " missed",
+        id,
+        directory.path(),
+        e);
   }
 
   /** The same of a folder that was found to belong to a deleted topic. */
@@ -345,7 +358,8 @@ public final class LogDirectory {
 
   /**
    * Frees the name of a replica that begins anew; what is left of it stays until somebody deletes
-   * it. The checkpoint goes last: without it the damage could pass for an interrupted write.
+   * it. Its checkpoint entry must go afterwards: without it the damage could pass for an
+   * interrupted write.
    */
   public void setAsideDamaged(LogId id) throws IOException {
     if (holds(id)) {
@@ -357,8 +371,6 @@ public final class LogDirectory {
           renamed);
     }
     directory.sync();
-    checkpoint.forget(id);
-    known.remove(id);
   }
 
   boolean hasStrays() {

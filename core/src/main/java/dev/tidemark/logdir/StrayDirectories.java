@@ -1,14 +1,14 @@
 package dev.tidemark.logdir;
 
 import dev.tidemark.log.LogId;
-import dev.tidemark.log.LogSettings;
-import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.quorum.SingleVoterLog;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
@@ -25,21 +25,52 @@ public final class StrayDirectories {
   private static final Logger LOG = LoggerFactory.getLogger(StrayDirectories.class);
 
   private final LogDirectorySet folders;
-  private final MetadataView view;
-  private final DirectoryDeletion deletion;
+  private final Set<Uuid> deletedTopics;
+  private final List<Renamed> toDelete = new ArrayList<>();
 
-  public StrayDirectories(LogDirectorySet folders, MetadataView view, DirectoryDeletion deletion) {
+  /** A directory of a deleted topic, under its new name. */
+  public record Renamed(LogDirectory folder, String name) {}
+
+  public StrayDirectories(LogDirectorySet folders, Set<Uuid> deletedTopics) {
     this.folders = folders;
-    this.view = view;
-    this.deletion = deletion;
+    this.deletedTopics = deletedTopics;
+  }
+
+  /**
+   * Blocks; runs once for the node, before any log is opened.
+   *
+   * @param assigned the logs of all shards according to {@code image}
+   * @return what is to be deleted after the usual delay
+   */
+  public List<Renamed> run(MetadataImage image, List<AssignedLog> assigned) {
+    setAside(image, assigned);
+    folders.all().forEach(folder -> deleteFutureLogs(folder, assigned));
+    return toDelete;
+  }
+
+  /** That of an assigned partition may show where it lies, so its shard decides on it. */
+  private static void deleteFutureLogs(LogDirectory folder, List<AssignedLog> assigned) {
+    Set<String> names = new TreeSet<>(folder.copies());
+    if (!names.isEmpty()) {
+      assigned.forEach(one -> names.remove(LogDirectory.futureName(one.id())));
+    }
+    for (String name : names) {
+      try {
+        if (folder.takeCopy(name)) {
+          folder.directory().delete(name);
+        }
+      } catch (IOException e) {
+        LOG.warn("A copy stays until the next start: {}", e.getMessage());
+      }
+    }
   }
 
   /** Sets aside what neither {@code assigned} nor the topics of {@code image} account for. */
-  public void setAside(MetadataImage image, List<AssignedLog> assigned) {
+  private void setAside(MetadataImage image, List<AssignedLog> assigned) {
     Map<String, AssignedLog> wanted = new HashMap<>();
     assigned.forEach(one -> wanted.put(one.id().folderName(), one));
     for (LogDirectory folder : folders.all()) {
-      for (String name : List.copyOf(folder.partitionFolders())) {
+      for (String name : folder.partitionFolders()) {
         if (!name.equals(SingleVoterLog.LOG_ID.folderName())) {
           setAsideIfStray(image, folder, name, wanted.get(name));
         }
@@ -61,12 +92,16 @@ public final class StrayDirectories {
     List<Uuid> deleted = new ArrayList<>();
     for (String name : folder.lostTailFolders()) {
       Uuid found = folder.topicIdIn(name);
-      if (found != null && view.wasDeletedBefore(found)) {
+      if (found != null && deletedTopics.contains(found)) {
         deleted.add(found);
       }
     }
-    if (!deleted.isEmpty()) {
-      deletion.deleteLostTails(folder, deleted);
+    try {
+      if (!deleted.isEmpty()) {
+        LostTailDirectory.deleteAllOf(deleted, folder.directory());
+      }
+    } catch (IOException e) {
+      LOG.error("Lost tails in {} cannot be deleted", folder.directory().path(), e);
     }
   }
 
@@ -110,14 +145,13 @@ public final class StrayDirectories {
       return;
     }
     try {
-      if (found != null && view.wasDeletedBefore(found)) {
+      if (found != null && deletedTopics.contains(found)) {
         LOG.info("{} belongs to a topic that was deleted; its files go in a moment", path);
-        String renamed = folder.renameForDeletion(name, found);
-        deletion.deleteLater(folder, renamed, LogSettings.defaults().fileDeleteDelayMs());
+        toDelete.add(new Renamed(folder, folder.renameForDeletion(name, found)));
         return;
       }
       if (found != null) {
-        folder.forget(idOf(name, found));
+        folder.forgetAtStartup(idOf(name, found));
       }
       String renamed = folder.setAside(name);
       LOG.warn(

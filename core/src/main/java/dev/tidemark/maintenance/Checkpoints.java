@@ -2,17 +2,17 @@ package dev.tidemark.maintenance;
 
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
-import dev.tidemark.logdir.CheckpointFiles;
 import dev.tidemark.logdir.LogDirCheckpoint;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.partition.HostedLogs;
 import dev.tidemark.partition.Partitions;
 import dev.tidemark.replica.HostedReplica;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,25 +20,21 @@ import org.slf4j.LoggerFactory;
 /**
  * What is known of the partitions, in a file of each data folder. Only those that have changed are
  * looked at; of the others what stands in the file is kept, so that thousands that idle cost the
- * shard nothing and no memory. Owned by the data shard, but for {@link Update#write()}.
+ * shard nothing and no memory. Owned by the data shard.
  */
 public final class Checkpoints {
   private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
 
-  /** The background queue of updates. */
-  static final String QUEUE = "checkpoint";
-
   private final Partitions partitions;
   private final HostedLogs logs;
-  private final String bootId;
+
   private Set<String> written = new HashSet<>();
   private long visits;
   private boolean failing;
 
-  public Checkpoints(Partitions partitions, HostedLogs logs, String bootId) {
+  public Checkpoints(Partitions partitions, HostedLogs logs) {
     this.partitions = partitions;
     this.logs = logs;
-    this.bootId = bootId;
   }
 
   /** How often a partition was looked at so far. */
@@ -46,31 +42,48 @@ public final class Checkpoints {
     return visits;
   }
 
-  /** What has changed since the last update; null when nothing has. */
-  @Nullable Update changes() {
+  /**
+   * Writes what has changed since the last time, and reports whether all directories took it.
+   * Returns false, and never calls {@code done}, if nothing has changed.
+   */
+  boolean writeChanges(Consumer<Boolean> done) {
     List<LogId> changed = partitions.takeChanged();
-    if (changed != null && changed.isEmpty()) {
-      return null;
+    List<LogDirectory> online = logs.onlineFolders();
+    if (changed != null
+        && changed.isEmpty()
+        && online.stream().allMatch(folder -> logs.checkpointIn(folder).isComplete())) {
+      return false;
     }
     Set<String> before = written;
     written = new HashSet<>();
-    List<FolderUpdate> updates = new ArrayList<>();
-    for (LogDirectory folder : logs.onlineFolders()) {
+    Round round =
+        new Round(
+            online.size(),
+            (succeeded, failure) -> {
+              ended(failure);
+              done.accept(failure == null);
+            });
+    for (LogDirectory folder : online) {
       String path = folder.directory().path();
-      updates.add(
-          changed != null && before.contains(path) ? changed(folder, changed) : all(folder));
+      if (changed != null && before.contains(path) && logs.checkpointIn(folder).isComplete()) {
+        writeChanged(folder, changed, round);
+      } else {
+        writeAll(folder, round);
+      }
       written.add(path);
     }
-    return new Update(updates);
+    return true;
   }
 
-  /** All there is to know. */
-  Update all() {
-    return new Update(logs.onlineFolders().stream().map(this::all).toList());
+  /** Writes all there is to know. {@code done} gets the directories that took it, and a failure. */
+  void writeAll(BiConsumer<List<LogDirectory>, @Nullable Throwable> done) {
+    List<LogDirectory> online = logs.onlineFolders();
+    Round round = new Round(online.size(), done);
+    online.forEach(folder -> writeAll(folder, round));
   }
 
   /** An update has ended; one that failed is made up for by the next. */
-  void ended(@Nullable Throwable failure) {
+  private void ended(@Nullable Throwable failure) {
     if (failure != null) {
       logs.suspectFolders();
       partitions.noteAllChanged();
@@ -84,7 +97,7 @@ public final class Checkpoints {
     failing = failure != null;
   }
 
-  private FolderUpdate changed(LogDirectory folder, List<LogId> changed) {
+  private void writeChanged(LogDirectory folder, List<LogId> changed, Round round) {
     List<LogDirCheckpoint.Entry> entries = new ArrayList<>();
     List<LogId> gone = new ArrayList<>();
     for (LogId id : changed) {
@@ -95,8 +108,7 @@ public final class Checkpoints {
         entries.add(entry);
       }
     }
-    CheckpointFiles file = folder.checkpoint();
-    return new FolderUpdate(file, file.gathering(), bootId, null, gone, entries);
+    logs.checkpointIn(folder).writeChanges(gone, entries, failure -> round.onDone(folder, failure));
   }
 
   private LogDirCheckpoint.@Nullable Entry entry(LogDirectory folder, LogId id) {
@@ -127,62 +139,43 @@ public final class Checkpoints {
         log.summary());
   }
 
-  private FolderUpdate all(LogDirectory folder) {
-    LogDirCheckpoint now = new LogDirCheckpoint(bootId);
+  private void writeAll(LogDirectory folder, Round round) {
+    List<LogDirCheckpoint.Entry> now = new ArrayList<>();
     for (LogId id : partitions.offline()) {
       LogDirCheckpoint.Entry entry = offline(folder, id);
       if (entry != null) {
-        now.put(entry);
+        now.add(entry);
       }
     }
     partitions.forEachReplica(
         partition -> {
           if (folder.holds(partition.log().id())) {
-            now.put(entry(partition));
+            now.add(entry(partition));
           }
         });
-    CheckpointFiles file = folder.checkpoint();
-    return new FolderUpdate(file, file.gathering(), bootId, now, List.of(), List.of());
+    logs.checkpointIn(folder).writeAll(now, failure -> round.onDone(folder, failure));
   }
 
-  /** What is to be written of one folder: {@code all}, or what has changed since the last time. */
-  private record FolderUpdate(
-      CheckpointFiles file,
-      long gathered,
-      String bootId,
-      @Nullable LogDirCheckpoint all,
-      List<LogId> gone,
-      List<LogDirCheckpoint.Entry> entries) {
+  /** One write to each online directory, of which there is always at least one. */
+  private static final class Round {
+    private final BiConsumer<List<LogDirectory>, @Nullable Throwable> done;
+    private final List<LogDirectory> succeeded = new ArrayList<>();
+    private @Nullable Throwable failure;
+    private int left;
 
-    void write() throws IOException {
-      if (all != null) {
-        file.write(gathered, all);
+    Round(int directories, BiConsumer<List<LogDirectory>, @Nullable Throwable> done) {
+      this.left = directories;
+      this.done = done;
+    }
+
+    void onDone(LogDirectory folder, @Nullable Throwable failed) {
+      if (failed == null) {
+        succeeded.add(folder);
       } else {
-        file.write(gathered, bootId, gone, entries);
+        failure = failed;
       }
-    }
-  }
-
-  /** What is to be written of all folders. */
-  static final class Update {
-    private final List<FolderUpdate> folders;
-
-    private Update(List<FolderUpdate> folders) {
-      this.folders = folders;
-    }
-
-    /** Blocks; runs anywhere, one after the other. One folder that fails keeps no other back. */
-    void write() throws IOException {
-      IOException failure = null;
-      for (FolderUpdate folder : folders) {
-        try {
-          folder.write();
-        } catch (IOException e) {
-          failure = e;
-        }
-      }
-      if (failure != null) {
-        throw failure;
+      if (--left == 0) {
+        done.accept(succeeded, failure);
       }
     }
   }

@@ -46,12 +46,13 @@ final class CleanerOffsets {
   }
 
   /** What a folder knows of a log that it no longer has says nothing about the log elsewhere. */
-  void startWith(Map<String, Map<LogId, Long>> read, List<LogDirectory> folders) {
+  void startWith(
+      Map<String, Map<LogId, Long>> read, List<LogDirectory> folders, Partitions partitions) {
     for (LogDirectory folder : folders) {
       read.getOrDefault(folder.directory().path(), Map.of())
           .forEach(
               (id, offset) -> {
-                if (folder.holds(id)) {
+                if (partitions.owns(id) && folder.holds(id)) {
                   last.put(id, offset);
                   untold.add(id);
                 }

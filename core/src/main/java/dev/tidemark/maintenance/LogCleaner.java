@@ -9,7 +9,6 @@ import dev.tidemark.log.CleanerBounds;
 import dev.tidemark.log.DirtySection;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
-import dev.tidemark.logdir.CheckpointFiles;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.partition.HostedLogs;
 import dev.tidemark.partition.Partitions;
@@ -44,6 +43,8 @@ public final class LogCleaner {
   private final Shard shard;
   private final Partitions partitions;
   private final HostedLogs logs;
+  private final CleanerPermit permit;
+  private boolean hasPermit;
   private LogCleanerConfig settings;
   private final CleanerOffsets offsets = new CleanerOffsets();
   private final Map<LogId, Quarantine> quarantined = new HashMap<>();
@@ -67,7 +68,12 @@ public final class LogCleaner {
   }
 
   public LogCleaner(
-      Shard shard, Partitions partitions, HostedLogs logs, LogCleanerConfig settings) {
+      Shard shard,
+      Partitions partitions,
+      HostedLogs logs,
+      CleanerPermit permit,
+      LogCleanerConfig settings) {
+    this.permit = permit;
     this.shard = shard;
     this.partitions = partitions;
     this.logs = logs;
@@ -86,7 +92,7 @@ public final class LogCleaner {
             () -> CleanerOffsets.read(folders),
             (read, failure) -> {
               if (read != null) {
-                offsets.startWith(read, logs.folders());
+                offsets.startWith(read, logs.folders(), partitions);
               }
               lookAfter(settings.backoffMs());
             });
@@ -116,6 +122,10 @@ public final class LogCleaner {
   private void lookAfter(long delayMs) {
     running = null;
     idles = true;
+    if (hasPermit) {
+      hasPermit = false;
+      permit.release();
+    }
     if (!stopped) {
       timer = shard.timers().schedule(delayMs, this::look);
     }
@@ -142,8 +152,16 @@ public final class LogCleaner {
     }
     if (best == null) {
       lookAfter(settings.backoffMs());
-    } else {
+    } else if (hasPermit || permit.acquire(shard, this::onPermit)) {
+      hasPermit = true;
       beginWhenSynced(best, 0);
+    }
+  }
+
+  private void onPermit() {
+    hasPermit = true;
+    if (!stopped) {
+      look();
     }
   }
 
@@ -337,18 +355,10 @@ public final class LogCleaner {
   private void writeDown(LogId id) {
     for (LogDirectory folder : logs.onlineFolders()) {
       if (folder.holds(id)) {
-        CheckpointFiles file = folder.checkpoint();
-        long gathered = file.gathering();
-        Map<LogId, Long> all = offsets.of(folder, partitions);
-        shard
-            .background()
-            .run(
-                QUEUE,
-                () -> {
-                  file.writeCleaned(gathered, all);
-                  return all;
-                },
-                (done, failure) -> {
+        logs.checkpointIn(folder)
+            .writeCleaned(
+                offsets.of(folder, partitions),
+                failure -> {
                   if (failure != null) {
                     LOG.warn("The cleaner's offsets were not written: {}", failure.getMessage());
                   }

@@ -76,7 +76,7 @@ public final class Maintenance {
     }
   }
 
-  /** From now on evicts producers whenever all logs together have more than the heap holds. */
+  /** From now on evicts producers whenever its logs exceed this shard's part of the heap. */
   public void limitProducers(HeapBudget heap) {
     if (stopped || heap.equals(HeapBudget.UNLIMITED)) {
       return;
@@ -85,10 +85,11 @@ public final class Maintenance {
     if (active.openCount() > 0) { // otherwise nothing was appended lately
       partitions.lookAtEachReplica(replica -> count[0] += replica.log().producers().count());
     }
-    if (count[0] > heap.maxProducers()) {
+    long maxProducers = heap.maxProducers() / partitions.share().placement().count();
+    if (count[0] > maxProducers) {
       List<PartitionLog> logs = new ArrayList<>();
       partitions.lookAtEachReplica(replica -> logs.add(replica.log()));
-      ProducerEviction.run(logs, heap.maxProducers());
+      ProducerEviction.run(logs, maxProducers);
     }
     shard.timers().schedule(PRODUCER_COUNT_INTERVAL_MS, () -> limitProducers(heap));
   }
@@ -188,28 +189,19 @@ public final class Maintenance {
             partitions.noteChanged(partition.log().id());
           }
         });
-    Checkpoints.Update update = checkpoints.changes();
     CheckpointRequests requests = partitions.checkpointRequests();
     int covered = requests.size();
-    if (update == null) {
-      scheduleCheckpoints(false);
-      return;
-    }
-    shard
-        .background()
-        .run(
-            Checkpoints.QUEUE,
-            () -> {
-              update.write();
-              return update;
-            },
-            (done, failure) -> {
-              checkpoints.ended(failure);
+    boolean isWriting =
+        checkpoints.writeChanges(
+            succeeded -> {
               scheduleCheckpoints(requests.size() > covered);
-              if (failure == null) {
+              if (succeeded) {
                 requests.complete(covered);
               }
             });
+    if (!isWriting) {
+      scheduleCheckpoints(false);
+    }
   }
 
   /**

@@ -52,10 +52,12 @@ public final class MetadataView {
     keepsDeletions = true;
   }
 
-  /** The logs are opened: from now on listeners hear of each deletion. */
-  public void forgetDeletions() {
+  /** Returns the deletions known so far; from now on listeners hear of each one. */
+  public Set<Uuid> forgetDeletions() {
+    Set<Uuid> kept = deletedBefore;
     deletedBefore = Set.of();
     keepsDeletions = false;
+    return kept;
   }
 
   /** Listeners are called in the order in which they were added. */

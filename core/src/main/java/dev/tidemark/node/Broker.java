@@ -82,7 +82,7 @@ public final class Broker {
     this.directories = List.copyOf(directories);
     this.fatalErrorHandler = fatalErrorHandler;
     this.bootId = bootId;
-    this.dataShard = new DataShard(settings, data, dialers, controls, fatalErrorHandler, bootId);
+    this.dataShard = new DataShard(settings, data, dialers, controls, fatalErrorHandler);
     this.controlSide = new ControlSide(settings, dataShard.view(), data, control, dialers);
   }
 

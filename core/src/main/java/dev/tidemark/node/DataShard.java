@@ -9,19 +9,12 @@ import dev.tidemark.api.ServingLease;
 import dev.tidemark.api.records.RecordAccess;
 import dev.tidemark.config.AuthorizerConfigs;
 import dev.tidemark.config.BrokerConfig;
-import dev.tidemark.config.LogCleanerConfig;
 import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.LogId;
-import dev.tidemark.log.PartitionLog;
 import dev.tidemark.logdir.LogDirectory;
-import dev.tidemark.logdir.LogDirectorySet;
-import dev.tidemark.maintenance.Checkpoints;
-import dev.tidemark.maintenance.CleanShutdown;
-import dev.tidemark.maintenance.LogCleaner;
-import dev.tidemark.maintenance.Maintenance;
 import dev.tidemark.membership.ClusterPartitionCalls;
 import dev.tidemark.membership.LedPartitionCalls;
 import dev.tidemark.metadata.MetadataView;
@@ -35,12 +28,8 @@ import dev.tidemark.partition.HostedLogs;
 import dev.tidemark.partition.Partitions;
 import dev.tidemark.quota.ClientQuotas;
 import dev.tidemark.replication.Replication;
-import dev.tidemark.scrub.PeerChecks;
-import dev.tidemark.scrub.ReplicaPeers;
-import dev.tidemark.scrub.Scrubber;
 import dev.tidemark.transaction.InterBroker;
 import dev.tidemark.transaction.TransactionCoordinator;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +44,7 @@ final class DataShard {
   private final Dialer dialer;
   private final Dialer controllerDialer;
   private final Consumer<String> fatalErrorHandler;
-  private final String bootId;
+
   private final MetadataView view = new MetadataView();
   private final Partitions partitions = new Partitions(view);
   private final HandlerRegistry registry;
@@ -65,30 +54,22 @@ final class DataShard {
   private final ClientQuotas quotas;
   private final Handlers handlers;
   private final DynamicBrokerConfig dynamicConfig;
-  private @Nullable Storage storage;
+  private @Nullable NodeStorage nodeStorage;
+  private @Nullable ShardStorage storage;
   private @Nullable RecordAccess records;
-
-  /** What exists once the broker is registered. */
-  private record Storage(
-      HostedLogs logs,
-      Checkpoints checkpoints,
-      Maintenance maintenance,
-      LogCleaner cleaner,
-      Scrubber scrubber) {}
 
   DataShard(
       BrokerConfig config,
       Shard shard,
       NodeDialers dialers,
       NodeControls controls,
-      Consumer<String> fatalErrorHandler,
-      String bootId) {
+      Consumer<String> fatalErrorHandler) {
     this.config = config;
     this.shard = shard;
     this.dialer = dialers.brokers();
     this.controllerDialer = dialers.controller();
     this.fatalErrorHandler = fatalErrorHandler;
-    this.bootId = bootId;
+
     this.topicConfigs =
         new TopicConfigs(config.nodeId(), config.texts(), config.producerIdExpirationMs());
     this.quotas =
@@ -168,7 +149,7 @@ final class DataShard {
 
   /** How often periodic work has looked at a partition. */
   long maintenanceVisits() {
-    return storage == null ? 0 : storage.maintenance().visits() + storage.cleaner().visits();
+    return storage == null ? 0 : storage.maintenanceVisits();
   }
 
   /**
@@ -190,17 +171,29 @@ final class DataShard {
             config.replication(config.cluster().interBrokerListener()));
     LedPartitionCalls calls =
         new ClusterPartitionCalls(nodeId, membership::brokerEpoch, view, controller.requests());
-    Storage opening = newStorage(directories, calls, replication);
+    NodeStorage node =
+        new NodeStorage(config, List.of(shard), directories, membership::brokerEpoch);
+    ShardStorage opening =
+        new ShardStorage(
+            node,
+            view,
+            partitions,
+            topicConfigs,
+            replication,
+            calls,
+            dialer,
+            new StorageOwner(membership));
+    nodeStorage = node;
     storage = opening;
     HostedLogs logs = opening.logs();
     controller.here().onStorageFailure(logs::suspectMetadataFolder);
     ServingLease lease =
         new ServingLease(membership.lease(), nodeId, shard.clock(), shard.timers());
     partitions.serveWhile(lease::isHeld);
-    view.addListener(logs);
+
     view.addListener(lease); // after the roles have changed
-    Runnable reportReplicas = membership.watchReplicas(logs, partitions, topicConfigs, calls);
-    dynamicConfig.onCleanerSettings(opening.cleaner()::onSettings);
+    membership.watchReplicas(node, opening);
+    dynamicConfig.onCleanerSettings(opening::onCleanerConfig);
     dynamicConfig.apply(view.image());
     view.addListener(dynamicConfig);
     FreeSpaceCheck space = new FreeSpaceCheck(nodeId, logs::logDirs, logs::suspectFolders);
@@ -221,84 +214,37 @@ final class DataShard {
                 view,
                 dialer,
                 config.cluster().interBrokerListener()));
-    logs.openAll(
-        view.image(),
+    Runnable onOpened =
         () -> {
-          try {
-            records = handlers.register(registry, controller, self);
-            opening.maintenance().start();
-            opening.maintenance().limitProducers(config.heap());
-            opening.cleaner().start();
-            opening.scrubber().start();
-            reportReplicas.run();
-            membership.life().onLoaded();
-          } catch (RuntimeException e) {
-            onFailure.accept(e);
-          }
-        });
-  }
-
-  private Storage newStorage(
-      List<LogDirectory> directories, LedPartitionCalls calls, Replication replication) {
-    HostedLogs logs =
-        new HostedLogs(
-            config.nodeId(),
-            shard,
-            new LogDirectorySet(directories, directories.size() < config.logDirs().size()),
-            partitions,
-            topicConfigs,
-            view,
-            calls,
-            replication,
-            new DiskOwner());
-    Checkpoints checkpoints = new Checkpoints(partitions, logs, bootId);
-    return new Storage(
-        logs,
-        checkpoints,
-        new Maintenance(
-            shard.inApplicationTime(),
-            partitions,
-            checkpoints,
-            config.logRetentionCheckIntervalMs(),
-            replication),
-        new LogCleaner(shard, partitions, logs, LogCleanerConfig.of(config)),
-        new Scrubber(
-            shard,
-            partitions,
-            logs,
-            new PeerChecks(
-                config.nodeId(), shard, view, dialer, config.cluster().interBrokerListener()),
-            new ReplicaPeers(config.nodeId(), view, topicConfigs),
-            config));
+          records = handlers.register(registry, controller, self);
+          membership.life().onLoaded();
+        };
+    node.prepare(view, () -> opening.open(onOpened, onFailure), onFailure);
   }
 
   /** Stops the replicas, syncs and closes their logs, and writes the clean shutdown markers. */
   void stop(long brokerEpoch, Runnable whenClosed) {
     shard.requireCurrent();
-    Storage running = storage;
-    if (running == null) {
+    NodeStorage node = nodeStorage;
+    if (node == null || storage == null) {
       whenClosed.run();
-      return;
+    } else {
+      storage.stop(handlers::stop, () -> node.markClean(brokerEpoch, whenClosed));
     }
-    running.maintenance().stop();
-    running.cleaner().stop();
-    running.scrubber().stop();
-    List<PartitionLog> unclean = running.logs().stop();
-    handlers.stop();
-    List<PartitionLog> open = new ArrayList<>();
-    partitions.forEach(
-        partition -> {
-          partition.stop();
-          open.add(partition.log());
-        });
-    CleanShutdown shutdown =
-        new CleanShutdown(
-            shard, partitions, running.logs(), running.checkpoints(), brokerEpoch, whenClosed);
-    // The logs pass to another thread, so each sync must have completed on this shard first.
-    running.logs().afterSyncs(() -> shutdown.close(open, unclean));
   }
 
-  private final class DiskOwner implements HostedLogs.Owner {
+  private final class StorageOwner implements ShardStorage.Owner {
+    private final Membership membership;
+
+    StorageOwner(Membership membership) {
+      this.membership = membership;
+    }
+
+    @Override
+    public void onReportsNeeded() {
+      shard.execute(membership.life()::beatNow);
+    }
+
     @Override
     public void wentOffline(LogId id) {
       handlers.wentOffline(id);

@@ -2,22 +2,14 @@ package dev.tidemark.node;
 
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.ClusterConfig;
-import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.controller.BrokerIncarnation;
 import dev.tidemark.env.Shard;
 import dev.tidemark.logdir.BrokerEpochFiles;
-import dev.tidemark.maintenance.BrokerEpochWriter;
 import dev.tidemark.membership.BrokerLifecycle;
 import dev.tidemark.membership.LeaderLease;
-import dev.tidemark.membership.LedPartitionCalls;
 import dev.tidemark.membership.PlannedHandovers;
 import dev.tidemark.membership.RoutedChannel;
 import dev.tidemark.metadata.MetadataView;
-import dev.tidemark.metadata.TopicConfigs;
-import dev.tidemark.partition.HostedLogs;
-import dev.tidemark.partition.IsolatedLeaders;
-import dev.tidemark.partition.Partitions;
-import dev.tidemark.partition.ReplicaReporter;
 
 /**
  * Wires a broker's session with the controller: its lifecycle, lease and handovers. Owned by the
@@ -32,7 +24,6 @@ final class Membership {
   private final PlannedHandovers handovers;
   private final MetadataView view;
   private final Shard data;
-  private final long isolationTimeoutMs;
 
   Membership(
       BrokerConfig config,
@@ -46,7 +37,7 @@ final class Membership {
     this.standalone = cluster.isAlone();
     this.view = dataShard.view();
     this.data = dataShard.shard();
-    this.isolationTimeoutMs = config.get(SupportedConfigs.TIDEMARK_LEADER_ISOLATION_TIMEOUT_MS);
+
     this.controller = new ControllerAccess(config, control, dataShard, this::brokerEpoch);
     this.lease =
         cluster.leaderLease() && !standalone
@@ -98,34 +89,13 @@ final class Membership {
     return life;
   }
 
-  /**
-   * Starts what keeps the controller informed of which replicas here can lead.
-   *
-   * @return the part that is to run once the logs are open
-   */
-  Runnable watchReplicas(
-      HostedLogs logs,
-      Partitions partitions,
-      TopicConfigs configs,
-      LedPartitionCalls partitionCalls) {
-    if (standalone) {
-      return () -> {}; // no other replica could be elected
+  /** Keeps the controller informed of which replicas here can lead. */
+  void watchReplicas(NodeStorage node, ShardStorage storage) {
+    if (!standalone) { // otherwise no other replica could be elected
+      life.offlineFolders(node::offlineDirectoryIds);
+      life.replicaReports(storage::replicaReports);
+      storage.logs().roles().deferFor(handovers);
     }
-    life.offlineFolders(logs::offlineFolderIds);
-    logs.roles().deferFor(handovers);
-    BrokerEpochWriter epochWriter =
-        new BrokerEpochWriter(data.timers(), logs, partitions, view, life::brokerEpoch);
-    epochWriter.onRegistered();
-    view.addListener(epochWriter);
-    return () -> {
-      epochWriter.refresh();
-      ReplicaReporter reporter =
-          new ReplicaReporter(logs, partitions, view.image(), () -> data.execute(life::beatNow));
-      view.addListener(reporter);
-      life.replicaReports(reporter::reports);
-      new IsolatedLeaders(data, partitions, view, configs, partitionCalls, isolationTimeoutMs)
-          .schedule();
-    };
   }
 
   /** Whether this broker may serve as a leader. */

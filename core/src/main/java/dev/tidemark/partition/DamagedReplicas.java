@@ -1,16 +1,20 @@
 package dev.tidemark.partition;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.tidemark.env.Probe;
 import dev.tidemark.env.Timers;
 import dev.tidemark.log.LogId;
+import dev.tidemark.logdir.LogDirWork;
 import dev.tidemark.logdir.LogDirectory;
-import java.io.IOException;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.kafka.common.DirectoryId;
 import org.apache.kafka.metadata.PartitionRegistration;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,7 +29,7 @@ final class DamagedReplicas {
   private static final Logger LOG = LoggerFactory.getLogger(DamagedReplicas.class);
   private static final long LOOK_MS = 500;
 
-  /** Each takes syncs on the data shard. */
+  /** Each takes syncs. */
   private static final int AT_ONCE = 8;
 
   private final Timers timers;
@@ -37,6 +41,7 @@ final class DamagedReplicas {
   /** Those whose log directory was removed from {@code log.dirs}. They may be intact there. */
   private final Set<LogId> detached = new HashSet<>();
 
+  private final Set<String> settingAside = new HashSet<>();
   private boolean isScheduled;
 
   DamagedReplicas(
@@ -95,27 +100,84 @@ final class DamagedReplicas {
   }
 
   private void repair(LogId id) {
-    PartitionRegistration state = logs.roles().state(id);
-    if (state != null && state.hasLeader() && withdrawals.isWithdrawn(id)) {
-      beginAnew(id, state);
+    List<LogDirectory> folders =
+        logs.folders().stream().filter(one -> one.holds(id) || one.isKnownAs(id)).toList();
+    if (mayBeginAnew(id)
+        && logs.onlineFolders().containsAll(folders)
+        && settingAside.add(id.folderName())) {
+      setAside(id, folders);
     }
   }
 
-  private void beginAnew(LogId id, PartitionRegistration state) {
-    List<LogDirectory> folders =
-        logs.folders().stream().filter(one -> one.holds(id) || one.isKnownAs(id)).toList();
-    if (!logs.onlineFolders().containsAll(folders)) {
+  private boolean mayBeginAnew(LogId id) {
+    PartitionRegistration state = logs.roles().state(id);
+    return logs.isOpen()
+        && damaged.contains(id)
+        && state != null
+        && state.hasLeader()
+        && withdrawals.isWithdrawn(id);
+  }
+
+  /** True while the directory of this name is being renamed. */
+  boolean occupies(LogId id) {
+    return !settingAside.isEmpty() && settingAside.contains(id.folderName());
+  }
+
+  private void setAside(LogId id, List<LogDirectory> left) {
+    if (left.isEmpty() || !mayBeginAnew(id)) {
+      finish(id, null);
       return;
     }
-    try {
-      for (LogDirectory folder : folders) {
-        folder.setAsideDamaged(id);
-      }
-    } catch (IOException e) {
+    LogDirectory folder = left.get(0);
+    Consumer<@Nullable Throwable> next =
+        failure -> {
+          if (failure == null) {
+            setAside(id, left.subList(1, left.size()));
+          } else {
+            finish(id, failure);
+          }
+        };
+    logs.failedIn(folder)
+        .work()
+        .run(
+            LogDirWork.NAMES,
+            () -> {
+              folder.setAsideDamaged(id);
+              return id;
+            },
+            (done, failure) -> {
+              if (failure == null) {
+                forget(id, folder, next);
+              } else {
+                finish(id, failure);
+              }
+            });
+  }
+
+  private void forget(LogId id, LogDirectory folder, Consumer<@Nullable Throwable> next) {
+    logs.checkpointIn(folder)
+        .forget(
+            id,
+            failure -> {
+              if (failure == null) {
+                folder.forget(id);
+              }
+              next.accept(failure);
+            });
+  }
+
+  private void finish(LogId id, @Nullable Throwable failure) {
+    settingAside.remove(id.folderName());
+    if (failure != null) {
       logs.suspectFolders();
-      LOG.debug("The damaged files of {} are not set aside yet: {}", id, e.getMessage());
-      return;
+      LOG.debug("The damaged files of {} are not set aside yet: {}", id, failure.getMessage());
+    } else if (mayBeginAnew(id)) {
+      beginAnew(id, requireNonNull(logs.roles().state(id)));
     }
+    logs.onNamesFreed();
+  }
+
+  private void beginAnew(LogId id, PartitionRegistration state) {
     Probe.DAMAGED_REPLICA_BEGINS_ANEW.reached();
     LOG.warn("{} is copied anew from its leader, broker {}", id, state.leader);
     damaged.remove(id);

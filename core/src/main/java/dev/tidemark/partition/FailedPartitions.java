@@ -59,6 +59,7 @@ public final class FailedPartitions {
   private int failures;
   private boolean suspected;
   private boolean folderFailed;
+  private volatile boolean isOffline;
   private boolean busy;
   private boolean stopped;
 
@@ -94,6 +95,9 @@ public final class FailedPartitions {
     /** Whether the broker cannot do without this folder, since it holds the metadata log. */
     boolean isIndispensable(LogDirectory folder);
 
+    /** The other shards are to take their partitions in this directory offline too. */
+    void folderFailed(LogDirectory folder, String why);
+
     /** The broker has to stop, as its owner is told in one line. */
     void cannotGoOn(String why);
   }
@@ -112,13 +116,14 @@ public final class FailedPartitions {
 
   FailedPartitions(
       Shard shard,
+      Shard first,
       LogDirectory folder,
       Partitions partitions,
       ReplicaWithdrawals withdrawals,
       Port port) {
     this.withdrawals = withdrawals;
     this.shard = shard;
-    this.work = new LogDirWork(shard, folder.directory(), this::onHang);
+    this.work = new LogDirWork(shard, first, folder.directory(), this::onHang);
     this.folder = folder;
     this.partitions = partitions;
     this.port = port;
@@ -219,9 +224,9 @@ public final class FailedPartitions {
     return folderFailed;
   }
 
-  /** True once the broker has to stop because of this folder. */
-  boolean hasGivenUp() {
-    return abandoned != null;
+  /** True while this shard serves nothing from the directory; callable from any thread. */
+  boolean isOffline() {
+    return isOffline;
   }
 
   private void schedule() {
@@ -252,6 +257,13 @@ public final class FailedPartitions {
 
   /** A sync or a probe does not come back. */
   private void onHang() {
+    failAtOnce(
+        "it hangs, a sync or a probe has taken more than %d s".formatted(LogDirWork.MAX_MS / 1000),
+        true);
+  }
+
+  /** {@code isFirst} is false if another shard has found the failure. */
+  void failAtOnce(String why, boolean isFirst) {
     if (stopped || folderFailed) {
       return;
     }
@@ -262,8 +274,7 @@ public final class FailedPartitions {
     }
     busy = true;
     failures = PROBES_BEFORE_THE_END;
-    onFolderFailed(
-        "it hangs, a sync or a probe has taken more than %d s".formatted(LogDirWork.MAX_MS / 1000));
+    onFolderFailed(why, isFirst);
   }
 
   private void onProbed(@Nullable Throwable failure) {
@@ -272,13 +283,14 @@ public final class FailedPartitions {
     }
     if (failure != null && !(failure instanceof LogDirProbe.FolderFull)) {
       failures++;
-      onFolderFailed(String.valueOf(failure.getMessage()));
+      onFolderFailed(String.valueOf(failure.getMessage()), true);
       return;
     }
     failures = 0;
     suspected = false;
     if (folderFailed) {
       folderFailed = false;
+      isOffline = false;
       LOG.warn(
           "Data folder {} answers again; its partitions are opened", folder.directory().path());
     }
@@ -290,15 +302,18 @@ public final class FailedPartitions {
     }
   }
 
-  private void onFolderFailed(String why) {
+  private void onFolderFailed(String why, boolean isFirst) {
     String path = folder.directory().path();
     if (port.isIndispensable(folder)) {
       if (failures >= PROBES_BEFORE_THE_END) {
         stopped = true;
         abandoned = takeAllOffline(why);
-        port.cannotGoOn(
-            "data folder %s failed, and it holds the metadata log: %s. Repair the disk and start again"
-                .formatted(path, why));
+        if (isFirst) {
+          port.folderFailed(folder, why);
+          port.cannotGoOn(
+              "data folder %s failed, and it holds the metadata log: %s. Repair the disk and start again"
+                  .formatted(path, why));
+        }
         return;
       }
       finishAttempt();
@@ -310,6 +325,9 @@ public final class FailedPartitions {
     }
     folderFailed = true;
     List<PartitionLog> open = takeAllOffline(why);
+    if (isFirst) {
+      port.folderFailed(folder, why);
+    }
     LOG.error(
         "Data folder {} failed: {}. Its {} partitions are offline, those of other folders serve."
             + " Repair or mount the disk; they are opened again without a restart",
@@ -338,6 +356,7 @@ public final class FailedPartitions {
       partitions.addOffline(
           one.id(), "data folder %s failed: %s".formatted(folder.directory().path(), why));
     }
+    isOffline = true;
     return open;
   }
 

@@ -8,15 +8,15 @@ import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogSettings;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.logdir.AssignedLog;
-import dev.tidemark.logdir.CheckpointFiles;
 import dev.tidemark.logdir.DirectoryDeletion;
 import dev.tidemark.logdir.LogCloser;
 import dev.tidemark.logdir.LogDirStatus;
+import dev.tidemark.logdir.LogDirWork;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.logdir.LogDirectorySet;
 import dev.tidemark.logdir.LogOpener;
 import dev.tidemark.logdir.MissingLogDirectoryException;
-import dev.tidemark.logdir.StrayDirectories;
+import dev.tidemark.logdir.ShardCheckpoint;
 import dev.tidemark.membership.LedPartitionCalls;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
@@ -30,21 +30,19 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apache.kafka.common.DirectoryId;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
-import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens the logs assigned to this broker and tracks the health of their log directories. Once they
- * are open, passes metadata changes to {@link ReplicaUpdates}. Owned by the data shard; logs are
- * opened in the background.
+ * Opens one shard's share of the logs assigned to this broker and tracks the health of their log
+ * directories. Once they are open, passes metadata changes to {@link ReplicaUpdates}. Owned by the
+ * data shard; logs are opened in the background.
  */
 public final class HostedLogs implements MetadataListener {
   private static final Logger LOG = LoggerFactory.getLogger(HostedLogs.class);
@@ -58,7 +56,9 @@ public final class HostedLogs implements MetadataListener {
   private final MetadataView view;
   private final PartitionLog.FailureListener failureListener = new Failures();
   private final LogDirMoves moves;
-  private final DirectoryDeletion deletion;
+  private final Map<LogDirectory, ShardCheckpoint> checkpoints = new LinkedHashMap<>();
+  private final Map<LogDirectory, DirectoryDeletion> deletions = new LinkedHashMap<>();
+  private final int nodeId;
   private final AssignmentCorrections corrections;
   private final Replication replication;
   private final ReplicaRoles roles;
@@ -67,10 +67,13 @@ public final class HostedLogs implements MetadataListener {
   private final ReplicaWithdrawals withdrawals;
   private final ReplicaUpdates updates;
   private boolean open;
+  private boolean stopped;
 
+  /** {@code first} is data shard 0, whose background queues write the shared files. */
   public HostedLogs(
       int nodeId,
       Shard shard,
+      Shard first,
       LogDirectorySet folders,
       Partitions partitions,
       TopicConfigs topicConfigs,
@@ -83,7 +86,7 @@ public final class HostedLogs implements MetadataListener {
     this.partitions = partitions;
     this.topicConfigs = topicConfigs;
     this.view = view;
-    this.deletion = new DirectoryDeletion(shard.timers(), folder -> failedIn(folder).work());
+    this.nodeId = nodeId;
     this.moves = new LogDirMoves(shard, partitions, new HostedMoves(this, epochs, owner));
     this.corrections = new AssignmentCorrections(epochs, moves::isMoving, shard.timers());
     this.replication = replication;
@@ -92,19 +95,23 @@ public final class HostedLogs implements MetadataListener {
     this.withdrawals = new ReplicaWithdrawals(nodeId, shard.timers(), roles, epochs);
     this.damaged = new DamagedReplicas(shard.timers(), this, partitions, withdrawals);
     ReplicaDeletion replicaDeletion =
-        new ReplicaDeletion(this, partitions, view, deletion, withdrawals, damaged, newLogs);
+        new ReplicaDeletion(this, partitions, view, withdrawals, damaged);
     this.updates =
         new ReplicaUpdates(partitions, topicConfigs, roles, withdrawals, replicaDeletion);
     FailedPartitions.Port port =
         new HostedRepair(this, shard.inApplicationTime().clock(), epochs, owner);
     for (LogDirectory folder : folders.all()) {
       FailedPartitions repaired =
-          new FailedPartitions(shard, folder, partitions, withdrawals, port);
+          new FailedPartitions(shard, first, folder, partitions, withdrawals, port);
       failed.put(folder, repaired);
-      CheckpointFiles checkpoint = folder.checkpoint();
-      replicaContexts.put(
+      LogDirWork work = repaired.work();
+      ShardCheckpoint checkpoint = new ShardCheckpoint(folder, partitions.share(), work.shared());
+      checkpoints.put(folder, checkpoint);
+      deletions.put(
           folder,
-          replication.context(repaired.work(), new ReplicaCheckpoints(checkpoint, partitions)));
+          new DirectoryDeletion(shard.timers(), folder, work, checkpoint, this::onNamesFreed));
+      replicaContexts.put(
+          folder, replication.context(work, new ReplicaCheckpoints(checkpoint, partitions)));
     }
   }
 
@@ -114,6 +121,7 @@ public final class HostedLogs implements MetadataListener {
    */
   public List<PartitionLog> stop() {
     open = false;
+    stopped = true;
     List<PartitionLog> unclean = new ArrayList<>();
     moves.stop();
     corrections.stop();
@@ -133,6 +141,9 @@ public final class HostedLogs implements MetadataListener {
     /** A partition that served serves no more. */
     void wentOffline(LogId id);
 
+    /** This shard has found that a log directory failed; see {@link #onFailedElsewhere}. */
+    void folderFailed(LogDirectory folder, String why);
+
     /** The broker has to stop; why, in one line. */
     void cannotGoOn(String why);
   }
@@ -149,6 +160,25 @@ public final class HostedLogs implements MetadataListener {
     if (open) {
       failed.values().forEach(FailedPartitions::suspect);
     }
+  }
+
+  /** Another shard has found that a log directory failed. Each shard recovers by its own probes. */
+  public void onFailedElsewhere(LogDirectory folder, String why) {
+    if (open) {
+      failedIn(folder).failAtOnce(why, false);
+    }
+  }
+
+  public ShardCheckpoint checkpointIn(LogDirectory folder) {
+    return requireNonNull(checkpoints.get(folder), folder.directory().path());
+  }
+
+  DirectoryDeletion deletionIn(LogDirectory folder) {
+    return requireNonNull(deletions.get(folder), folder.directory().path());
+  }
+
+  void onNamesFreed() {
+    newLogs.retryDelayed();
   }
 
   public FailedPartitions failedIn(LogDirectory folder) {
@@ -203,8 +233,8 @@ public final class HostedLogs implements MetadataListener {
   }
 
   /** Frees the space of a folder that has no partition's name any more. */
-  void deleteLater(LogDirectory folder, String name) {
-    deletion.deleteLater(folder, name, LogSettings.defaults().fileDeleteDelayMs());
+  public void deleteLater(LogDirectory folder, String name) {
+    deletionIn(folder).deleteLater(name, LogSettings.defaults().fileDeleteDelayMs());
   }
 
   public List<LogDirectory> folders() {
@@ -224,12 +254,9 @@ public final class HostedLogs implements MetadataListener {
         .toList();
   }
 
-  /** The ids of those that do not answer. */
-  public List<Uuid> offlineFolderIds() {
-    return folders.all().stream()
-        .filter(folder -> failedIn(folder).isFolderFailed() || failedIn(folder).hasGivenUp())
-        .map(LogDirectory::directoryId)
-        .toList();
+  /** True while this shard serves nothing from a failed directory; callable from any thread. */
+  public boolean isOffline(LogDirectory folder) {
+    return failedIn(folder).isOffline();
   }
 
   /** The folders that answer. */
@@ -238,38 +265,37 @@ public final class HostedLogs implements MetadataListener {
   }
 
   /**
-   * Runs {@code then} when the shard has heard of the end of each sync. Those of a folder that
-   * failed are not waited for.
+   * Runs {@code then} when the shard has heard of the end of each sync and rename. Those of a
+   * folder that failed are not waited for.
    */
   public void afterSyncs(Runnable then) {
     List<LogDirectory> online = onlineFolders();
     int[] left = {online.size()};
+    Runnable next =
+        () -> {
+          if (--left[0] == 0) {
+            then.run();
+          }
+        };
     for (LogDirectory folder : online) {
       failedIn(folder)
           .work()
           .run(
               PartitionLeader.SYNCS,
               () -> folder,
-              (done, failure) -> {
-                if (--left[0] == 0) {
-                  then.run();
-                }
-              });
+              (done, failure) -> deletionIn(folder).whenIdle(next));
     }
   }
 
   /**
-   * Opens all logs assigned to this broker, then calls {@code done} on the shard. Logs that are
-   * known to be as they were left are not looked at; new ones are made when there is time.
+   * Opens the logs that {@code image} assigns to this shard, applies what the view has gained
+   * since, then calls {@code done} on the shard. Logs that are known to be as they were left are
+   * not looked at; new ones are made when there is time.
    */
   public void openAll(MetadataImage image, Runnable done) {
     long beganMs = shard.clock().monotonicMs();
-    List<AssignedLog> assigned = new ArrayList<>();
-    new TreeMap<>(image.topics().topicsByName())
-        .values()
-        .forEach(topic -> collectAssigned(image, topic, assigned));
-    new StrayDirectories(folders, view, deletion).setAside(image, assigned);
-    view.forgetDeletions();
+    List<AssignedLog> assigned =
+        AssignedLog.allOf(image, nodeId, partitions.share(), this::settings);
     partitions.makeAwaitedBy(newLogs::make);
     LogOpener opener = new LogOpener(shard, this::onOpened);
     for (AssignedLog one : assigned) {
@@ -289,16 +315,24 @@ public final class HostedLogs implements MetadataListener {
         wentOffline(one.id(), e);
       }
     }
-    moves.removeLeftCopies();
-    replication.keepIn(folders.get(0).directory());
+    moves.removeLeftCopies(assigned);
+    LogDirectory first = folders.get(0);
+    replication
+        .losses()
+        .keepIn(first.directory(), partitions.share(), failedIn(first).work().shared());
     opener.openAll(
         () -> {
+          if (stopped) {
+            return;
+          }
           open = true;
           updates.catchUp(image, view.image());
           long tookMs = shard.clock().monotonicMs() - beganMs;
           LOG.info("Loaded {} logs in {}ms", assigned.size(), tookMs);
           corrections.tell();
-          folders.all().forEach(folder -> folder.forgetKnown(partitions::isOffline));
+          for (LogDirectory folder : folders.all()) {
+            folder.forgetKnown(id -> !partitions.owns(id) || partitions.isOffline(id));
+          }
           newLogs.makeAwaited();
           damaged.repair();
           done.run();
@@ -330,20 +364,14 @@ public final class HostedLogs implements MetadataListener {
     return !folder.holds(id) && !folder.isKnownAs(id);
   }
 
-  private void collectAssigned(MetadataImage image, TopicImage topic, List<AssignedLog> assigned) {
-    LogSettings topicSettings = topicConfigs.of(image, topic.name()).log();
-    new TreeMap<>(topic.partitions())
-        .forEach(
-            (index, partition) -> {
-              if (roles.isAssigned(partition)) {
-                LogId id = new LogId(topic.name(), index, topic.id());
-                assigned.add(new AssignedLog(id, roles.directory(partition), topicSettings));
-              }
-            });
-  }
-
   private void onOpened(
       AssignedLog assigned, @Nullable PartitionLog log, @Nullable Throwable failure) {
+    if (stopped) {
+      if (log != null) {
+        LogCloser.closeUnneeded(log);
+      }
+      return;
+    }
     if (log != null) {
       try {
         if (replication.hasOthers()) {
@@ -388,12 +416,20 @@ public final class HostedLogs implements MetadataListener {
 
     @Override
     public boolean isOccupied(LogId id) {
-      return moves.occupies(id) || failed.values().stream().anyMatch(one -> one.occupies(id));
+      return moves.occupies(id)
+          || damaged.occupies(id)
+          || deletions.values().stream().anyMatch(one -> one.occupies(id))
+          || failed.values().stream().anyMatch(one -> one.occupies(id));
     }
 
     @Override
     public boolean isAssigned(LogId id) {
       return roles.isAssigned(id);
+    }
+
+    @Override
+    public LogSettings settings(String topic) {
+      return HostedLogs.this.settings(topic);
     }
 
     @Override

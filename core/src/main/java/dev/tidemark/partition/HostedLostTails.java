@@ -21,8 +21,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lost tails on this broker: those of its own logs stand in the partitions' folders, also in
- * those that partitions have left behind; those of others that it took over from in {@link
+ * The lost tails of one shard's partitions: those of its own logs stand in the partitions' folders,
+ * also in those that partitions have left behind; those of others that it took over from in {@link
  * OpenLosses}. Files are read and written in the background. Owned by the data shard.
  */
 public final class HostedLostTails implements LostTailAccess {
@@ -124,10 +124,14 @@ public final class HostedLostTails implements LostTailAccess {
     return found;
   }
 
-  private static List<LostTailDirectory> withLeft(LogDirStatus dir, List<LostTailDirectory> hosted)
+  private List<LostTailDirectory> withLeft(LogDirStatus dir, List<LostTailDirectory> hosted)
       throws IOException {
     List<LostTailDirectory> all = new ArrayList<>(hosted);
-    all.addAll(LostTailDirectory.leftIn(dir.directory()));
+    for (LostTailDirectory left : LostTailDirectory.leftIn(dir.directory())) {
+      if (partitions.share().owns(left.topic(), left.partition())) {
+        all.add(left);
+      }
+    }
     return all;
   }
 

@@ -82,6 +82,11 @@ final class HostedRepair implements FailedPartitions.Port {
   }
 
   @Override
+  public void folderFailed(LogDirectory folder, String why) {
+    owner.folderFailed(folder, why);
+  }
+
+  @Override
   public void cannotGoOn(String why) {
     owner.cannotGoOn(why);
   }

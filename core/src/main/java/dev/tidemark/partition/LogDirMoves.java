@@ -4,9 +4,11 @@ import dev.tidemark.env.Shard;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogSettings;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.logdir.AssignedLog;
 import dev.tidemark.logdir.LogDirWork;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.membership.LedPartitionCalls;
+import dev.tidemark.partition.LogDirMoveAccess.FutureReplica;
 import dev.tidemark.replica.HostedReplica;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -166,10 +168,9 @@ public final class LogDirMoves implements LogDirMoveAccess {
    * Removes copies that an earlier run has left, but for those of partitions that are offline: they
    * tell that a partition lies in a folder that is not here.
    */
-  void removeLeftCopies() {
-    List<String> needed = partitions.offline().stream().map(LogDirectory::futureName).toList();
+  void removeLeftCopies(List<AssignedLog> assigned) {
     for (LogDirectory folder : port.folders()) {
-      for (String name : folder.takeCopies(needed)) {
+      for (String name : takeCopies(folder, assigned)) {
         shard
             .background()
             .run(
@@ -185,6 +186,19 @@ public final class LogDirMoves implements LogDirMoveAccess {
                 });
       }
     }
+  }
+
+  private List<String> takeCopies(LogDirectory folder, List<AssignedLog> assigned) {
+    List<String> taken = new ArrayList<>();
+    if (!folder.copies().isEmpty()) {
+      for (AssignedLog one : assigned) {
+        String name = LogDirectory.futureName(one.id());
+        if (!partitions.isOffline(one.id()) && folder.takeCopy(name)) {
+          taken.add(name);
+        }
+      }
+    }
+    return taken;
   }
 
   /**

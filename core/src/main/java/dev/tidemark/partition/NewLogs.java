@@ -3,6 +3,7 @@ package dev.tidemark.partition;
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogOpening;
+import dev.tidemark.log.LogSettings;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.logdir.AssignedLog;
 import dev.tidemark.logdir.LogDirectory;
@@ -43,6 +44,9 @@ final class NewLogs {
 
     /** Whether this broker is still to have it. */
     boolean isAssigned(LogId id);
+
+    /** The current configs, which may have changed while the log was awaited. */
+    LogSettings settings(String topic);
 
     /** Serves it from now on. */
     HostedReplica serve(PartitionLog log);
@@ -100,7 +104,7 @@ final class NewLogs {
           PartitionLog.open(
               id,
               folder.directory().directory(id.folderName()),
-              assigned.settings(),
+              port.settings(id.topic()),
               LogOpening.unknown(),
               shard.inApplicationTime().clock());
       HostedReplica replica = port.serve(log);

@@ -5,6 +5,7 @@ import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.logdir.AssignedLog;
 import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.metadata.ShardPlacement.Share;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
@@ -32,13 +33,14 @@ import org.jspecify.annotations.Nullable;
  * metadata says of those it has none of. Owned by the data shard.
  */
 public final class Partitions implements LedPartitions {
-  /** Logs that have files open at once; of further ones some close theirs. */
+  /** Logs of all shards that have files open at once; of further ones some close theirs. */
   private static final int MAX_OPEN_LOGS = 2000;
 
   /** So many that have changed are no longer told apart from the others. */
   private static final int MANY = 1000;
 
-  private final ActiveLogs activeLogs = new ActiveLogs(MAX_OPEN_LOGS);
+  private final Share share;
+  private final ActiveLogs activeLogs;
   private final TreeMap<String, HostedTopic> byName = new TreeMap<>();
   private final Map<Uuid, HostedTopic> byId = new HashMap<>();
   private final Map<String, Offline> offline = new TreeMap<>();
@@ -55,8 +57,24 @@ public final class Partitions implements LedPartitions {
   private record Offline(LogId id, String why) {}
 
   /** {@code view} tells of topics that are hosted elsewhere. */
-  public Partitions(MetadataView view) {
+  public Partitions(MetadataView view, Share share) {
     this.view = view;
+    this.share = share;
+    this.activeLogs = new ActiveLogs(MAX_OPEN_LOGS / share.placement().count());
+  }
+
+  /** For a broker with one data shard. */
+  public Partitions(MetadataView view) {
+    this(view, Share.ALL);
+  }
+
+  /** The partitions that this shard owns. */
+  public Share share() {
+    return share;
+  }
+
+  public boolean owns(LogId id) {
+    return share.owns(id.topic(), id.partition());
   }
 
   /** The leader of a partition, or null if it is not here. */

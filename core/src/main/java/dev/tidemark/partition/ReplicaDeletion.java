@@ -22,34 +22,26 @@ final class ReplicaDeletion {
   private final HostedLogs logs;
   private final Partitions partitions;
   private final MetadataView view;
-  private final DirectoryDeletion deletion;
+
   private final ReplicaWithdrawals withdrawals;
   private final DamagedReplicas damaged;
-  private final NewLogs newLogs;
 
   ReplicaDeletion(
       HostedLogs logs,
       Partitions partitions,
       MetadataView view,
-      DirectoryDeletion deletion,
       ReplicaWithdrawals withdrawals,
-      DamagedReplicas damaged,
-      NewLogs newLogs) {
+      DamagedReplicas damaged) {
     this.logs = logs;
     this.partitions = partitions;
     this.view = view;
-    this.deletion = deletion;
+
     this.withdrawals = withdrawals;
     this.damaged = damaged;
-    this.newLogs = newLogs;
   }
 
   /** The partition has other replicas now: what is here of it goes, as when it is deleted. */
   void deleteUnassigned(LogId id) {
-    LogDirectory folder = logs.holding(id);
-    if (folder != null) {
-      folder.forget(id);
-    }
     HostedReplica replica = partitions.remove(id);
     if (replica != null) {
       LOG.info("{} is no longer assigned to this broker; its log is deleted", id);
@@ -73,7 +65,7 @@ final class ReplicaDeletion {
 
   void deleteLostTails(List<Uuid> topicIds) {
     if (!topicIds.isEmpty()) {
-      logs.onlineFolders().forEach(folder -> deletion.deleteLostTails(folder, topicIds));
+      logs.onlineFolders().forEach(folder -> logs.deletionIn(folder).deleteLostTails(topicIds));
     }
   }
 
@@ -82,7 +74,7 @@ final class ReplicaDeletion {
     if (partitions.isOffline(id)) {
       partitions.removeOffline(id);
       damaged.forget(id);
-      forgetAndDelete(id, LogSettings.defaults().fileDeleteDelayMs());
+      forgetAndDelete(id, false, LogSettings.defaults().fileDeleteDelayMs());
     }
   }
 
@@ -94,25 +86,26 @@ final class ReplicaDeletion {
     } catch (IOException e) {
       LOG.warn("The log of {} was not closed in order before its deletion", id, e);
     }
-    forgetAndDelete(id, partition.log().settings().fileDeleteDelayMs());
+    forgetAndDelete(
+        id, partition.log().isFlushing(), partition.log().settings().fileDeleteDelayMs());
   }
 
   /** Files in a folder that is not here are found as strays when it is back. */
-  private void forgetAndDelete(LogId id, long delayMs) {
+  private void forgetAndDelete(LogId id, boolean isSyncing, long delayMs) {
     withdrawals.forget(id);
     LogDirectory folder = logs.holding(id);
     if (folder != null) {
-      boolean later = logs.moves().deferDeletion(id, home -> deleteLate(home, id, delayMs));
+      boolean later =
+          logs.moves().deferDeletion(id, home -> deleteLate(home, id, isSyncing, delayMs));
       if (!later) {
-        logs.failedIn(folder).forget(id, () -> deleteLate(folder, id, delayMs));
+        logs.failedIn(folder).forget(id, () -> deleteLate(folder, id, isSyncing, delayMs));
       }
     }
   }
 
   /** Deletes what nothing holds up any more; its name may be awaited. */
-  private void deleteLate(LogDirectory folder, LogId id, long delayMs) {
+  private void deleteLate(LogDirectory folder, LogId id, boolean isSyncing, long delayMs) {
     boolean isLeft = view.image().topics().getTopic(id.topicId()) != null;
-    deletion.delete(folder, id, isLeft, delayMs);
-    newLogs.retryDelayed();
+    logs.deletionIn(folder).delete(new DirectoryDeletion.Deletion(id, isLeft, isSyncing, delayMs));
   }
 }

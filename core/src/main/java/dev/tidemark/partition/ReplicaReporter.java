@@ -64,7 +64,7 @@ public final class ReplicaReporter implements MetadataListener {
     boolean any = false;
     for (Map.Entry<Integer, PartitionRegistration> entry : states.entrySet()) {
       LogId id = new LogId(topic, entry.getKey(), topicId);
-      if (needsReport(id, entry.getValue())) {
+      if (partitions.owns(id) && needsReport(id, entry.getValue())) {
         awaited.add(id);
         any = true;
       }

@@ -82,6 +82,9 @@ final class ReplicaUpdates {
   }
 
   private void applyPartition(MetadataImage image, LogId id, PartitionRegistration state) {
+    if (!partitions.owns(id)) {
+      return;
+    }
     if (!roles.isAssigned(state)) {
       deletion.deleteUnassigned(id);
       return;
@@ -117,6 +120,8 @@ final class ReplicaUpdates {
     }
     if (role instanceof PartitionLeader leader) {
       leader.onMinInSyncReplicas(settings.minInsyncReplicas());
+    } else if (role != null && roles.isLed(partition.log().id())) {
+      roles.apply(partition); // it leads after a truncation, with this min ISR
     }
   }
 }

@@ -1,18 +1,23 @@
 package dev.tidemark.replica;
 
 import dev.tidemark.log.PartitionLog;
-import java.io.IOException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** What the broker has written down of its logs beside them. */
 @FunctionalInterface
 public interface Checkpoints {
+  /** For owners that keep no checkpoint. */
+  Checkpoints NONE = (log, endOffset, done) -> done.accept(null);
+
   /**
-   * The log is about to end at {@code endOffset}, exclusive. Returns once no durable checkpoint
-   * claims more of it: after a crash a recovery point above the end would pass for damage, and an
+   * The log is about to end at {@code endOffset}, exclusive, and must be truncated within {@code
+   * done}. That runs on the shard with the failure, or with null once no durable checkpoint claims
+   * more of the log: after a crash a recovery point above the end would pass for damage, and an
    * offset of the cleaner above it would let tombstones that are appended next go before the values
    * they delete.
    */
-  void lower(PartitionLog log, long endOffset) throws IOException;
+  void lower(PartitionLog log, long endOffset, Consumer<@Nullable Throwable> done);
 
   /**
    * Runs {@code done} on the shard once the log's current start offset survives a crash. The

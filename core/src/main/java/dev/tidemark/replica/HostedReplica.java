@@ -108,6 +108,7 @@ public final class HostedReplica {
       return same;
     }
     if (!leads && now instanceof PartitionFollower follower) {
+      boolean unused = follower.defersUntilTruncated(null);
       follower.onLeader(committed.leaderId(), committed.leaderEpoch());
       return follower;
     }
@@ -115,6 +116,10 @@ public final class HostedReplica {
       // Somebody else led in it: two leaders of one epoch could write two records at one offset.
       LOG.error("[Partition {}] Does not begin to lead within an epoch: {}", log.id(), committed);
       return now;
+    }
+    if (now instanceof PartitionFollower follower
+        && follower.defersUntilTruncated(() -> apply(committed, minInSyncReplicas))) {
+      return follower; // as if the metadata came later
     }
     return leads
         ? transitionToLeader(committed, minInSyncReplicas)

@@ -1,5 +1,7 @@
 package dev.tidemark.replica;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.tidemark.env.Probe;
 import dev.tidemark.log.AppendResult;
 import dev.tidemark.log.EpochEnd;
@@ -43,6 +45,11 @@ public final class PartitionFollower extends PartitionReplica {
   private @Nullable TailRemoval removal;
 
   private long cutOffset = UNKNOWN;
+
+  /** From the request to lower the checkpoint until the truncation is durable or cancelled. */
+  private boolean isTruncating;
+
+  private @Nullable Runnable whenTruncated;
 
   /** An answer of this leader epoch has shown that what is here is the leader's. */
   private boolean compared;
@@ -149,6 +156,9 @@ public final class PartitionFollower extends PartitionReplica {
     if (isStopped() || log().failure() != null) {
       return FollowerStep.NONE;
     }
+    if (isTruncating) {
+      return FollowerStep.AWAIT_CUT;
+    }
     if (need == FollowerStep.FETCH && heldEndOffset() < log().logEndOffset()) {
       return FollowerStep.AWAIT_SYNC;
     }
@@ -198,7 +208,7 @@ public final class PartitionFollower extends PartitionReplica {
    * @throws IOException when the disk failed; the log takes no more appends
    */
   public FollowerStep onAnswer(FetchPosition asked, LeaderAnswer answer) throws IOException {
-    if (!isCurrent(asked) || need != FollowerStep.FETCH || hold == FetchHold.HELD) {
+    if (!isCurrent(asked) || isTruncating || need != FollowerStep.FETCH || hold == FetchHold.HELD) {
       Probe.OUTDATED_FETCH_ANSWER.reached();
       return step();
     }
@@ -237,16 +247,17 @@ public final class PartitionFollower extends PartitionReplica {
   }
 
   private FollowerStep onRecords(LeaderAnswer answer) throws IOException {
-    if (!compared && !answer.epochVerified()) {
-      dropWhatCannotBeCompared(answer.logStartOffset());
+    ByteBuffer records = answer.records();
+    boolean hasRecords = records != null && records.hasRemaining();
+    long leaderStart = answer.logStartOffset();
+    if ((!compared && !answer.epochVerified() && cannotBeCompared(leaderStart))
+        || (hasRecords && isAllBelow(leaderStart, requireNonNull(records)))) {
+      beginAnewAt(leaderStart); // and then fetches these records again
+      return step();
     }
     compared = true;
-    ByteBuffer records = answer.records();
-    if (records != null && records.hasRemaining()) {
-      beginAnewIfAllIsBelow(answer.logStartOffset(), records);
-      if (!append(records)) {
-        return log().failure() == null ? FollowerStep.BACK_OFF : step();
-      }
+    if (hasRecords && !append(requireNonNull(records))) {
+      return log().failure() == null ? FollowerStep.BACK_OFF : step();
     }
     leaderHighWatermark = answer.highWatermark();
     advanceHighWatermark();
@@ -263,10 +274,8 @@ public final class PartitionFollower extends PartitionReplica {
    * there. Whether a log that ends there was once the same it may be unable to tell, so nothing of
    * it may come back, as it would when a crash takes its own log start back.
    */
-  private void dropWhatCannotBeCompared(long leaderStartOffset) throws IOException {
-    if (log().logEndOffset() == leaderStartOffset && log().sizeInBytes() > 0) {
-      beginAnewAt(leaderStartOffset);
-    }
+  private boolean cannotBeCompared(long leaderStartOffset) {
+    return log().logEndOffset() == leaderStartOffset && log().sizeInBytes() > 0;
   }
 
   /**
@@ -274,15 +283,12 @@ public final class PartitionFollower extends PartitionReplica {
    * only the upper part. If all that is here lies below that start nothing of it counts, and an
    * empty log takes the batch whole (KAFKA-6975).
    */
-  private void beginAnewIfAllIsBelow(long leaderStartOffset, ByteBuffer records)
-      throws IOException {
+  private boolean isAllBelow(long leaderStartOffset, ByteBuffer records) {
     long end = log().logEndOffset();
-    if (end == leaderStartOffset
+    return end == leaderStartOffset
         && log().logStartOffset() < end
         && records.remaining() >= Long.BYTES
-        && records.getLong(records.position()) < end) {
-      beginAnewAt(end);
-    }
+        && records.getLong(records.position()) < end;
   }
 
   private boolean append(ByteBuffer records) throws IOException {
@@ -383,7 +389,7 @@ public final class PartitionFollower extends PartitionReplica {
           leaderEpoch());
     }
     if (offset >= log().logEndOffset()) {
-      cut(offset);
+      cut(offset); // only epochs go, of which no checkpoint knows
       return;
     }
     need = FollowerStep.AWAIT_CUT;
@@ -410,15 +416,71 @@ public final class PartitionFollower extends PartitionReplica {
       return;
     }
     cutOffset = UNKNOWN;
-    removal = null; // from here on it is lost, even if the cut fails half way
-    try {
-      cut(offset);
-    } catch (IOException e) {
-      cutAgainLater(e);
+    afterLowering(
+        offset,
+        () -> {
+          removal = null; // from here on it is lost, even if the cut fails half way
+          cut(offset);
+        });
+  }
+
+  private interface Cut {
+    void run() throws IOException;
+  }
+
+  /** Lowers the checkpoint, and then truncates unless the leader epoch has changed meanwhile. */
+  private void afterLowering(long endOffset, Cut cut) {
+    need = FollowerStep.AWAIT_CUT;
+    isTruncating = true;
+    int epoch = leaderEpoch();
+    context()
+        .checkpoints()
+        .lower(
+            log(),
+            endOffset,
+            failure -> {
+              durableStart.onTruncated();
+              if (!isStopped() && epoch == leaderEpoch()) {
+                onLowered(cut, failure);
+              }
+              endTruncation();
+            });
+  }
+
+  private void onLowered(Cut cut, @Nullable Throwable failure) {
+    if (failure != null) {
+      callOffCut();
+      cutAgainLater(failure);
       return;
     }
-    need = FollowerStep.FETCH;
-    attention.run();
+    try {
+      cut.run();
+      need = FollowerStep.FETCH;
+    } catch (IOException e) {
+      cutAgainLater(e);
+    }
+  }
+
+  private void endTruncation() {
+    isTruncating = false;
+    Runnable waiting = whenTruncated;
+    whenTruncated = null;
+    if (waiting != null && !isStopped()) {
+      waiting.run();
+    }
+    if (!isStopped()) {
+      persistLogStart();
+      attention.run();
+    }
+  }
+
+  /**
+   * Whether a truncation is under way, during which the log must not change hands. If so, {@code
+   * action} runs at its end, in place of any earlier one.
+   */
+  boolean defersUntilTruncated(@Nullable Runnable action) {
+    whenTruncated = isTruncating ? action : null;
+    return isTruncating;
   }
 
   /** The leader is asked anew then. */
@@ -450,7 +512,7 @@ public final class PartitionFollower extends PartitionReplica {
   }
 
   private void cut(long offset) throws IOException {
-    context().checkpoints().lower(log(), offset);
+
     long endBefore = log().logEndOffset();
     log().truncateTo(offset);
     if (log().logEndOffset() < endBefore) {
@@ -459,21 +521,22 @@ public final class PartitionFollower extends PartitionReplica {
     onShorter();
   }
 
-  private void beginAnewAt(long leaderStartOffset) throws IOException {
+  private void beginAnewAt(long leaderStartOffset) {
     LOG.info(
         "[Partition {}] Ends at {}, the leader starts at {}: begins anew there",
         log().id(),
         log().logEndOffset(),
         leaderStartOffset);
-    context().checkpoints().lower(log(), 0); // for a moment there is nothing
-    log().truncateFullyAndStartAt(leaderStartOffset);
-    onShorter();
+    afterLowering(
+        0, // for a moment there is nothing
+        () -> {
+          log().truncateFullyAndStartAt(leaderStartOffset);
+          onShorter();
+        });
   }
 
   private void onShorter() {
     setHighWatermark(withinLog(highWatermark()));
-    durableStart.onTruncated();
-    persistLogStart();
     deleteRemovedFiles();
     syncRest();
   }

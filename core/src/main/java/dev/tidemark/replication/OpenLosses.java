@@ -1,13 +1,16 @@
 package dev.tidemark.replication;
 
+import dev.tidemark.env.Background;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.LogId;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.metadata.ShardPlacement.Share;
 import dev.tidemark.replica.ElectionLoss;
 import dev.tidemark.replica.LostTailEntry;
 import dev.tidemark.replica.LostTailEntry.State;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -56,6 +59,8 @@ public final class OpenLosses implements MetadataListener {
   private final long intervalMs;
   private final TreeMap<LogId, List<Open>> byPartition = new TreeMap<>(ORDER);
   private @Nullable Directory folder;
+  private Share share = Share.ALL;
+  private Background queues;
   private boolean changed;
   private boolean writing;
   private boolean failing;
@@ -90,27 +95,33 @@ public final class OpenLosses implements MetadataListener {
     this.nodeId = nodeId;
     this.shard = shard;
     this.view = view;
+    this.queues = shard.background();
     this.intervalMs = intervalMs;
   }
 
-  /** From now on they are kept in a file of {@code directory}, and what stands in it is known. */
-  public void keepIn(Directory directory) {
+  /**
+   * From now on they are kept in a file of {@code directory}, and what stands in it is known.
+   *
+   * @param own the lines of the file that this shard reads and replaces
+   * @param sharedQueues where the work of all shards on the file runs
+   */
+  public void keepIn(Directory directory, Share own, Background sharedQueues) {
+    share = own;
+    queues = sharedQueues;
     writing = true;
-    shard
-        .background()
-        .run(
-            QUEUE,
-            () -> directory.exists(FILE) ? directory.readAll(FILE) : new byte[0],
-            (file, failure) -> {
-              writing = false;
-              folder = directory;
-              if (file != null) {
-                takeIn(file, directory);
-              } else {
-                LOG.warn("{}/{} cannot be read: {}", directory.path(), FILE, text(failure));
-              }
-              writeChanges();
-            });
+    queues.run(
+        QUEUE,
+        () -> directory.exists(FILE) ? directory.readAll(FILE) : new byte[0],
+        (file, failure) -> {
+          writing = false;
+          folder = directory;
+          if (file != null) {
+            takeIn(file, directory);
+          } else {
+            LOG.warn("{}/{} cannot be read: {}", directory.path(), FILE, text(failure));
+          }
+          writeChanges();
+        });
     shard.timers().schedule(intervalMs, this::tick);
   }
 
@@ -128,6 +139,9 @@ public final class OpenLosses implements MetadataListener {
       try {
         LostTailEntry entry = LostTailEntry.parse(line.substring(space + 1));
         String[] ids = line.substring(0, space).split(":", 2);
+        if (!share.owns(entry.topic(), entry.partition())) {
+          continue;
+        }
         LogId id = new LogId(entry.topic(), entry.partition(), Uuid.fromString(ids[0]));
         Uuid of = ids.length < 2 ? DirectoryId.LOST : Uuid.fromString(ids[1]);
         kept.computeIfAbsent(id, any -> new ArrayList<>())
@@ -258,19 +272,39 @@ public final class OpenLosses implements MetadataListener {
     }
     changed = false;
     writing = true;
-    byte[] file = file();
-    shard
-        .background()
-        .run(
-            QUEUE,
-            () -> {
-              to.writeAtomically(FILE, file);
-              return file;
-            },
-            (done, failure) -> written(failure));
+    String file = file();
+    Share own = share;
+    queues.run(
+        QUEUE,
+        () -> {
+          to.writeAtomically(
+              FILE, (linesOfOthers(to, own) + file).getBytes(StandardCharsets.UTF_8));
+          return file;
+        },
+        (done, failure) -> written(failure));
   }
 
-  private byte[] file() {
+  /** In the background. */
+  private static String linesOfOthers(Directory directory, Share own) throws IOException {
+    if (own.equals(Share.ALL) || !directory.exists(FILE)) {
+      return "";
+    }
+    StringBuilder kept = new StringBuilder();
+    for (String line :
+        new String(directory.readAll(FILE), StandardCharsets.UTF_8).lines().toList()) {
+      try {
+        LostTailEntry entry = LostTailEntry.parse(line.substring(line.indexOf(' ') + 1));
+        if (!own.owns(entry.topic(), entry.partition())) {
+          kept.append(line).append('\n');
+        }
+      } catch (IllegalArgumentException e) {
+        LOG.debug("A line of {}/{} is dropped: {}", directory.path(), FILE, e.getMessage());
+      }
+    }
+    return kept.toString();
+  }
+
+  private String file() {
     StringBuilder lines = new StringBuilder();
     byPartition.forEach(
         (id, losses) ->
@@ -283,7 +317,7 @@ public final class OpenLosses implements MetadataListener {
                         .append(' ')
                         .append(loss.entry(id).toLine())
                         .append('\n')));
-    return lines.toString().getBytes(StandardCharsets.UTF_8);
+    return lines.toString();
   }
 
   private void written(@Nullable Throwable failure) {

@@ -3,7 +3,6 @@ package dev.tidemark.replication;
 import dev.tidemark.config.ReplicationConfig;
 import dev.tidemark.env.Background;
 import dev.tidemark.env.Dialer;
-import dev.tidemark.env.Directory;
 import dev.tidemark.env.Shard;
 import dev.tidemark.freshness.LeaderChannel;
 import dev.tidemark.log.LogId;
@@ -65,7 +64,7 @@ public final class Replication {
     view.addListener(throttles);
     this.brokers = new ImageBrokers(view, ownEpoch);
     this.proposals = new AlterPartitionSender(nodeId, brokers, channel, shard.timers());
-    this.shared = context(shard.background(), (log, endOffset) -> {});
+    this.shared = context(shard.background(), Checkpoints.NONE);
     this.losses = new OpenLosses(nodeId, shard, view, settings.checkpointIntervalMs());
     view.addListener(losses);
     this.fetchers = new ReplicaFetchers(shard.timers(), this::newFetcher, losses::note);
@@ -114,11 +113,6 @@ public final class Replication {
   /** Who fetches for followers. */
   public RoleListener followers() {
     return fetchers;
-  }
-
-  /** Where to keep what has to be known after a restart. */
-  public void keepIn(Directory folder) {
-    losses.keepIn(folder);
   }
 
   /** What elections on this broker may have cost. */

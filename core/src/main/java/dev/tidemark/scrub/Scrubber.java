@@ -60,8 +60,9 @@ public final class Scrubber {
     this.shard = shard;
     this.partitions = partitions;
     this.intervalMs = config.get(SupportedConfigs.TIDEMARK_SCRUB_INTERVAL_MS);
-    this.pace =
-        new Pace(shard.timers(), config.get(SupportedConfigs.TIDEMARK_SCRUB_BYTES_PER_SECOND));
+    long nodeRate = config.get(SupportedConfigs.TIDEMARK_SCRUB_BYTES_PER_SECOND);
+    long rate = Math.max(Math.min(1, nodeRate), nodeRate / partitions.share().placement().count());
+    this.pace = new Pace(shard.timers(), rate);
     this.local = new LocalChecks(partitions, logs);
     this.repairs = new Repair.Context(local, peers, replicas, pace);
   }

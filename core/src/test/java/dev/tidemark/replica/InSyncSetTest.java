@@ -67,7 +67,7 @@ class InSyncSetTest {
               }
             },
             brokers,
-            (log, endOffset) -> {},
+            Checkpoints.NONE,
             new LagRule(LAG_MS, Long.MAX_VALUE),
             contacts,
             0);

@@ -183,6 +183,7 @@ class PartitionFollowerTest {
     LeaderAnswer fromInside =
         new LeaderAnswer(Errors.NONE, 3, 1, 3, null, batch(0, 1, "x", "y", "z"));
     assertThat(follower.onAnswer(follower.position(), fromInside)).isEqualTo(FollowerStep.FETCH);
+    assertThat(follower.onAnswer(follower.position(), fromInside)).isEqualTo(FollowerStep.FETCH);
     assertThat(follower.log().logStartOffset()).isEqualTo(1);
     assertThat(cluster.end(2)).isEqualTo(3);
     assertThat(cluster.readable(2)).containsExactly("x", "y", "z");

@@ -9,6 +9,7 @@ import dev.tidemark.virtual.VirtualDisk;
 import dev.tidemark.virtual.VirtualTimers;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A broker with one replica: its disk, its view of the metadata, its role. */
@@ -122,9 +123,10 @@ final class ReplicaNode implements BrokerRegistry, Checkpoints {
   }
 
   @Override
-  public void lower(PartitionLog shorter, long endOffset) {
+  public void lower(PartitionLog shorter, long endOffset, Consumer<@Nullable Throwable> done) {
     recoveryPoint = Math.min(recoveryPoint, endOffset);
     checkpointedHighWatermark = Math.min(checkpointedHighWatermark, endOffset);
+    done.accept(null);
   }
 
   @Override

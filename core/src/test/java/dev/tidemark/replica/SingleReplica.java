@@ -39,7 +39,7 @@ public final class SingleReplica {
           throw new AssertionError("A single replica proposes " + proposal);
         },
         NOBODY_ELSE,
-        (log, endOffset) -> {},
+        Checkpoints.NONE,
         LagRule.defaults(),
         new FollowerContacts(),
         0);

@@ -8,6 +8,7 @@ import dev.tidemark.log.LogSettings;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.metadata.ForeignBroker;
 import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.replica.Checkpoints;
 import dev.tidemark.replica.CommittedPartition;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.LagRule;
@@ -84,7 +85,7 @@ public final class OutsideFollower implements AutoCloseable {
         new HostedReplica(
             log,
             0,
-            replication.context(shard.background(), (changed, endOffset) -> {}),
+            replication.context(shard.background(), Checkpoints.NONE),
             replication.followers());
   }
 

@@ -9,6 +9,7 @@ import dev.tidemark.log.LogSettings;
 import dev.tidemark.log.PageCache;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.replica.BrokerRegistry;
+import dev.tidemark.replica.Checkpoints;
 import dev.tidemark.replica.CommittedPartition;
 import dev.tidemark.replica.FollowerContacts;
 import dev.tidemark.replica.HeldBackground;
@@ -75,7 +76,7 @@ final class TwoBrokers {
         clock,
         (proposal, reply) -> proposals.add(proposal),
         brokers,
-        (log, endOffset) -> {},
+        Checkpoints.NONE,
         LagRule.defaults(),
         contacts,
         1 << 20);

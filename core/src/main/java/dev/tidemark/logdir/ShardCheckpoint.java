@@ -1,0 +1,105 @@
+package dev.tidemark.logdir;
+
+import dev.tidemark.env.Background;
+import dev.tidemark.log.LogId;
+import dev.tidemark.metadata.ShardPlacement.Share;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One data shard's share of a log directory's checkpoint files. Writes reach the disk in the order
+ * of the calls. Owned by that shard, on which every callback gets the failure, or null.
+ *
+ * <p>A log is truncated only after its checkpoint has been lowered. A checkpoint that is gathered
+ * in between still sees the longer log and is written later, so it is limited in the same way.
+ */
+public final class ShardCheckpoint {
+  /** Lowerings that share a write, and whose truncations then share an event. */
+  private static final int MAX_BATCH = 128;
+
+  private final CheckpointFiles files;
+  private final Share share;
+  private final Background queues;
+  private final ArrayDeque<Lowering> waiting = new ArrayDeque<>(0);
+  private Map<LogId, Long> inFlight = Map.of();
+
+  private record Lowering(LogId id, long endOffset, Consumer<@Nullable Throwable> done) {}
+
+  private interface Write {
+    void run(Map<LogId, Long> limits) throws IOException;
+  }
+
+  /** {@code queues} are the directory's {@linkplain LogDirWork#shared shared ones}. */
+  public ShardCheckpoint(LogDirectory folder, Share share, Background queues) {
+    this.files = folder.checkpoint();
+    this.share = share;
+    this.queues = queues;
+  }
+
+  /** False until {@link #writeAll} has succeeded, and again after the file was lost. */
+  public boolean isComplete() {
+    return files.hasAllOf(share);
+  }
+
+  public void writeAll(List<LogDirCheckpoint.Entry> entries, Consumer<@Nullable Throwable> done) {
+    submit(limits -> files.writeAll(share, entries, limits), done);
+  }
+
+  public void writeChanges(
+      List<LogId> gone, List<LogDirCheckpoint.Entry> entries, Consumer<@Nullable Throwable> done) {
+    submit(limits -> files.writeChanges(gone, entries, limits), done);
+  }
+
+  public void writeCleaned(Map<LogId, Long> offsets, Consumer<@Nullable Throwable> done) {
+    submit(limits -> files.writeCleaned(share, offsets, limits), done);
+  }
+
+  /** Makes the files claim no more than {@code endOffset}. Truncate the log within {@code done}. */
+  public void lower(LogId id, long endOffset, Consumer<@Nullable Throwable> done) {
+    waiting.add(new Lowering(id, endOffset, done));
+    lowerNext();
+  }
+
+  /** Removes a log that leaves the directory, so that the next startup does not miss it. */
+  public void forget(LogId id, Consumer<@Nullable Throwable> done) {
+    lower(id, CheckpointFiles.GONE, done);
+  }
+
+  private void lowerNext() {
+    if (!inFlight.isEmpty() || waiting.isEmpty()) {
+      return;
+    }
+    List<Lowering> batch = new ArrayList<>();
+    Map<LogId, Long> endOffsets = new LinkedHashMap<>();
+    while (batch.size() < MAX_BATCH && !waiting.isEmpty()) {
+      Lowering one = waiting.remove();
+      batch.add(one);
+      endOffsets.merge(one.id(), one.endOffset(), Math::min);
+    }
+    inFlight = endOffsets;
+    submit(
+        files::lower,
+        failure -> {
+          batch.forEach(one -> one.done().accept(failure));
+          inFlight = Map.of();
+          lowerNext();
+        });
+  }
+
+  private void submit(Write write, Consumer<@Nullable Throwable> done) {
+    Map<LogId, Long> limits = inFlight;
+    queues.run(
+        LogDirWork.CHECKPOINTS,
+        () -> {
+          write.run(limits);
+          return limits;
+        },
+        (written, failure) -> done.accept(failure));
+  }
+}

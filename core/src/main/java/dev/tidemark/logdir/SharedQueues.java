@@ -1,0 +1,27 @@
+package dev.tidemark.logdir;
+
+import dev.tidemark.env.Background;
+import dev.tidemark.env.Directory;
+import dev.tidemark.env.Shard;
+
+/**
+ * Background queues for the files of a log directory that all data shards write. They are those of
+ * shard 0, so each file has one writer at a time and no thread waits for a lock. The work of one
+ * caller keeps its order.
+ *
+ * @param first data shard 0
+ * @param caller the shard that submits the work and runs its completion
+ */
+public record SharedQueues(Shard first, Shard caller, Directory directory) implements Background {
+  @Override
+  public <T> void run(String queue, Work<T> work, Completion<T> completion) {
+    String name = queue + " " + directory.path();
+    if (first.equals(caller)) {
+      first.background().run(name, work, completion);
+    } else {
+      Completion<T> back =
+          (result, failure) -> caller.execute(() -> completion.onDone(result, failure));
+      first.execute(() -> first.background().run(name, work, back));
+    }
+  }
+}

@@ -1,0 +1,194 @@
+package dev.tidemark.node;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.env.Shard;
+import dev.tidemark.log.LogSettings;
+import dev.tidemark.logdir.AssignedLog;
+import dev.tidemark.logdir.BrokerEpochFiles;
+import dev.tidemark.logdir.LogDirWork;
+import dev.tidemark.logdir.LogDirectory;
+import dev.tidemark.logdir.LogDirectorySet;
+import dev.tidemark.logdir.SharedQueues;
+import dev.tidemark.logdir.StrayDirectories;
+import dev.tidemark.maintenance.BrokerEpochWriter;
+import dev.tidemark.maintenance.CleanerPermit;
+import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.metadata.ShardPlacement.Share;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.image.MetadataImage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The part of storage that all data shards of a node share. Its life is: {@link #prepare}, then
+ * each {@link ShardStorage} is opened, then each is stopped, then {@link #markClean}. Owned by
+ * shard 0, except where a method says otherwise.
+ */
+final class NodeStorage {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeStorage.class);
+
+  private final BrokerConfig config;
+  private final List<Shard> shards;
+  private final Shard first;
+  private final LogDirectorySet directories;
+  private final CleanerPermit cleanerPermit = new CleanerPermit();
+  private final BrokerEpochWriter epochWriter;
+  private final AtomicReferenceArray<@Nullable ShardStorage> storages;
+  private volatile @Nullable Prepared prepared;
+
+  /**
+   * @param image what the directories were checked against, so every shard opens its logs by it
+   * @param deleted directories of deleted topics, which shard 0 removes later
+   */
+  record Prepared(MetadataImage image, List<StrayDirectories.Renamed> deleted) {}
+
+  NodeStorage(
+      BrokerConfig config,
+      List<Shard> shards,
+      List<LogDirectory> directories,
+      LongSupplier brokerEpoch) {
+    this.config = config;
+    this.shards = List.copyOf(shards);
+    this.first = shards.get(0);
+    this.directories =
+        new LogDirectorySet(directories, directories.size() < config.logDirs().size());
+    this.storages = new AtomicReferenceArray<>(shards.size());
+    this.epochWriter = new BrokerEpochWriter(first, shards.size(), this::writable, brokerEpoch);
+  }
+
+  /**
+   * Stores the new broker epoch and sets stray directories aside, in the background.
+   *
+   * @param view that of shard 0, which holds this incarnation's registration
+   */
+  void prepare(MetadataView view, Runnable done, Consumer<Throwable> onFailure) {
+    first.requireCurrent();
+    if (!config.cluster().isAlone()) {
+      epochWriter.onRegistered(directories.all());
+    }
+    MetadataImage image = view.image();
+    StrayDirectories strays = new StrayDirectories(directories, view.forgetDeletions());
+    LogSettings unused = LogSettings.defaults();
+    first
+        .background()
+        .run(
+            "prepare",
+            () ->
+                strays.run(
+                    image, AssignedLog.allOf(image, config.nodeId(), Share.ALL, topic -> unused)),
+            (deleted, failure) -> {
+              if (deleted == null) {
+                onFailure.accept(requireNonNull(failure));
+              } else {
+                prepared = new Prepared(image, deleted);
+                done.run();
+              }
+            });
+  }
+
+  /**
+   * The directories to report as failed. The controller elects other leaders for their replicas at
+   * once, so a directory counts only while no shard serves from it.
+   */
+  List<Uuid> offlineDirectoryIds() {
+    return directories.all().stream()
+        .filter(folder -> onAllShards(storage -> storage.logs().isOffline(folder)))
+        .map(LogDirectory::directoryId)
+        .toList();
+  }
+
+  /** Writes the clean shutdown markers, after every shard has stopped. */
+  void markClean(long brokerEpoch, Runnable done) {
+    first.requireCurrent();
+    List<LogDirectory> clean =
+        directories.all().stream()
+            .filter(folder -> onAllShards(storage -> storage.hasClosedCleanly(folder)))
+            .toList();
+    int[] left = {clean.size()};
+    if (clean.isEmpty()) {
+      done.run();
+    }
+    for (LogDirectory folder : clean) {
+      new SharedQueues(first, first, folder.directory())
+          .run(
+              LogDirWork.CHECKPOINTS,
+              () -> {
+                BrokerEpochFiles.writeCleanMarker(folder.directory(), brokerEpoch);
+                return folder;
+              },
+              (marked, failure) -> {
+                if (failure != null) {
+                  LOG.error("The folders could not be marked as clean: {}", failure.getMessage());
+                }
+                if (--left[0] == 0) {
+                  done.run();
+                }
+              });
+    }
+  }
+
+  private boolean onAllShards(Predicate<ShardStorage> condition) {
+    return IntStream.range(0, shards.size())
+        .mapToObj(storages::get)
+        .allMatch(storage -> storage != null && condition.test(storage));
+  }
+
+  private List<LogDirectory> writable() {
+    ShardStorage own = storages.get(0);
+    return own != null && own.logs().isOpen() ? own.logs().onlineFolders() : List.of();
+  }
+
+  // --- for ShardStorage, on any shard ---
+
+  BrokerConfig config() {
+    return config;
+  }
+
+  Shard shard(int index) {
+    return shards.get(index);
+  }
+
+  LogDirectorySet directories() {
+    return directories;
+  }
+
+  CleanerPermit cleanerPermit() {
+    return cleanerPermit;
+  }
+
+  Prepared prepared() {
+    return requireNonNull(prepared, "the log directories are not prepared");
+  }
+
+  void register(int index, ShardStorage storage) {
+    storages.set(index, storage);
+  }
+
+  void onSyncedTopics(int index, Set<Uuid> topics) {
+    if (index == 0) {
+      epochWriter.onSynced(index, topics);
+    } else {
+      first.execute(() -> epochWriter.onSynced(index, topics));
+    }
+  }
+
+  /** Passes on to the other shards that the shard with this index has found a directory failed. */
+  void onDirectoryFailed(int index, LogDirectory folder, String why) {
+    for (int other = 0; other < shards.size(); other++) {
+      ShardStorage storage = storages.get(other);
+      if (other != index && storage != null) {
+        shards.get(other).execute(() -> storage.logs().onFailedElsewhere(folder, why));
+      }
+    }
+  }
+}

@@ -1,0 +1,272 @@
+package dev.tidemark.node;
+
+import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.config.LogCleanerConfig;
+import dev.tidemark.config.SupportedConfigs;
+import dev.tidemark.env.Dialer;
+import dev.tidemark.env.Shard;
+import dev.tidemark.log.LogId;
+import dev.tidemark.log.PartitionLog;
+import dev.tidemark.logdir.LogCloser;
+import dev.tidemark.logdir.LogDirectory;
+import dev.tidemark.maintenance.Checkpoints;
+import dev.tidemark.maintenance.CleanShutdown;
+import dev.tidemark.maintenance.LogCleaner;
+import dev.tidemark.maintenance.Maintenance;
+import dev.tidemark.maintenance.SyncedTopics;
+import dev.tidemark.membership.LedPartitionCalls;
+import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.metadata.ReplicaReport;
+import dev.tidemark.metadata.TopicConfigs;
+import dev.tidemark.partition.HostedLogs;
+import dev.tidemark.partition.IsolatedLeaders;
+import dev.tidemark.partition.Partitions;
+import dev.tidemark.partition.ReplicaReporter;
+import dev.tidemark.replication.Replication;
+import dev.tidemark.scrub.PeerChecks;
+import dev.tidemark.scrub.ReplicaPeers;
+import dev.tidemark.scrub.Scrubber;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Wires the logs of one data shard and their periodic work. Owned by that shard. */
+final class ShardStorage {
+  private final NodeStorage node;
+  private final BrokerConfig config;
+  private final int index;
+  private final Shard shard;
+  private final MetadataView view;
+  private final Partitions partitions;
+  private final TopicConfigs topicConfigs;
+  private final LedPartitionCalls calls;
+  private final Owner owner;
+  private final HostedLogs logs;
+  private final Checkpoints checkpoints;
+  private final Maintenance maintenance;
+  private final LogCleaner cleaner;
+  private final Scrubber scrubber;
+  private @Nullable ReplicaReporter reporter;
+  private @Nullable Runnable whenViewCaughtUp;
+  private boolean stopped;
+  private volatile List<LogDirectory> closedCleanly = List.of();
+
+  /** What storage needs of the rest of its shard; called on that shard. */
+  interface Owner {
+    /** A partition no longer serves. */
+    void wentOffline(LogId id);
+
+    /** The node must be stopped; {@code why} is one line. */
+    void cannotGoOn(String why);
+
+    /** The controller waits for {@link #replicaReports}; send a heartbeat in a later event. */
+    void onReportsNeeded();
+  }
+
+  /**
+   * Adds the listener that applies roles to {@code view}.
+   *
+   * @param partitions their share says which shard this is
+   * @param dialer reaches other brokers from this shard
+   */
+  ShardStorage(
+      NodeStorage node,
+      MetadataView view,
+      Partitions partitions,
+      TopicConfigs topicConfigs,
+      Replication replication,
+      LedPartitionCalls calls,
+      Dialer dialer,
+      Owner owner) {
+    this.node = node;
+    this.config = node.config();
+    this.index = partitions.share().index();
+    this.shard = node.shard(index);
+    this.view = view;
+    this.partitions = partitions;
+    this.topicConfigs = topicConfigs;
+    this.calls = calls;
+    this.owner = owner;
+    shard.requireCurrent();
+    int nodeId = config.nodeId();
+    this.logs =
+        new HostedLogs(
+            nodeId,
+            shard,
+            node.shard(0),
+            node.directories(),
+            partitions,
+            topicConfigs,
+            view,
+            calls,
+            replication,
+            new DiskOwner());
+    this.checkpoints = new Checkpoints(partitions, logs);
+    this.maintenance =
+        new Maintenance(
+            shard.inApplicationTime(),
+            partitions,
+            checkpoints,
+            config.logRetentionCheckIntervalMs(),
+            replication);
+    this.cleaner =
+        new LogCleaner(shard, partitions, logs, node.cleanerPermit(), LogCleanerConfig.of(config));
+    this.scrubber =
+        new Scrubber(
+            shard,
+            partitions,
+            logs,
+            new PeerChecks(nodeId, shard, view, dialer, config.cluster().interBrokerListener()),
+            new ReplicaPeers(nodeId, view, topicConfigs),
+            config);
+    view.addListener(logs);
+    view.addListener((delta, image) -> openIfCaughtUp());
+    node.register(index, this);
+  }
+
+  /** Other shards may call only {@link HostedLogs#isOffline} on it. */
+  HostedLogs logs() {
+    return logs;
+  }
+
+  Scrubber scrubber() {
+    return scrubber;
+  }
+
+  void onCleanerConfig(LogCleanerConfig changed) {
+    cleaner.onSettings(changed);
+  }
+
+  /** This shard's part of a heartbeat; empty until the logs are open. */
+  List<ReplicaReport> replicaReports() {
+    return reporter == null ? List.of() : reporter.reports();
+  }
+
+  /** How often periodic work has looked at a partition. */
+  long maintenanceVisits() {
+    return maintenance.visits() + cleaner.visits();
+  }
+
+  /**
+   * Opens this shard's logs in the background and starts their periodic work. To be called after
+   * {@link NodeStorage#prepare}. Neither callback runs after {@link #stop}.
+   *
+   * @param onFailure also gets what {@code done} throws
+   */
+  void open(Runnable done, Consumer<Throwable> onFailure) {
+    shard.requireCurrent();
+    Runnable onOpened =
+        () -> {
+          try {
+            startPeriodicWork();
+            done.run();
+          } catch (RuntimeException e) {
+            onFailure.accept(e);
+          }
+        };
+    whenViewCaughtUp =
+        () -> {
+          if (!stopped) {
+            logs.openAll(node.prepared().image(), onOpened);
+          }
+        };
+    if (index == 0) {
+      node.prepared().deleted().forEach(one -> logs.deleteLater(one.folder(), one.name()));
+    }
+    openIfCaughtUp();
+  }
+
+  /** An older view would take the partitions of newer topics for deleted ones. */
+  private void openIfCaughtUp() {
+    Runnable opening = whenViewCaughtUp;
+    if (opening != null && view.image().offset() >= node.prepared().image().offset()) {
+      whenViewCaughtUp = null;
+      shard.execute(opening);
+    }
+  }
+
+  private void startPeriodicWork() {
+    maintenance.start();
+    maintenance.limitProducers(config.heap());
+    cleaner.start();
+    scrubber.start();
+    if (config.cluster().isAlone()) {
+      return; // no other replica could be elected
+    }
+    SyncedTopics synced =
+        new SyncedTopics(
+            shard.timers(), logs, partitions, view, topics -> node.onSyncedTopics(index, topics));
+    view.addListener(synced);
+    synced.refresh();
+    reporter = new ReplicaReporter(logs, partitions, view.image(), owner::onReportsNeeded);
+    view.addListener(reporter);
+    long timeoutMs = config.get(SupportedConfigs.TIDEMARK_LEADER_ISOLATION_TIMEOUT_MS);
+    new IsolatedLeaders(shard, partitions, view, topicConfigs, calls, timeoutMs).schedule();
+  }
+
+  /**
+   * Stops the replicas, syncs and closes their logs, and writes this shard's last checkpoint. Shard
+   * 0 must keep running events until every shard is done.
+   *
+   * @param beforeRolesEnd runs once metadata is no longer applied
+   * @param done runs on this shard, also if something could not be closed
+   */
+  void stop(Runnable beforeRolesEnd, Runnable done) {
+    shard.requireCurrent();
+    boolean wasOpen = logs.isOpen();
+    stopped = true;
+    maintenance.stop();
+    cleaner.stop();
+    scrubber.stop();
+    List<PartitionLog> unclean = logs.stop();
+    beforeRolesEnd.run();
+    List<PartitionLog> open = new ArrayList<>();
+    partitions.forEach(
+        partition -> {
+          partition.stop();
+          open.add(partition.log());
+        });
+    CleanShutdown shutdown =
+        new CleanShutdown(
+            shard,
+            partitions,
+            logs,
+            checkpoints,
+            clean -> {
+              closedCleanly = clean;
+              done.run();
+            });
+    // The logs pass to another thread, so each sync must have completed on this shard first.
+    logs.afterSyncs(
+        () -> {
+          if (wasOpen) {
+            shutdown.close(open, unclean);
+          } else { // some logs are not recovered yet, so the old checkpoint must stay
+            new LogCloser(shard, List.of(), failure -> done.run()).close(List.of(), open);
+          }
+        });
+  }
+
+  /** Callable from any thread. */
+  boolean hasClosedCleanly(LogDirectory folder) {
+    return closedCleanly.contains(folder);
+  }
+
+  private final class DiskOwner implements HostedLogs.Owner {
+    @Override
+    public void wentOffline(LogId id) {
+      owner.wentOffline(id);
+    }
+
+    @Override
+    public void folderFailed(LogDirectory folder, String why) {
+      node.onDirectoryFailed(index, folder, why);
+    }
+
+    @Override
+    public void cannotGoOn(String why) {
+      owner.cannotGoOn(why);
+    }
+  }
+}

@@ -1,0 +1,134 @@
+package dev.tidemark.logdir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.tidemark.env.Directory;
+import dev.tidemark.log.LogId;
+import dev.tidemark.metadata.ShardPlacement;
+import dev.tidemark.metadata.ShardPlacement.Share;
+import dev.tidemark.virtual.FakeShard;
+import dev.tidemark.virtual.VirtualDisk;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class ShardCheckpointTest {
+  private static final LogId ID = id(0);
+  private static final ShardPlacement TWO = new ShardPlacement(2);
+
+  /** Whether each of the two files exists, and its content. */
+  private static final int LOOKS_OF_ONE = 4;
+
+  private final VirtualDisk disk = new VirtualDisk(1);
+  private final FakeShard shard = new FakeShard();
+  private final Directory folder = disk.root().directory("data");
+  private LogDirectory directory;
+  private final ShardCheckpoint checkpoint;
+
+  ShardCheckpointTest() throws IOException {
+    folder.create();
+    directory = LogDirectory.load(folder, new Uuid(1, 1), "boot");
+    checkpoint = new ShardCheckpoint(directory, Share.ALL, shard);
+  }
+
+  private void ok(@Nullable Throwable failure) {
+    assertThat(failure).isNull();
+  }
+
+  private static LogId id(int partition) {
+    return new LogId("t", partition, new Uuid(1, 2));
+  }
+
+  private static LogDirCheckpoint.Entry entry(LogId id, long offset) {
+    return new LogDirCheckpoint.Entry(id, offset, 0, offset);
+  }
+
+  private ShardCheckpoint ownerOf(LogId id) {
+    return new ShardCheckpoint(directory, TWO.share(TWO.ownerOf("t", id.partition())), shard);
+  }
+
+  private LogDirCheckpoint written() throws IOException {
+    shard.runAll();
+    return LogDirCheckpoint.read(folder);
+  }
+
+  @Test
+  void nothingOnTheDiskClaimsMoreThanALogThatGetsShorterHas() throws IOException {
+    checkpoint.writeAll(List.of(entry(ID, 90)), this::ok);
+    checkpoint.writeCleaned(Map.of(ID, 70L), this::ok);
+    checkpoint.lower(ID, 50, this::ok);
+    assertThat(written().all()).containsExactly(entry(ID, 50));
+    assertThat(CleanerCheckpoint.read(folder)).containsEntry(ID, 50L);
+  }
+
+  @Test
+  void whatIsGatheredBeforeTheTruncationIsLoweredWhenItIsWritten() throws IOException {
+    checkpoint.lower(ID, 50, this::ok);
+    checkpoint.writeAll(List.of(entry(ID, 90)), this::ok);
+    checkpoint.writeCleaned(Map.of(ID, 70L), this::ok);
+    assertThat(written().all()).containsExactly(entry(ID, 50));
+    assertThat(CleanerCheckpoint.read(folder)).containsEntry(ID, 50L);
+
+    checkpoint.lower(ID, 40, this::ok);
+    checkpoint.writeChanges(List.of(), List.of(entry(ID, 95)), this::ok);
+    assertThat(written().all()).containsExactly(entry(ID, 40));
+
+    checkpoint.writeChanges(List.of(), List.of(entry(ID, 60)), this::ok);
+    assertThat(written().all()).as("gathered after it").containsExactly(entry(ID, 60));
+  }
+
+  @Test
+  void manyLogsThatGetShorterTogetherCostOneLook() throws IOException {
+    checkpoint.writeAll(IntStream.range(0, 100).mapToObj(i -> entry(id(i), 50)).toList(), this::ok);
+    shard.runAll();
+    long before = disk.looksInto("data");
+    for (int partition = 0; partition < 100; partition++) {
+      checkpoint.lower(id(partition), 60, this::ok); // above all that is known
+    }
+    shard.runAll();
+    assertThat(disk.looksInto("data") - before).isLessThanOrEqualTo(LOOKS_OF_ONE);
+    checkpoint.writeAll(List.of(entry(ID, 90)), this::ok);
+    checkpoint.lower(ID, 70, this::ok);
+    assertThat(written().all()).as("a newer checkpoint is seen").containsExactly(entry(ID, 70));
+  }
+
+  @Test
+  void aShardReplacesOnlyItsOwnEntries() throws IOException {
+    ownerOf(id(0)).writeAll(List.of(entry(id(0), 1), entry(id(2), 1)), this::ok);
+    ownerOf(id(1)).writeAll(List.of(entry(id(1), 2)), this::ok);
+    ownerOf(id(0)).writeAll(List.of(entry(id(0), 3)), this::ok);
+    ownerOf(id(0)).writeCleaned(Map.of(id(0), 3L), this::ok);
+    ownerOf(id(1)).writeCleaned(Map.of(id(1), 2L), this::ok);
+    assertThat(written().all()).containsExactlyInAnyOrder(entry(id(0), 3), entry(id(1), 2));
+    assertThat(CleanerCheckpoint.read(folder)).isEqualTo(Map.of(id(0), 3L, id(1), 2L));
+  }
+
+  @Test
+  void entriesFromBeforeAPowerLossNeverStandUnderTheNewBootId() throws IOException {
+    checkpoint.writeAll(List.of(entry(id(0), 1), entry(id(1), 1)), this::ok);
+    shard.runAll();
+    directory = LogDirectory.load(folder, new Uuid(1, 1), "next boot");
+
+    ownerOf(id(0)).writeAll(List.of(entry(id(0), 2)), this::ok);
+    assertThat(written().bootId()).isEqualTo("boot");
+    ownerOf(id(1)).writeAll(List.of(entry(id(1), 2)), this::ok);
+    assertThat(written().bootId()).isEqualTo("next boot");
+  }
+
+  @Test
+  void afterTheFileIsLostEveryShardHasToWriteAllAgain() throws IOException {
+    ownerOf(id(0)).writeAll(List.of(entry(id(0), 1)), this::ok);
+    ownerOf(id(1)).writeAll(List.of(entry(id(1), 1)), this::ok);
+    shard.runAll();
+    folder.delete(LogDirCheckpoint.FILE);
+
+    ownerOf(id(0)).writeAll(List.of(entry(id(0), 2)), this::ok);
+    assertThat(written().bootId()).isEmpty();
+    assertThat(ownerOf(id(0)).isComplete()).isTrue();
+    assertThat(ownerOf(id(1)).isComplete()).isFalse();
+  }
+}
