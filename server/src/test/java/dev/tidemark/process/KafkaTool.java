@@ -17,6 +17,7 @@ public final class KafkaTool {
     command.add(System.getProperty("java.home", "") + "/bin/java");
     command.add("-Xmx256m");
     command.add("-XX:TieredStopAtLevel=1");
+    command.add("-XX:+UseSerialGC");
     command.add("-cp");
     command.add(System.getProperty("java.class.path", ""));
     command.add("org.apache.kafka.tools." + tool);

@@ -1,12 +1,15 @@
 package dev.tidemark.process;
 
 import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.charset.StandardCharsets;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.utils.internals.Exit;
 import org.jspecify.annotations.Nullable;
 
@@ -35,14 +38,27 @@ public final class ToolRun {
       throws ReflectiveOperationException {
     PrintStream out = System.out;
     PrintStream err = System.err;
+    Set<String> before = adminThreads();
     try {
-      return new ToolRun().run(tool, args);
+      Ran ran = new ToolRun().run(tool, args);
+      // Five minutes after its cluster has gone, an open admin client spins and takes a whole core.
+      assertThat(adminThreads())
+          .as("%s leaves its admin client open; run it with KafkaTool", tool)
+          .allMatch(before::contains);
+      return ran;
     } finally {
       Exit.resetExitProcedure();
       Exit.resetHaltProcedure();
       System.setOut(out);
       System.setErr(err);
     }
+  }
+
+  private static Set<String> adminThreads() {
+    return Thread.getAllStackTraces().keySet().stream()
+        .map(Thread::getName)
+        .filter(name -> name.startsWith("kafka-admin-client-thread"))
+        .collect(Collectors.toSet());
   }
 
   private Ran run(String tool, String... args) throws ReflectiveOperationException {

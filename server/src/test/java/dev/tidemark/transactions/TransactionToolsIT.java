@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.tidemark.cli.CommandUnderTest;
+import dev.tidemark.process.KafkaTool;
 import dev.tidemark.process.NodeCluster;
 import dev.tidemark.process.Ran;
-import dev.tidemark.process.ToolRun;
 import dev.tidemark.server.Http;
 import java.time.Duration;
 import java.util.List;
@@ -67,7 +67,8 @@ class TransactionToolsIT {
 
   private static String kafkaTransactions(String line) throws Exception {
     String words = "--bootstrap-server " + cluster.bootstrap() + " " + line;
-    return ToolRun.of("TransactionsCommand", words.split(" ")).requireSuccess().out();
+    // It never closes its admin client, so it needs a JVM of its own.
+    return KafkaTool.run("", "TransactionsCommand", words.split(" ")).out();
   }
 
   @Test
