@@ -34,6 +34,11 @@ final class AclCommand implements Runnable {
     void refuseMistakes() throws CommandFailure {
       acls = options.acls();
     }
+
+    @Override
+    boolean isDecidedByController() {
+      return true;
+    }
   }
 
   @Command(

@@ -4,6 +4,8 @@ import static dev.tidemark.acl.SecuredNodes.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.process.Await;
+import dev.tidemark.sasl.IdentityProvider;
 import dev.tidemark.server.BrokerProcess;
 import dev.tidemark.server.Http;
 import dev.tidemark.server.http.Route;
@@ -15,16 +17,21 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jose4j.jwt.NumericDate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every HTTP route as an anonymous, an unauthorized and an authorized user. */
 class HttpAuthorizationTest {
@@ -197,5 +204,60 @@ class HttpAuthorizationTest {
     nodes.allow(node, "alice", CLUSTER_VIEW);
     assertThat(alice.send(metrics, HttpResponse.BodyHandlers.discarding()).statusCode())
         .isEqualTo(200);
+  }
+
+  @Test
+  void aBearerTokenNamesTheCaller() throws Exception {
+    try (IdentityProvider provider = new IdentityProvider(folder)) {
+      Map<String, String> oauth = new HashMap<>(provider.brokerConfigs());
+      oauth.put("listener.name.users.sasl.enabled.mechanisms", "PLAIN,OAUTHBEARER");
+      BrokerProcess node = nodes.start("broker,controller", oauth);
+      nodes.allow(node, "carol", "--topic orders --operation write,create,read");
+      String carol = "Bearer " + provider.token("carol");
+      String expired =
+          provider.token("carol", all -> all.setExpirationTime(NumericDate.fromSeconds(1)));
+
+      assertThat(records(node, "POST", carol).statusCode()).isEqualTo(200);
+      assertThat(records(node, "GET", carol).body()).contains("high tide");
+      assertThat(records(node, "GET", "Bearer " + provider.token("dave")).statusCode())
+          .isEqualTo(403);
+      HttpResponse<String> rejected = records(node, "GET", "Bearer " + expired);
+      assertThat(rejected.statusCode()).isEqualTo(401);
+      assertThat(String.join(", ", rejected.headers().allValues("WWW-Authenticate")))
+          .contains("Bearer realm", "Basic realm");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SCRAM-SHA-256", "SCRAM-SHA-512"})
+  void aScramUserLogsInWithBasicUntilItIsDeleted(String mechanism) throws Exception {
+    BrokerProcess node =
+        nodes.start(
+            "broker,controller",
+            Map.of("listener.name.users.sasl.enabled.mechanisms", "PLAIN," + mechanism));
+    Path password = Files.writeString(folder.resolve("password"), "ebb:flöd\n");
+    nodes
+        .run(
+            node,
+            "admin",
+            "user set carol --mechanism " + mechanism + " --password-file " + password)
+        .requireSuccess();
+    nodes.allow(node, "carol", "--topic orders --operation write,create");
+    String carol = SecuredNodes.basic("carol", "ebb:flöd");
+
+    assertThat(records(node, "POST", carol).statusCode()).isEqualTo(200);
+    assertThat(records(node, "GET", carol).statusCode()).isEqualTo(403);
+    assertThat(records(node, "POST", SecuredNodes.basic("carol", "ebb")).statusCode())
+        .isEqualTo(401);
+
+    nodes.run(node, "admin", "user delete carol").requireSuccess();
+    Await.until("the login to fail", () -> records(node, "GET", carol).statusCode() == 401);
+  }
+
+  private static HttpResponse<String> records(BrokerProcess node, String method, String login)
+      throws Exception {
+    byte[] body = method.equals("POST") ? "high tide".getBytes(UTF_8) : new byte[0];
+    return Http.send(
+        method, "http://127.0.0.1:" + node.httpPort() + RECORDS, body, "Authorization", login);
   }
 }

@@ -1,8 +1,6 @@
 package dev.tidemark.fault;
 
-import dev.tidemark.protocol.SaslLogin;
 import dev.tidemark.server.Caller;
-import dev.tidemark.server.sasl.SaslLogins;
 import dev.tidemark.server.tls.TestCertificates;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -14,11 +12,18 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import javax.net.SocketFactory;
+import javax.security.auth.callback.Callback;
+import javax.security.auth.callback.NameCallback;
+import javax.security.auth.callback.PasswordCallback;
 import javax.security.sasl.SaslClient;
+import javax.security.sasl.SaslException;
+import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.security.JaasContext;
+import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,20 +57,43 @@ final class TimedConnection implements AutoCloseable {
 
   private void logIn(Map<String, String> configs) throws IOException {
     socket.setSoTimeout(LOGIN_TIMEOUT_MS);
-    try (SaslLogin login = SaslLogins.client(configs)) {
-      SaslClient client = login.newClient("localhost");
-      exchange(new SaslHandshakeRequestData().setMechanism(login.mechanism()));
-      byte[] token = client.evaluateChallenge(new byte[0]);
-      while (!client.isComplete()) {
-        var response =
-            (SaslAuthenticateResponseData)
-                exchange(new SaslAuthenticateRequestData().setAuthBytes(token));
-        if (response.errorCode() != 0) {
-          throw new IllegalStateException("the login failed: " + response.errorMessage());
-        }
-        token = client.evaluateChallenge(response.authBytes());
+    String mechanism = configs.get("sasl.mechanism");
+    SaslClient client = scramClient(mechanism, configs.get("sasl.jaas.config"));
+    exchange(new SaslHandshakeRequestData().setMechanism(mechanism));
+    byte[] token = client.evaluateChallenge(new byte[0]);
+    while (!client.isComplete()) {
+      var response =
+          (SaslAuthenticateResponseData)
+              exchange(new SaslAuthenticateRequestData().setAuthBytes(token));
+      if (response.errorCode() != 0) {
+        throw new IllegalStateException("the login failed: " + response.errorMessage());
       }
+      token = client.evaluateChallenge(response.authBytes());
     }
+  }
+
+  private static SaslClient scramClient(String mechanism, String jaas) throws SaslException {
+    Map<String, ?> options =
+        JaasContext.loadClientContext(Map.of("sasl.jaas.config", new Password(jaas)))
+            .configurationEntries()
+            .get(0)
+            .getOptions();
+    return new ScramSaslClient.ScramSaslClientFactory()
+        .createSaslClient(
+            new String[] {mechanism},
+            null,
+            "kafka",
+            "localhost",
+            Map.of(),
+            callbacks -> {
+              for (Callback callback : callbacks) {
+                if (callback instanceof NameCallback name) {
+                  name.setName(options.get("username").toString());
+                } else if (callback instanceof PasswordCallback password) {
+                  password.setPassword(options.get("password").toString().toCharArray());
+                }
+              }
+            });
   }
 
   private ApiMessage exchange(ApiMessage request) throws IOException {

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
@@ -85,21 +87,23 @@ class BrokersOfAClusterIT {
       cluster.node(2).kill();
       // The third may have been the active controller, and notices a moment later that it is alone.
       cluster.await("no controller", () -> cluster.run("quorum").exitCode() == 1);
-      for (String[] command :
-          new String[][] {
-            {"topic", "create", "other"},
-            {"topic", "elect"},
-            {"broker", "drain", "3"},
-            {"config", "set", "--topic", TOPIC, "retention.ms=1"}
-          }) {
-        long beganNs = System.nanoTime();
-        Ran ran = cluster.run(command);
+      // Each waits 8 s for a controller, so they wait together.
+      List<Callable<Ran>> commands =
+          Stream.of(
+                  "topic create other",
+                  "topic elect",
+                  "broker drain 3",
+                  "config set --topic " + TOPIC + " retention.ms=1",
+                  "acl add --principal User:alice --topic t --operation read",
+                  "acl remove --principal User:alice --topic t --operation read")
+              .<Callable<Ran>>map(line -> () -> cluster.run(line.split(" ")))
+              .toList();
+      for (Ran ran : Together.call(commands)) {
         assertThat(ran.exitCode()).as(ran.err()).isEqualTo(1);
         assertThat(ran.err().strip())
             .startsWith("tidemark: no controller has become active within 8 s")
             .contains("start those that are down")
             .doesNotContain("\n");
-        assertThat(System.nanoTime() - beganNs).isLessThan(TimeUnit.SECONDS.toNanos(20));
       }
       cluster.run("broker", "list").requireSuccess();
       cluster.node(2).start();

@@ -63,7 +63,7 @@ public final class IdentityProvider implements AutoCloseable {
     return token(user, claims -> {});
   }
 
-  String token(String user, Consumer<JwtClaims> change) {
+  public String token(String user, Consumer<JwtClaims> change) {
     JwtClaims claims = new JwtClaims();
     claims.setSubject(user);
     claims.setIssuer("provider");

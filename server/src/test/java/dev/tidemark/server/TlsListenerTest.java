@@ -168,6 +168,21 @@ class TlsListenerTest {
   }
 
   @Test
+  void aPeersExpiredCertificateIsRejectedUnlessItIsItselfInTheTrustStore() throws Exception {
+    List<SelfSigned> signed = TestCertificates.authorityAndExpired(directory);
+    BrokerProcess node =
+        start(configs(node(), signed.get(0), expired()), "ssl.client.auth=required");
+
+    assertThatThrownBy(() -> ping(node, configs(signed.get(1), node())))
+        .isInstanceOf(IOException.class);
+    awaitLine("The peer's certificate has expired");
+    assertThat(accepted).isEmpty();
+
+    ping(node, configs(expired(), node()));
+    assertThat(accepted).containsExactly("SSL CN=node");
+  }
+
+  @Test
   void aClientWithTheWrongProtocolIsNamedInTheLog() throws Exception {
     BrokerProcess secured = start(configs(node()));
     BrokerProcess plain = start(Map.of(), "listeners=PLAINTEXT://127.0.0.1:0");

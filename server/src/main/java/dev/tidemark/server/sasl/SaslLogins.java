@@ -6,7 +6,6 @@ import static dev.tidemark.server.sasl.ListenerSaslConfig.PLAIN;
 import dev.tidemark.config.InvalidConfigException;
 import dev.tidemark.protocol.SaslLogin;
 import java.security.NoSuchAlgorithmException;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import javax.security.auth.callback.Callback;
@@ -16,7 +15,6 @@ import javax.security.auth.login.LoginException;
 import javax.security.sasl.Sasl;
 import javax.security.sasl.SaslClient;
 import javax.security.sasl.SaslException;
-import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.internals.SecurityManagerCompatibility;
 import org.apache.kafka.common.security.JaasContext;
@@ -80,30 +78,6 @@ public final class SaslLogins {
       throw new InvalidConfigException(
           "%s needs the options username and password, with which this node connects to others."
               .formatted(listener.key(mechanism, SaslConfigs.SASL_JAAS_CONFIG)));
-    }
-    return login(mechanism, jaas, values);
-  }
-
-  /** For the {@code sasl.*} properties of a Kafka client. */
-  public static SaslLogin client(Map<String, ?> clientConfigs) {
-    Map<String, Object> values = new HashMap<>(clientConfigs);
-    values.putAll(new ConfigDef().withClientSaslSupport().parse(clientConfigs));
-    String mechanism = String.valueOf(values.get(SaslConfigs.SASL_MECHANISM));
-    if (!mechanism.equals(PLAIN)
-        && !mechanism.equals(OAUTHBEARER)
-        && !ScramMechanism.isScram(mechanism)) {
-      throw new InvalidConfigException(
-          "sasl.mechanism is %s: choose from PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER."
-              .formatted(mechanism));
-    }
-    JaasContext jaas;
-    try {
-      jaas = JaasContext.loadClientContext(values);
-    } catch (RuntimeException e) {
-      // The parser's message quotes the text at fault, which may be a password.
-      throw new InvalidConfigException(
-          "sasl.jaas.config must have the form %s required option=\"value\" ...;"
-              .formatted(ListenerSaslConfig.loginModule(mechanism)));
     }
     return login(mechanism, jaas, values);
   }

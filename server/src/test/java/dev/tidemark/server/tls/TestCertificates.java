@@ -1,8 +1,13 @@
 package dev.tidemark.server.tls;
 
+import dev.tidemark.process.Ran;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLContext;
@@ -32,6 +37,34 @@ public final class TestCertificates {
 
   public static SelfSigned expired() {
     return of("expired", "CN=node", "-startdate", "-10d", "-validity", "1");
+  }
+
+  /**
+   * A CA, and an expired certificate that it signed; the key store is left in {@code directory}.
+   */
+  public static List<SelfSigned> authorityAndExpired(Path directory) throws Exception {
+    Path file = directory.resolve("authority.p12");
+    char[] password = "temporary".toCharArray();
+    for (String options :
+        List.of(
+            "-alias ca -dname CN=ca -ext bc:c -startdate -20d -validity 40",
+            "-alias old -dname CN=old -signer ca -startdate -10d -validity 1")) {
+      ProcessBuilder keytool =
+          new ProcessBuilder(
+              System.getProperty("java.home") + "/bin/keytool", "-keystore", file.toString());
+      String common = "-J-XX:TieredStopAtLevel=1 -genkeypair -keyalg EC -storepass temporary ";
+      keytool.command().addAll(List.of((common + options).split(" ")));
+      Ran.of(keytool, "").requireSuccess();
+    }
+    KeyStore store = KeyStore.getInstance(file.toFile(), password);
+    List<SelfSigned> made = new ArrayList<>();
+    for (String alias : List.of("ca", "old")) {
+      made.add(
+          new SelfSigned(
+              SelfSigned.pem("PRIVATE KEY", store.getKey(alias, password).getEncoded()),
+              SelfSigned.pem("CERTIFICATE", store.getCertificate(alias).getEncoded())));
+    }
+    return made;
   }
 
   private static SelfSigned of(String name, String subject, String... options) {
