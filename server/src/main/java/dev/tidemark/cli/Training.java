@@ -93,6 +93,8 @@ final class Training {
     client.setProperty("auto.offset.reset", "earliest");
     client.setProperty("group.id", "training");
     client.setProperty("max.partition.fetch.bytes", "1");
+    // Each pass ends with a Fetch at the log end, which the next pass has to wait for.
+    client.setProperty("fetch.max.wait.ms", "10");
     try (Admin admin = Admin.create(client)) {
       List<NewTopic> topics = List.of(new NewTopic(TOPIC, 1, replicationFactor));
       admin.createTopics(topics).all().get(30, TimeUnit.SECONDS);
