@@ -2,7 +2,6 @@ package dev.tidemark.log;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -25,7 +24,7 @@ public final class ActiveLogs {
   private static final Logger LOG = LoggerFactory.getLogger(ActiveLogs.class);
 
   private final int maxOpen;
-  private final List<PartitionLog> active = new ArrayList<>();
+  private final Set<PartitionLog> active = new LinkedHashSet<>();
   private final ArrayDeque<PartitionLog> open = new ArrayDeque<>();
   private final TreeSet<Due> due = new TreeSet<>();
   private final Set<PartitionLog> uncompacted = new LinkedHashSet<>();
@@ -152,7 +151,9 @@ public final class ActiveLogs {
     log.use().track(null);
     uncompacted.remove(log);
     active.remove(log);
-    open.remove(log);
+    if (log.use().isOpen()) {
+      open.remove(log);
+    }
   }
 
   private void schedule(PartitionLog log, boolean maySeek) {

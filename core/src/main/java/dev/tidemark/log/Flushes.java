@@ -22,6 +22,8 @@ final class Flushes {
   private long recoveryPoint;
   private long unsyncedSinceMs = -1;
   private boolean sealedUnsynced;
+  private LogFlush.@Nullable Cut nextCut;
+  private boolean isCutPending;
 
   /** Syncs that began before a truncation and prove nothing any more. */
   private List<LogFlush> outdated = List.of();
@@ -57,6 +59,24 @@ final class Flushes {
     sealedUnsynced = true;
   }
 
+  /** The next sync, which must be prepared at once, completes a truncation. */
+  void beginNextWith(LogFlush.Cut cut) {
+    nextCut = cut;
+    isCutPending = true;
+  }
+
+  /** True while the active segment's file may be longer than the log; for good after a failure. */
+  boolean isCutPending() {
+    return isCutPending;
+  }
+
+  /** Syncs on the calling thread. Blocks. */
+  void syncNow() throws IOException {
+    LogFlush flush = prepare();
+    flush.syncFiles();
+    finish(flush, null);
+  }
+
   boolean isUnderWay() {
     return !underWay.isEmpty();
   }
@@ -89,6 +109,7 @@ final class Flushes {
     state.writeEpochs();
     LogFlush flush =
         new LogFlush(
+            nextCut,
             state.logEndOffset,
             nextRecoveryPoint(),
             segments,
@@ -96,6 +117,7 @@ final class Flushes {
             state.folder,
             state.unsynced.take(),
             state.unsynced.takeNamesChanged());
+    nextCut = null;
     unsyncedSinceMs = -1;
     sealedUnsynced = false;
     if (underWay == NONE) {
@@ -131,6 +153,7 @@ final class Flushes {
       forgetEmpty();
       return false;
     }
+    isCutPending &= !flush.cuts();
     LogFlush first = underWay.peek();
     while (first != null && first.isDone()) {
       underWay.remove();
@@ -152,7 +175,7 @@ final class Flushes {
     }
   }
 
-  /** The log ends at {@code offset} now, and that is durable. */
+  /** The log ends at {@code offset} now. */
   void truncated(long offset) {
     syncedEndOffset = Math.min(syncedEndOffset, offset);
     recoveryPoint = Math.min(recoveryPoint, nextRecoveryPoint());

@@ -221,7 +221,7 @@ final class LogAppender {
       boolean holdsStart = header.lastOffset() >= expectedOffset;
       if (at == 0 && holdsStart && isEmpty()) {
         long logStartOffset = state.logStartOffset;
-        truncation.truncateFullyAndStartAt(header.baseOffset());
+        truncation.truncateFullyAndStartAt(header.baseOffset()); // only names change
         state.logStartOffset = logStartOffset;
         return;
       }

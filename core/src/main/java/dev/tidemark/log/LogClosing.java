@@ -18,9 +18,7 @@ final class LogClosing {
     }
     try {
       if (clean && writeOut()) {
-        LogFlush flush = state.flushes.prepare();
-        flush.syncFiles();
-        state.flushes.finish(flush, null);
+        state.flushes.syncNow();
       }
     } finally {
       state.closeFiles();

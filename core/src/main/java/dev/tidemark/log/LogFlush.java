@@ -15,11 +15,18 @@ final class LogFlush {
   private final Directory folder;
   private final List<String> smallFiles;
   private final boolean namesChanged;
+  private final @Nullable Cut cut;
   private boolean done;
   private boolean synced;
   private @Nullable IOException failure;
 
+  /** The part of a truncation that has to wait for the disk. */
+  interface Cut {
+    void run() throws IOException;
+  }
+
   LogFlush(
+      @Nullable Cut cut,
       long endOffset,
       long recoveryPoint,
       List<Segment> segments,
@@ -27,6 +34,7 @@ final class LogFlush {
       Directory folder,
       List<String> smallFiles,
       boolean namesChanged) {
+    this.cut = cut;
     this.endOffset = endOffset;
     this.recoveryPoint = recoveryPoint;
     this.segments = segments;
@@ -47,6 +55,10 @@ final class LogFlush {
 
   boolean isEmpty() {
     return files.isEmpty() && smallFiles.isEmpty() && !namesChanged;
+  }
+
+  boolean cuts() {
+    return cut != null;
   }
 
   boolean isDone() {
@@ -75,6 +87,9 @@ final class LogFlush {
 
   /** The folder last: a name must not outlive a power loss without its content. */
   private void syncEach() throws IOException {
+    if (cut != null) {
+      cut.run();
+    }
     for (LogFile file : files) {
       file.sync();
     }

@@ -121,7 +121,7 @@ record LogFolder(List<Long> segments, List<Long> snapshots, boolean hasEpochs) {
     unsynced.replace(FileNames.METADATA, metadataOf(id));
   }
 
-  private static byte[] metadataOf(LogId id) {
+  static byte[] metadataOf(LogId id) {
     return ("version: 0\n" + TOPIC_ID + id.topicId() + "\n").getBytes(StandardCharsets.UTF_8);
   }
 

@@ -298,6 +298,7 @@ final class LogRecovery {
           state.logEndOffset,
           state.logStartOffset);
       new Truncation(state).truncateFullyAndStartAt(state.logStartOffset);
+      state.flushes.syncNow();
     }
   }
 

@@ -44,6 +44,11 @@ final class LogUse {
     due = next;
   }
 
+  /** Whether it counts among the logs that may have files open. */
+  boolean isOpen() {
+    return open;
+  }
+
   /** Makes the log an active one; false when it was. */
   boolean activate() {
     boolean was = active;

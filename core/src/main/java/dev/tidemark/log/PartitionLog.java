@@ -66,6 +66,20 @@ public final class PartitionLog implements AutoCloseable {
     return new PartitionLog(LogResumption.resume(id, folder, settings, left, cleanStop, clock));
   }
 
+  /** An empty log. It touches no file until it is written to or {@code folder} is created. */
+  public static PartitionLog empty(
+      LogId id, NewLogDirectory folder, LogSettings settings, Clock clock) {
+    LogState state = new LogState(id, folder, settings, clock);
+    state.segments.add(new Segment(folder, 0, 0, clock.wallMs()));
+    state.unsynced.noteWritten(FileNames.METADATA);
+    return new PartitionLog(state);
+  }
+
+  /** False of an {@link #empty} log until its directory exists. */
+  public boolean hasDirectory() {
+    return !(state.folder instanceof NewLogDirectory awaited) || awaited.isCreated();
+  }
+
   /** What {@link #resume} needs; null when the log must be opened by its files next time. */
   public @Nullable LogSummary summary() {
     return failure() == null ? LogSummary.of(state) : null;
@@ -161,6 +175,10 @@ public final class PartitionLog implements AutoCloseable {
   private void requireWritable() throws RefusedAppend {
     use.touch();
     status.requireWritable();
+    if (state.flushes.isCutPending()) {
+      throw new IllegalStateException(
+          state.id + " is appended to before its truncation is durable");
+    }
   }
 
   private void requireOpen() throws IOException {
@@ -387,7 +405,7 @@ public final class PartitionLog implements AutoCloseable {
    * files are only renamed: see {@link #takeFilesToDelete}.
    */
   public int deleteOldSegments(long highWatermark) throws IOException {
-    if (!status.allows(retention)) {
+    if (!status.allows(retention) || state.flushes.isCutPending()) {
       return 0;
     }
     try {
@@ -427,19 +445,37 @@ public final class PartitionLog implements AutoCloseable {
    * broker keeps elsewhere must be lowered before the next append.
    */
   public void truncateTo(long offset) throws IOException {
-    use.touch();
-    try {
-      truncation.truncateTo(offset);
-    } catch (IOException e) {
-      throw status.failedHalfway("truncation", e);
+    boolean removesRecords = offset < state.logEndOffset;
+    shorten(() -> truncation.truncateTo(offset));
+    if (removesRecords) {
+      flushAndWait();
     }
   }
 
   /** Makes the log an empty one that begins and ends at {@code offset}. Blocks until durable. */
   public void truncateFullyAndStartAt(long offset) throws IOException {
+    beginTruncateFullyAndStartAt(offset).runAndComplete();
+  }
+
+  /**
+   * As {@link #truncateTo}, without a sync. The log is shorter at once, but takes appends only
+   * after the returned task has completed.
+   */
+  public FlushTask beginTruncateTo(long offset) throws IOException {
+    shorten(() -> truncation.truncateTo(offset));
+    return flush();
+  }
+
+  /** As {@link #truncateFullyAndStartAt}, in the manner of {@link #beginTruncateTo}. */
+  public FlushTask beginTruncateFullyAndStartAt(long offset) throws IOException {
+    shorten(() -> truncation.truncateFullyAndStartAt(offset));
+    return flush();
+  }
+
+  private void shorten(LogFlush.Cut cut) throws IOException {
     use.touch();
     try {
-      truncation.truncateFullyAndStartAt(offset);
+      cut.run();
     } catch (IOException e) {
       throw status.failedHalfway("truncation", e);
     }

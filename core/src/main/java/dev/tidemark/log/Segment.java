@@ -416,14 +416,15 @@ final class Segment {
 
   // --- shrinking ---
 
-  /** Cuts at a position where a batch begins, and syncs; {@code offset} is that batch's base. */
+  /**
+   * Ends at a position where a batch begins; {@code offset} is that batch's base. The caller
+   * truncates the file and the transaction index.
+   */
   void truncate(int position, long offset) throws IOException {
     indexesDirty = true;
     offsetIndex().truncate(offset);
     timeIndex().truncate(offset);
-    txnIndex().truncate(offset);
-    file().truncate(position);
-    file().sync();
+
     size = position;
     sealed = false;
     if (position == 0) {

@@ -1,14 +1,19 @@
 package dev.tidemark.log;
 
+import dev.tidemark.env.Directory;
+import dev.tidemark.env.LogFile;
 import dev.tidemark.env.Probe;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Cuts a log's tail. Each step is ordered and synced so that a power loss at any point leaves a
- * whole prefix of the log: names from the end on, then the file, then what follows from the
- * batches.
+ * Truncates a log without waiting for the disk. The log is shorter at once, and that is durable
+ * with the next flush, before which nothing may be appended over removed records.
+ *
+ * <p>A crash at any point leaves a whole prefix of the old log: segments lose their names from the
+ * end on, and the flush truncates the remaining file only after it has synced those names. Indexes
+ * and epochs may be shorter than that prefix; recovery rebuilds them from the recovery point on.
  */
 final class Truncation {
   private static final Logger LOG = LoggerFactory.getLogger(Truncation.class);
@@ -46,9 +51,8 @@ final class Truncation {
     }
     if (dropped) {
       Probe.TRUNCATION_DROPS_A_SEGMENT.reached();
-      state.folder.sync();
     }
-    long end = cutActive(offset);
+    long end = cutActive(offset, dropped);
     boolean hadProducers = !state.producers.isEmpty();
     endAt(end);
     if (hadProducers) {
@@ -59,11 +63,11 @@ final class Truncation {
   }
 
   /** Cuts the active segment; the log ends with whole batches, so perhaps before the offset. */
-  private long cutActive(long offset) throws IOException {
+  private long cutActive(long offset, boolean afterNames) throws IOException {
     Segment active = state.segments.active();
     int position = active.positionOf(offset);
     if (position == active.size()) {
-      active.truncate(position, offset);
+      cut(active, position, offset, afterNames);
       return offset;
     }
     BatchScanner scanner = active.near(position);
@@ -71,8 +75,25 @@ final class Truncation {
       throw new CorruptLog(active.path() + " holds no batch at position " + position);
     }
     long base = scanner.header().baseOffset();
-    active.truncate(position, base);
+    cut(active, position, base, afterNames);
     return Math.min(base, offset);
+  }
+
+  private void cut(Segment active, int position, long offset, boolean afterNames)
+      throws IOException {
+    if (active.txnIndex().truncate(offset)) {
+      state.unsynced.noteWritten(active.txnIndex().name());
+    }
+    active.truncate(position, offset);
+    LogFile file = active.file();
+    Directory folder = state.folder;
+    state.flushes.beginNextWith(
+        () -> {
+          if (afterNames) {
+            folder.sync();
+          }
+          file.truncate(position);
+        });
   }
 
   private void dropLast() throws IOException {
@@ -90,17 +111,16 @@ final class Truncation {
         offset);
     Probe.LOG_BEGINS_ANEW.reached();
     state.snapshots.deleteAll();
+    boolean dropped = state.segments.count() > 1;
     while (state.segments.count() > 1) {
       dropLast();
     }
-    state.folder.sync();
     Segment last = state.segments.first();
-    if (last.baseOffset() == offset) {
-      last.truncate(0, offset);
-    } else {
+    if (last.baseOffset() != offset) {
       dropLast();
-      state.folder.sync();
       state.startSegment(offset);
+    } else if (last.size() > 0) {
+      cut(last, 0, offset, dropped);
     }
     state.producers.clear();
     state.epochs.clear();
@@ -118,10 +138,6 @@ final class Truncation {
     state.forgetPositions();
     state.flushes.truncated(offset);
     state.writeEpochs();
-    for (String name : state.unsynced.take()) {
-      state.folder.syncFile(name);
-    }
-    state.unsynced.takeNamesChanged();
-    state.folder.sync();
+    state.unsynced.noteNamesChanged();
   }
 }

@@ -102,16 +102,18 @@ final class TxnIndex {
   }
 
   /**
-   * Forgets transactions whose marker stands at or above {@code offset}. Syncs, since an entry that
-   * came back would make readers drop good records.
+   * Forgets transactions whose marker stands at or above {@code offset}. Returns true if there were
+   * any: the file must then be synced before the next append, since an entry that came back would
+   * make readers drop good records.
    */
-  void truncate(long offset) throws IOException {
+  boolean truncate(long offset) throws IOException {
     long kept = firstEndingAtOrAfter(offset);
-    if (kept < count()) {
-      open().truncate(kept * ENTRY_BYTES);
-      open().sync();
-      count = kept;
+    if (kept == count()) {
+      return false;
     }
+    open().truncate(kept * ENTRY_BYTES);
+    count = kept;
+    return true;
   }
 
   /** Empties it before its entries are found again in the log. */

@@ -65,10 +65,10 @@ public final class DirectoryDeletion {
     return !occupied.isEmpty() && occupied.contains(id.folderName());
   }
 
-  /** Runs {@code action} once no rename is pending. */
+  /** Runs {@code action} once no directory waits to be created or renamed. */
   public void whenIdle(Runnable action) {
     if (occupied.isEmpty()) {
-      action.run();
+      work.afterQueued(LogDirWork.NAMES, action);
     } else {
       whenIdle = action;
     }
@@ -97,7 +97,7 @@ public final class DirectoryDeletion {
 
   private void renameAfterSyncs(Deletion one) {
     if (one.isSyncing()) {
-      work.run(PartitionReplica.SYNCS, () -> one, (done, none) -> enqueue(one));
+      work.afterQueued(PartitionReplica.SYNCS, () -> enqueue(one));
     } else {
       enqueue(one);
     }
@@ -156,7 +156,7 @@ public final class DirectoryDeletion {
     Runnable action = whenIdle;
     if (action != null && occupied.isEmpty()) {
       whenIdle = null;
-      action.run();
+      whenIdle(action);
     }
   }
 
@@ -191,10 +191,9 @@ public final class DirectoryDeletion {
   public void deleteLostTails(List<Uuid> topicIds) {
     Directory directory = folder.directory();
     // Behind the renames that leave such directories; shared, as every shard finds them all.
-    work.run(
+    work.afterQueued(
         LogDirWork.NAMES,
-        () -> topicIds,
-        (ids, none) ->
+        () ->
             work.shared()
                 .run(
                     LostTails.QUEUE,

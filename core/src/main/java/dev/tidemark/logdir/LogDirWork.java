@@ -44,6 +44,11 @@ public final class LogDirWork implements Background {
     this.probes = new IoWatchdog(shard.clock(), shard.timers(), MAX_MS, onHang);
   }
 
+  /** Runs {@code action} on the shard after the completions of all that is in a queue now. */
+  public void afterQueued(String queue, Runnable action) {
+    run(queue, () -> queue, (done, none) -> action.run());
+  }
+
   /** The queues for files that other shards write too. */
   public Background shared() {
     return shared;

@@ -116,7 +116,12 @@ public final class Checkpoints {
       return offline(folder, id);
     }
     HostedReplica partition = partitions.replica(id.topicId(), id.partition());
-    return partition != null && folder.holds(id) ? entry(partition) : null;
+    return partition != null && isIn(folder, partition.log()) ? entry(partition) : null;
+  }
+
+  /** A log that is listed without having a directory would count as lost after a kill. */
+  private static boolean isIn(LogDirectory folder, PartitionLog log) {
+    return log.hasDirectory() && folder.holds(log.id());
   }
 
   /**
@@ -149,7 +154,7 @@ public final class Checkpoints {
     }
     partitions.forEachReplica(
         partition -> {
-          if (folder.holds(partition.log().id())) {
+          if (isIn(folder, partition.log())) {
             now.add(entry(partition));
           }
         });

@@ -407,9 +407,11 @@ public final class FailedPartitions {
       PartitionLog log = replica.log();
       old.add(log);
       replica.stop();
-      folder.remember(
-          new LogDirCheckpoint.Entry(
-              id, log.recoveryPoint(), log.logStartOffset(), replica.highWatermark()));
+      if (log.hasDirectory()) {
+        folder.remember(
+            new LogDirCheckpoint.Entry(
+                id, log.recoveryPoint(), log.logStartOffset(), replica.highWatermark()));
+      }
       partitions.takeOffline(id, log.failure() + "; it is being opened again");
       port.wentOffline(id);
     }

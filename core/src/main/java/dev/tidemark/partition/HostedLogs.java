@@ -59,6 +59,7 @@ public final class HostedLogs implements MetadataListener {
   private final Map<LogDirectory, ShardCheckpoint> checkpoints = new LinkedHashMap<>();
   private final Map<LogDirectory, DirectoryDeletion> deletions = new LinkedHashMap<>();
   private final int nodeId;
+  private final Owner owner;
   private final AssignmentCorrections corrections;
   private final Replication replication;
   private final ReplicaRoles roles;
@@ -87,6 +88,7 @@ public final class HostedLogs implements MetadataListener {
     this.topicConfigs = topicConfigs;
     this.view = view;
     this.nodeId = nodeId;
+    this.owner = owner;
     this.moves = new LogDirMoves(shard, partitions, new HostedMoves(this, epochs, owner));
     this.corrections = new AssignmentCorrections(epochs, moves::isMoving, shard.timers());
     this.replication = replication;
@@ -97,7 +99,7 @@ public final class HostedLogs implements MetadataListener {
     ReplicaDeletion replicaDeletion =
         new ReplicaDeletion(this, partitions, view, withdrawals, damaged);
     this.updates =
-        new ReplicaUpdates(partitions, topicConfigs, roles, withdrawals, replicaDeletion);
+        new ReplicaUpdates(shard, partitions, topicConfigs, roles, withdrawals, replicaDeletion);
     FailedPartitions.Port port =
         new HostedRepair(this, shard.inApplicationTime().clock(), epochs, owner);
     for (LogDirectory folder : folders.all()) {
@@ -123,6 +125,7 @@ public final class HostedLogs implements MetadataListener {
     open = false;
     stopped = true;
     List<PartitionLog> unclean = new ArrayList<>();
+    updates.stop();
     moves.stop();
     corrections.stop();
     withdrawals.stop();
@@ -174,6 +177,7 @@ public final class HostedLogs implements MetadataListener {
   }
 
   DirectoryDeletion deletionIn(LogDirectory folder) {
+    newLogs.createDirectories(); // a directory is created before it is deleted
     return requireNonNull(deletions.get(folder), folder.directory().path());
   }
 
@@ -280,10 +284,7 @@ public final class HostedLogs implements MetadataListener {
     for (LogDirectory folder : online) {
       failedIn(folder)
           .work()
-          .run(
-              PartitionLeader.SYNCS,
-              () -> folder,
-              (done, failure) -> deletionIn(folder).whenIdle(next));
+          .afterQueued(PartitionLeader.SYNCS, () -> deletionIn(folder).whenIdle(next));
     }
   }
 
@@ -296,7 +297,7 @@ public final class HostedLogs implements MetadataListener {
     long beganMs = shard.clock().monotonicMs();
     List<AssignedLog> assigned =
         AssignedLog.allOf(image, nodeId, partitions.share(), this::settings);
-    partitions.makeAwaitedBy(newLogs::make);
+    partitions.makeAwaitedBy(newLogs);
     LogOpener opener = new LogOpener(shard, this::onOpened);
     for (AssignedLog one : assigned) {
       try {
@@ -433,13 +434,24 @@ public final class HostedLogs implements MetadataListener {
     }
 
     @Override
+    public LogDirWork work(LogDirectory folder) {
+      return failedIn(folder).work();
+    }
+
+    @Override
     public HostedReplica serve(PartitionLog log) {
       return HostedLogs.this.serve(log, 0);
     }
 
     @Override
     public void wentOffline(LogId id, IOException why) {
+      HostedReplica replica = partitions.remove(id);
       HostedLogs.this.wentOffline(id, why);
+      if (replica != null) {
+        replica.stop();
+        LogCloser.closeUnneeded(replica.log());
+        owner.wentOffline(id);
+      }
     }
   }
 

@@ -123,9 +123,15 @@ final class LogDirMove {
     LOG.info("{} moves to {}", id, to.directory().path());
     LogSettings settings = port.settings(id.topic());
     long start = replica.log().logStartOffset();
+    PartitionLog source = replica.log();
     inBackground(
-        () ->
-            FutureLog.begin(id, to.directory(), settings, start, shard.inApplicationTime().clock()),
+        () -> {
+          if (!source.hasDirectory()) {
+            source.folder().create(); // or it might appear after the partition has left
+          }
+          return FutureLog.begin(
+              id, to.directory(), settings, start, shard.inApplicationTime().clock());
+        },
         (begun, failure) -> {
           copy = begun;
           if (over) {

@@ -1,29 +1,39 @@
 package dev.tidemark.partition;
 
+import dev.tidemark.env.Directory;
 import dev.tidemark.env.Shard;
+import dev.tidemark.env.Timers;
 import dev.tidemark.log.LogId;
-import dev.tidemark.log.LogOpening;
 import dev.tidemark.log.LogSettings;
+import dev.tidemark.log.NewLogDirectory;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.logdir.AssignedLog;
+import dev.tidemark.logdir.LogDirWork;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.logdir.LogDirectorySet;
 import dev.tidemark.replica.HostedReplica;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the logs of partitions that are new on this broker: when they are asked for, or when there
- * is time. Owned by the data shard.
+ * Makes the logs of partitions that are new on this broker: when they are asked for, or in slices.
+ * Each serves at once, and gets its directory in the background. Owned by the data shard.
  */
 final class NewLogs {
   private static final Logger LOG = LoggerFactory.getLogger(NewLogs.class);
-  private static final long MAKING_STEP_MS = 5;
-  private static final int MADE_BETWEEN_LOOKS = 16;
+
+  /** Logs per event, and directories per background task. */
+  private static final int SLICE = 32;
+
+  /** How long a response waits for directories, since a disk may hang. */
+  private static final long MAX_WAIT_MS = 2_000;
 
   private final Shard shard;
   private final LogDirectorySet folders;
@@ -33,6 +43,13 @@ final class NewLogs {
 
   /** Those whose name a deleted one has that still moves, or is being opened. */
   private final List<AssignedLog> delayed = new ArrayList<>(0);
+
+  private List<Made> made = new ArrayList<>(0);
+  private final Map<Runnable, Timers.Timer> waiting = new LinkedHashMap<>();
+  private boolean isSliceQueued;
+  private int tasksInFlight;
+
+  private record Made(PartitionLog log, LogDirectory folder) {}
 
   /** What this needs of the logs that are hosted. */
   interface Port {
@@ -48,9 +65,12 @@ final class NewLogs {
     /** The current configs, which may have changed while the log was awaited. */
     LogSettings settings(String topic);
 
+    LogDirWork work(LogDirectory folder);
+
     /** Serves it from now on. */
     HostedReplica serve(PartitionLog log);
 
+    /** The log is not to be served any more, if it was. */
     void wentOffline(LogId id, IOException why);
   }
 
@@ -67,17 +87,48 @@ final class NewLogs {
     this.port = port;
   }
 
-  /** Makes awaited partitions for a moment, then lets other events come first. */
+  /** Makes some awaited partitions, and the others in later events. */
   void makeAwaited() {
-    long startMs = shard.clock().monotonicMs();
-    boolean more = port.isOpen();
-    while (more && shard.clock().monotonicMs() - startMs < MAKING_STEP_MS) {
-      for (int i = 0; i < MADE_BETWEEN_LOOKS && more; i++) {
-        more = partitions.makeNextAwaited();
-      }
+    boolean more = port.isOpen() && !isSliceQueued;
+    for (int i = 0; i < SLICE && more; i++) {
+      more = partitions.makeNextAwaited();
     }
     if (more) {
-      shard.execute(this::makeAwaited);
+      isSliceQueued = true;
+      shard.execute(
+          () -> {
+            isSliceQueued = false;
+            makeAwaited();
+          });
+    } else {
+      notifyIfIdle();
+    }
+  }
+
+  /** Runs {@code action} once every new log has its directory or is offline, or after a timeout. */
+  void afterCreation(Runnable action) {
+    if (isIdle()) {
+      action.run();
+      return;
+    }
+    Runnable onTimeout =
+        () -> {
+          waiting.remove(action);
+          action.run();
+        };
+    waiting.put(action, shard.timers().schedule(MAX_WAIT_MS, onTimeout));
+  }
+
+  private boolean isIdle() {
+    return !isSliceQueued && made.isEmpty() && tasksInFlight == 0 && delayed.isEmpty();
+  }
+
+  private void notifyIfIdle() {
+    if (!waiting.isEmpty() && isIdle()) {
+      List<Runnable> actions = List.copyOf(waiting.keySet());
+      waiting.values().forEach(Timers.Timer::cancel);
+      waiting.clear();
+      actions.forEach(Runnable::run);
     }
   }
 
@@ -98,17 +149,22 @@ final class NewLogs {
     }
     try {
       LogDirectory folder = folders.locate(id, assigned.directoryId());
+      if (folder.holds(id)) {
+        throw new IOException("a directory has its name already; it is checked in a moment");
+      }
       folder.added(id);
-      folder.requireFormatted();
+      Directory target = folder.directory().directory(id.folderName());
       PartitionLog log =
-          PartitionLog.open(
+          PartitionLog.empty(
               id,
-              folder.directory().directory(id.folderName()),
+              new NewLogDirectory(id, target, folder::requireFormatted),
               port.settings(id.topic()),
-              LogOpening.unknown(),
               shard.inApplicationTime().clock());
+      if (made.isEmpty()) {
+        shard.execute(this::createDirectories);
+      }
+      made.add(new Made(log, folder));
       HostedReplica replica = port.serve(log);
-      LOG.info("Created log for partition {} in {}", id, log.folder().path());
       corrections.found(assigned, folder);
       corrections.tell();
       return replica;
@@ -116,5 +172,57 @@ final class NewLogs {
       port.wentOffline(id, e);
       return null;
     }
+  }
+
+  /** Queues the directories of the logs made so far; whatever renames one must come after this. */
+  void createDirectories() {
+    if (made.isEmpty()) {
+      return;
+    }
+    List<Made> batch = made;
+    made = new ArrayList<>(0);
+    for (LogDirectory folder : folders.all()) {
+      List<PartitionLog> logs =
+          batch.stream().filter(one -> one.folder().equals(folder)).map(Made::log).toList();
+      if (!logs.isEmpty()) {
+        tasksInFlight++;
+        port.work(folder)
+            .run(
+                LogDirWork.NAMES,
+                () -> create(logs),
+                (errors, failure) -> onCreated(logs, errors, failure));
+      }
+    }
+  }
+
+  /** In the background. Returns why a directory could not be created. */
+  private static Map<LogId, String> create(List<PartitionLog> logs) {
+    Map<LogId, String> errors = new HashMap<>();
+    for (PartitionLog log : logs) {
+      try {
+        log.folder().create();
+        LOG.info("Created log for partition {} in {}", log.id(), log.folder().path());
+      } catch (IOException e) {
+        errors.put(log.id(), String.valueOf(e.getMessage()));
+      }
+    }
+    return errors;
+  }
+
+  private void onCreated(
+      List<PartitionLog> logs, @Nullable Map<LogId, String> errors, @Nullable Throwable failure) {
+    for (PartitionLog log : logs) {
+      if (!port.isOpen() || partitions.replicaOf(log) == null) {
+        continue;
+      }
+      if (log.hasDirectory()) {
+        partitions.noteChanged(log.id());
+      } else if (log.failure() == null) { // otherwise a write has failed it, and it is reopened
+        String error = errors == null ? String.valueOf(failure) : errors.get(log.id());
+        port.wentOffline(log.id(), new IOException(error));
+      }
+    }
+    tasksInFlight--;
+    notifyIfIdle();
   }
 }

@@ -197,6 +197,12 @@ public final class PartitionRouter implements OfflinePartitions {
     return partitions.isOffline(topic, partition) ? partitions.whyMissing(topic, partition) : null;
   }
 
+  @Override
+  public void afterCreation(Runnable action) {
+    shard.requireCurrent();
+    partitions.afterCreation(action);
+  }
+
   private Runnable guarded(Runnable action) {
     return () -> {
       shard.requireCurrent();

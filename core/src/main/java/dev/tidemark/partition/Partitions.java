@@ -46,6 +46,7 @@ public final class Partitions implements LedPartitions {
   private final Map<String, Offline> offline = new TreeMap<>();
   private final ArrayDeque<HostedTopic> awaiting = new ArrayDeque<>();
   private Function<AssignedLog, @Nullable HostedReplica> maker = log -> null;
+  private Consumer<Runnable> afterCreation = Runnable::run;
   private final Traffic traffic = new Traffic(null);
   private final Set<LogId> changed = new LinkedHashSet<>();
   private final CheckpointRequests checkpointRequests = new CheckpointRequests();
@@ -150,9 +151,14 @@ public final class Partitions implements LedPartitions {
     return found == null || found.log() != log ? null : found;
   }
 
-  /** Sets who makes awaited partitions: it hosts one and returns it, or null. */
-  void makeAwaitedBy(Function<AssignedLog, @Nullable HostedReplica> newMaker) {
-    maker = newMaker;
+  void makeAwaitedBy(NewLogs newLogs) {
+    maker = newLogs::make;
+    afterCreation = newLogs::afterCreation;
+  }
+
+  /** Runs {@code action} once new partitions have their directories or are offline. */
+  public void afterCreation(Runnable action) {
+    afterCreation.accept(action);
   }
 
   /** Notes a new partition, which is made when it is asked for or by {@link #makeNextAwaited}. */

@@ -1,18 +1,23 @@
 package dev.tidemark.partition;
 
+import dev.tidemark.env.Shard;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogSettings;
 import dev.tidemark.logdir.AssignedLog;
 import dev.tidemark.metadata.TopicConfigs;
 import dev.tidemark.metadata.TopicSettings;
 import dev.tidemark.replica.HostedReplica;
+import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicDelta;
 import org.apache.kafka.image.TopicImage;
@@ -20,20 +25,34 @@ import org.apache.kafka.image.TopicsDelta;
 import org.apache.kafka.image.TopicsImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 
-/** Applies committed assignments, roles and topic configs to one shard's replicas. */
+/**
+ * Applies committed assignments, roles and topic configs to one shard's replicas.
+ *
+ * <p>Whatever ends a role or concerns a leader is applied at once, because the broker acknowledges
+ * the metadata offset next. Followers take up a new leader, or become one, in slices: to the rest
+ * of the protocol that is metadata arriving late.
+ */
 final class ReplicaUpdates {
+  /** Role changes of followers per event. */
+  private static final int SLICE = 64;
+
+  private final Shard shard;
   private final Partitions partitions;
   private final TopicConfigs topicConfigs;
   private final ReplicaRoles roles;
   private final ReplicaWithdrawals withdrawals;
   private final ReplicaDeletion deletion;
+  private final Set<HostedReplica> deferred = new LinkedHashSet<>();
+  private int leftInSlice;
 
   ReplicaUpdates(
+      Shard shard,
       Partitions partitions,
       TopicConfigs topicConfigs,
       ReplicaRoles roles,
       ReplicaWithdrawals withdrawals,
       ReplicaDeletion deletion) {
+    this.shard = shard;
     this.partitions = partitions;
     this.topicConfigs = topicConfigs;
     this.roles = roles;
@@ -43,6 +62,7 @@ final class ReplicaUpdates {
 
   /** Deletions come first, because a recreated topic reuses its directory names. */
   void applyTopics(MetadataImage image, TopicsDelta delta) {
+    leftInSlice = SLICE;
     TopicsImage before = delta.image();
     List<Uuid> deleted = delta.deletedTopicIds().stream().sorted().toList();
     deleted.forEach(id -> deletion.deleteTopic(id, before.getTopic(id)));
@@ -64,6 +84,7 @@ final class ReplicaUpdates {
     if (now.provenance().equals(before.provenance())) {
       return;
     }
+    leftInSlice = Integer.MAX_VALUE; // nothing is served yet
     List<Uuid> deleted = new ArrayList<>();
     for (TopicImage topic : new TreeMap<>(before.topics().topicsByName()).values()) {
       if (now.topics().getTopic(topic.id()) == null) {
@@ -95,11 +116,44 @@ final class ReplicaUpdates {
     }
     HostedReplica replica = partitions.replica(id.topicId(), id.partition());
     if (replica != null) {
-      roles.apply(replica);
+      applyRole(replica, state);
     } else {
       LogSettings settings = topicConfigs.of(image, id.topic()).log();
       partitions.await(new AssignedLog(id, roles.directory(state), settings));
     }
+  }
+
+  private void applyRole(HostedReplica replica, PartitionRegistration state) {
+    // An election awaits the reports of leaderless replicas, and coordinators look for their role.
+    boolean mayWait =
+        replica.role() instanceof PartitionFollower
+            && state.hasLeader()
+            && !Topic.isInternal(replica.log().id().topic());
+    if (!mayWait || leftInSlice-- > 0) {
+      roles.apply(replica);
+      return;
+    }
+    if (deferred.isEmpty()) {
+      shard.execute(this::applySlice);
+    }
+    deferred.add(replica);
+  }
+
+  private void applySlice() {
+    for (int i = 0; i < SLICE && !deferred.isEmpty(); i++) {
+      HostedReplica replica = deferred.iterator().next();
+      deferred.remove(replica);
+      if (replica.role() != null) { // otherwise it was deleted or went offline
+        roles.apply(replica);
+      }
+    }
+    if (!deferred.isEmpty()) {
+      shard.execute(this::applySlice);
+    }
+  }
+
+  void stop() {
+    deferred.clear();
   }
 
   void applySettings(MetadataImage image, TopicConfigs.Changed changed) {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.tidemark.env.Probe;
 import dev.tidemark.log.AppendResult;
 import dev.tidemark.log.EpochEnd;
+import dev.tidemark.log.FlushTask;
 import dev.tidemark.log.OffsetOutOfRange;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.RefusedAppend;
@@ -389,7 +390,7 @@ public final class PartitionFollower extends PartitionReplica {
           leaderEpoch());
     }
     if (offset >= log().logEndOffset()) {
-      cut(offset); // only epochs go, of which no checkpoint knows
+      log().truncateTo(offset); // only epochs go, of which no checkpoint knows
       return;
     }
     need = FollowerStep.AWAIT_CUT;
@@ -409,7 +410,7 @@ public final class PartitionFollower extends PartitionReplica {
     cutOnceSynced(offset);
   }
 
-  /** A truncation syncs what is left, which is little when all was synced in the background. */
+  /** What is left is then durable whenever the truncation is. */
   private void cutOnceSynced(long offset) {
     if (log().syncedEndOffset() < log().logEndOffset()) {
       startFlush();
@@ -420,12 +421,12 @@ public final class PartitionFollower extends PartitionReplica {
         offset,
         () -> {
           removal = null; // from here on it is lost, even if the cut fails half way
-          cut(offset);
+          return cut(offset);
         });
   }
 
   private interface Cut {
-    void run() throws IOException;
+    FlushTask begin() throws IOException;
   }
 
   /** Lowers the checkpoint, and then truncates unless the leader epoch has changed meanwhile. */
@@ -440,25 +441,44 @@ public final class PartitionFollower extends PartitionReplica {
             endOffset,
             failure -> {
               durableStart.onTruncated();
-              if (!isStopped() && epoch == leaderEpoch()) {
+              if (isStopped() || epoch != leaderEpoch()) {
+                endTruncation();
+              } else {
                 onLowered(cut, failure);
               }
-              endTruncation();
             });
   }
 
   private void onLowered(Cut cut, @Nullable Throwable failure) {
     if (failure != null) {
-      callOffCut();
-      cutAgainLater(failure);
+      onCutFailed(failure);
       return;
     }
+    FlushTask sync;
     try {
-      cut.run();
-      need = FollowerStep.FETCH;
+      sync = cut.begin();
     } catch (IOException e) {
-      cutAgainLater(e);
+      onCutFailed(e);
+      return;
     }
+    need = FollowerStep.FETCH;
+    setHighWatermark(withinLog(highWatermark()));
+    deleteRemovedFiles();
+    context()
+        .background()
+        .run(
+            SYNCS,
+            sync,
+            (done, notSynced) -> {
+              sync.onDone(done, notSynced);
+              endTruncation();
+            });
+  }
+
+  private void onCutFailed(Throwable failure) {
+    callOffCut();
+    cutAgainLater(failure);
+    endTruncation();
   }
 
   private void endTruncation() {
@@ -511,14 +531,14 @@ public final class PartitionFollower extends PartitionReplica {
     }
   }
 
-  private void cut(long offset) throws IOException {
+  private FlushTask cut(long offset) throws IOException {
 
     long endBefore = log().logEndOffset();
-    log().truncateTo(offset);
+    FlushTask sync = log().beginTruncateTo(offset);
     if (log().logEndOffset() < endBefore) {
       events().onTruncated(log().id(), leaderEpoch(), log().logEndOffset(), endBefore);
     }
-    onShorter();
+    return sync;
   }
 
   private void beginAnewAt(long leaderStartOffset) {
@@ -527,18 +547,8 @@ public final class PartitionFollower extends PartitionReplica {
         log().id(),
         log().logEndOffset(),
         leaderStartOffset);
-    afterLowering(
-        0, // for a moment there is nothing
-        () -> {
-          log().truncateFullyAndStartAt(leaderStartOffset);
-          onShorter();
-        });
-  }
-
-  private void onShorter() {
-    setHighWatermark(withinLog(highWatermark()));
-    deleteRemovedFiles();
-    syncRest();
+    // For a moment there is no segment at all, so the checkpoint must claim nothing.
+    afterLowering(0, () -> log().beginTruncateFullyAndStartAt(leaderStartOffset));
   }
 
   /**

@@ -203,7 +203,7 @@ class LogFailureTest {
     fixture.append(log, 2, "c");
     flush.run();
     flush.onDone(true, null);
-    assertThat(log.syncedEndOffset()).isZero();
+    assertThat(log.syncedEndOffset()).as("what the truncation synced, without c").isEqualTo(1);
     log.flushAndWait();
     assertThat(log.syncedEndOffset()).isEqualTo(2);
   }

@@ -100,7 +100,20 @@ public final class SimClient {
     return created(topic, 1).errorMessage();
   }
 
+  public SimExchange sendCreate(String topic, int partitions) {
+    return broker.send(creation(topic, partitions));
+  }
+
   private CreatableTopicResult created(String topic, int partitions, String... configs) {
+    return broker
+        .call(creation(topic, partitions, configs), CreateTopicsResponse.class)
+        .data()
+        .topics()
+        .iterator()
+        .next();
+  }
+
+  private static CreateTopicsRequest creation(String topic, int partitions, String... configs) {
     CreateTopicsRequestData data = new CreateTopicsRequestData();
     CreatableTopic creatable =
         new CreatableTopic()
@@ -113,11 +126,7 @@ public final class SimClient {
           .mustAdd(new CreatableTopicConfig().setName(configs[i]).setValue(configs[i + 1]));
     }
     data.topics().add(creatable);
-    CreateTopicsResponse response =
-        broker.call(
-            new CreateTopicsRequest(data, ApiKeys.CREATE_TOPICS.latestVersion()),
-            CreateTopicsResponse.class);
-    return response.data().topics().iterator().next();
+    return new CreateTopicsRequest(data, ApiKeys.CREATE_TOPICS.latestVersion());
   }
 
   public void delete(String topic) {

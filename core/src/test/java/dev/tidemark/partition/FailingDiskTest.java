@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.node.SimBroker;
 import dev.tidemark.node.SimClient;
+import dev.tidemark.node.SimExchange;
 import dev.tidemark.virtual.DiskFaults.Change;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;
@@ -77,8 +78,9 @@ class FailingDiskTest {
     broker.hold("repair");
     broker.advanceMs(SOON_MS);
     client().delete(TOPIC);
-    assertThat(client().create(TOPIC)).isEqualTo(Errors.NONE);
+    SimExchange creation = client().sendCreate(TOPIC, 1);
     broker.release();
+    assertThat(creation.isAnswered()).isTrue();
     broker.advanceMs(LONGEST_PAUSE_MS);
     assertThat(client().produce(TOPIC, 2)).isEqualTo(Errors.NONE);
     assertThat(client().latest(TOPIC)).isEqualTo(2);

@@ -2,14 +2,18 @@ package dev.tidemark.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.env.Directory;
 import dev.tidemark.log.Batches;
 import dev.tidemark.logdir.LogDirCheckpoint;
+import dev.tidemark.logdir.LogDirWork;
 import dev.tidemark.node.SimBroker;
 import dev.tidemark.node.SimClient;
+import dev.tidemark.node.SimExchange;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.junit.jupiter.api.BeforeEach;
@@ -74,10 +78,54 @@ class ManyPartitionsTest {
   }
 
   @Test
-  void aNewPartitionHasNoFileButItsTopicId() throws IOException {
+  void aNewPartitionHasOnlyItsTopicIdAndAnEmptySegment() throws IOException {
     create(PARTITIONS);
     assertThat(disk.root().directory("data").directory(TOPIC + "-7").list())
-        .containsExactly("partition.metadata");
+        .containsExactly("00000000000000000000.log", "partition.metadata");
+  }
+
+  @Test
+  void theShardTouchesNoFileToCreateOrDeleteIdlePartitions() throws IOException {
+    Directory data = disk.root().directory("data");
+    broker.hold(LogDirWork.NAMES);
+    SimExchange creation = client().sendCreate(TOPIC, PARTITIONS);
+    assertThat(latest(PARTITIONS - 1)).isZero();
+    assertThat(looks()).isZero();
+    assertThat(creation.isAnswered()).isFalse();
+    broker.release();
+    assertThat(creation.isAnswered()).isTrue();
+
+    broker.hold(LogDirWork.NAMES);
+    client().delete(TOPIC);
+    assertThat(data.exists(TOPIC + "-0")).isTrue();
+    broker.release();
+    assertThat(data.list()).filteredOn(name -> name.endsWith("-delete")).hasSize(PARTITIONS);
+  }
+
+  @Test
+  void aWriteThatOvertakesTheCreationIsKept() throws IOException {
+    broker.hold(LogDirWork.NAMES);
+    SimExchange unused = client().sendCreate(TOPIC, PARTITIONS);
+    produceToEach(1);
+    broker.advanceMs(120_000); // a checkpoint, which must not list logs without a directory
+    broker = broker.killedAndStarted();
+    produceToEach(2);
+    assertThat(List.of(latest(0), latest(1))).containsExactly(2L, 1L);
+  }
+
+  @Test
+  void aRecreatedTopicWaitsForTheOldDirectoriesToBeRenamed() {
+    create(3);
+    produceToEach(3);
+    broker.hold(LogDirWork.NAMES);
+    client().delete(TOPIC);
+    SimExchange creation = client().sendCreate(TOPIC, 3);
+    assertThat(produce(0, Batches.plain(clock.wallMs(), "v")))
+        .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+    broker.release();
+    assertThat(creation.isAnswered()).isTrue();
+    produceToEach(1);
+    assertThat(latest(0)).isEqualTo(1);
   }
 
   @Test

@@ -182,7 +182,8 @@ class PartitionFollowerTest {
     PartitionFollower follower = cluster.follower(2);
     LeaderAnswer fromInside =
         new LeaderAnswer(Errors.NONE, 3, 1, 3, null, batch(0, 1, "x", "y", "z"));
-    assertThat(follower.onAnswer(follower.position(), fromInside)).isEqualTo(FollowerStep.FETCH);
+    assertThat(cluster.node(2).afterCut(follower.onAnswer(follower.position(), fromInside)))
+        .isEqualTo(FollowerStep.FETCH);
     assertThat(follower.onAnswer(follower.position(), fromInside)).isEqualTo(FollowerStep.FETCH);
     assertThat(follower.log().logStartOffset()).isEqualTo(1);
     assertThat(cluster.end(2)).isEqualTo(3);
@@ -267,6 +268,27 @@ class PartitionFollowerTest {
         assertThat(follower.log().folder().list()).noneMatch(name -> name.contains("losttail"));
       }
     }
+  }
+
+  @Test
+  void aFollowerThatIsElectedDuringATruncationLeadsOnceThatIsDurable() throws Exception {
+    ReplicaCluster cluster = withOneRecordEverywhere();
+    ReplicaNode node = cluster.node(2);
+    PartitionFollower follower = cluster.follower(2);
+    follower.onAnswer(follower.position(), diverging(0, 0));
+    while (cluster.end(2) > 0) {
+      node.background.runNext();
+    }
+    assertThat(follower.step()).isEqualTo(FollowerStep.AWAIT_CUT);
+
+    cluster.elect(2);
+    assertThat(node.replica.leader()).isNull();
+    node.work();
+    assertThat(node.replica.leader()).isNotNull();
+
+    node.disk.powerLoss(1);
+    node.open();
+    assertThat(cluster.end(2)).isZero();
   }
 
   @Test

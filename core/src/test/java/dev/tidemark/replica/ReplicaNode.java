@@ -30,7 +30,7 @@ final class ReplicaNode implements BrokerRegistry, Checkpoints {
   ControllerStub.Metadata view;
   long ownEpoch;
   PartitionLog log;
-  private HostedReplica replica;
+  HostedReplica replica;
   @Nullable PartitionReplica role;
   long checkpointedHighWatermark;
   private long recoveryPoint;

@@ -181,6 +181,7 @@ public final class ClusterNode {
     stopped = false;
     running = true;
     SimShard data = machine.newShard("shard-0");
+    data.forbidSyncs();
     SimShard control = machine.newShard("control");
     BrokerConfig settings = BrokerConfig.parse(properties);
     Broker started =

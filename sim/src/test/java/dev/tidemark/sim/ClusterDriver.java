@@ -191,11 +191,18 @@ final class ClusterDriver {
 
   /** Creates a topic of one partition with these replicas; {@code configs} are keys and values. */
   void create(String topic, List<Integer> replicas, String... configs) {
+    create(topic, 1, replicas, configs);
+  }
+
+  /** The same with several partitions, which all have these replicas. */
+  void create(String topic, int partitions, List<Integer> replicas, String... configs) {
     CreatableTopic creatable = new CreatableTopic().setName(topic);
     creatable.setNumPartitions(-1).setReplicationFactor((short) -1);
-    creatable
-        .assignments()
-        .add(new CreatableReplicaAssignment().setPartitionIndex(0).setBrokerIds(replicas));
+    for (int i = 0; i < partitions; i++) {
+      creatable
+          .assignments()
+          .add(new CreatableReplicaAssignment().setPartitionIndex(i).setBrokerIds(replicas));
+    }
     for (int i = 0; i < configs.length; i += 2) {
       creatable
           .configs()

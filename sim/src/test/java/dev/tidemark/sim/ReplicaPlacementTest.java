@@ -22,7 +22,7 @@ class ReplicaPlacementTest {
     cluster.await(() -> cluster.isr("t").equals(List.of(2, 3)) && cluster.leads(2, "t"));
     assertThat(cluster.produceAll(2, "t", "c")).isEqualTo(Errors.NONE);
     cluster.await(() -> cluster.role(1, "t") == null);
-    assertThat(cluster.hasDirectory(1, "t")).isFalse();
+    cluster.await(() -> !cluster.hasDirectory(1, "t"));
     cluster.await(() -> cluster.highWatermark(3, "t") == 3);
     assertThat(cluster.read(3, "t")).containsExactly("a", "b", "c");
   }
@@ -34,8 +34,8 @@ class ReplicaPlacementTest {
     assertThat(cluster.produceAll(1, "t", "a")).isEqualTo(Errors.NONE);
     cluster.delete("t");
     cluster.await(() -> cluster.role(1, "t") == null && cluster.role(2, "t") == null);
-    assertThat(cluster.hasDirectory(1, "t")).isFalse();
-    assertThat(cluster.hasDirectory(2, "t")).isFalse();
+    cluster.await(() -> !cluster.hasDirectory(1, "t"));
+    cluster.await(() -> !cluster.hasDirectory(2, "t"));
     cluster.create("t", List.of(2, 1));
     assertThat(cluster.produceAll(2, "t", "b")).isEqualTo(Errors.NONE);
     assertThat(cluster.read(2, "t")).containsExactly("b");
@@ -80,7 +80,7 @@ class ReplicaPlacementTest {
     cluster.broker(3).start();
     cluster.await(() -> cluster.isUnfenced(3));
     assertThat(cluster.role(3, "t")).isNull();
-    assertThat(cluster.hasDirectory(3, "t")).isFalse();
+    cluster.await(() -> !cluster.hasDirectory(3, "t"));
     assertThat(cluster.produceAll(1, "t", "b")).isEqualTo(Errors.NONE);
   }
 
@@ -159,7 +159,7 @@ class ReplicaPlacementTest {
     assertThat(cluster.hasDirectory(2, "t")).as("its log is still being opened").isTrue();
     cluster.await(() -> cluster.broker(2).isReady());
     assertThat(cluster.role(2, "t")).isNull();
-    assertThat(cluster.hasDirectory(2, "t")).isFalse();
+    cluster.await(() -> !cluster.hasDirectory(2, "t"));
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.tidemark.virtual;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,7 @@ public final class DiskFaults {
   private long capacityBytes = Long.MAX_VALUE;
   private boolean failedSyncsDrop;
   private LongConsumer syncCost = bytes -> {};
+  private Consumer<String> syncListener = path -> {};
   private Runnable accessCost = () -> {};
   private Predicate<String> failingPaths = path -> false;
   private @Nullable String hangingPrefix;
@@ -77,6 +79,11 @@ public final class DiskFaults {
    */
   public void syncCost(LongConsumer cost) {
     syncCost = cost;
+  }
+
+  /** Called with the path before each sync of a file or folder. */
+  void onSync(Consumer<String> listener) {
+    syncListener = listener;
   }
 
   /** Called before each read and write of a file, so that time may pass for it. */
@@ -170,6 +177,7 @@ public final class DiskFaults {
   /** Called before each change; true when it is to fail after having been done in part. */
   boolean before(Change kind, String path) throws IOException {
     if (kind == Change.SYNC || kind == Change.SYNC_FOLDER) {
+      syncListener.accept(path);
       await(path);
       if (kind == Change.SYNC_FOLDER) {
         spendOnSync(0);

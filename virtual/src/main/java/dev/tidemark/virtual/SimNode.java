@@ -49,6 +49,13 @@ public final class SimNode {
     this.randomness = new SeededRandomness(seed).fork(host);
     this.clock = new NodeClock(scheduler, wallMs, driftPpm);
     this.disk = new VirtualDisk(randomness.fork("disk").nextLong());
+    disk.faults().onSync(this::onSync);
+  }
+
+  private void onSync(String path) {
+    if (working) { // otherwise a checker or a fault uses the disk
+      shards.forEach(shard -> shard.onSync(path));
+    }
   }
 
   public String host() {

@@ -37,6 +37,7 @@ public final class SimShard implements Shard, Timers, Background {
   private boolean frozen;
   private boolean running;
   private boolean stalled;
+  private boolean maySync = true;
   private @Nullable SimShard lateFrom;
   private long lateNs;
   private long lastLateNs;
@@ -66,6 +67,21 @@ public final class SimShard implements Shard, Timers, Background {
   /** Calls {@code look} after each event, unless that was the end of the process. */
   public void afterEach(Runnable look) {
     afterEach = look;
+  }
+
+  /**
+   * From now on a sync within an event of this shard ends the run with an {@link AssertionError}.
+   */
+  public void forbidSyncs() {
+    maySync = false;
+  }
+
+  void onSync(String path) {
+    if (running && !maySync) {
+      throw new AssertionError(
+          "%s syncs %s, which stalls all its clients; move that to the background"
+              .formatted(where, path));
+    }
   }
 
   // --- events ---

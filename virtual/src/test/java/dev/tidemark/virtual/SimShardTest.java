@@ -1,8 +1,11 @@
 package dev.tidemark.virtual;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.tidemark.env.Background;
 import dev.tidemark.env.Timers;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -23,6 +26,31 @@ class SimShardTest {
     scheduler.runForMs(10);
     assertThat(done).hasSize(100);
     assertThat(done).isEqualTo(IntStream.range(0, 100).boxed().toList());
+  }
+
+  @Test
+  void aShardThatMustNotSyncEndsTheRunUnlessItSyncsInTheBackground() {
+    shard.forbidSyncs();
+    Background.Work<String> sync =
+        () -> {
+          node.disk().root().writeAtomically("file", new byte[1]);
+          return "synced";
+        };
+    shard.execute(() -> shard.background().run("queue", sync, (ok, failure) -> done.add("" + ok)));
+    scheduler.runForMs(10);
+    assertThat(done).containsExactly("synced");
+
+    shard.execute(
+        () -> {
+          try {
+            done.add(sync.run());
+          } catch (IOException e) {
+            done.add(e);
+          }
+        });
+    assertThatThrownBy(() -> scheduler.runForMs(10))
+        .isInstanceOf(AssertionError.class)
+        .hasMessageContaining("n/shard-0 syncs /file");
   }
 
   @Test

@@ -38,7 +38,7 @@ public final class CreateTopicsHandler implements RequestHandler {
         request::fail);
   }
 
-  /** The controller's reply, which comes after the partitions were opened or failed to. */
+  /** The controller's reply, which comes after this broker has applied the new topics. */
   private final class Created implements Reply<CreateTopicsResponseData> {
     private final Request request;
 
@@ -48,8 +48,11 @@ public final class CreateTopicsHandler implements RequestHandler {
 
     @Override
     public void succeed(CreateTopicsResponseData result) {
-      result.topics().forEach(this::checkOnline);
-      request.answer(result);
+      partitions.afterCreation(
+          () -> {
+            result.topics().forEach(this::checkOnline);
+            request.answer(result);
+          });
     }
 
     private void checkOnline(CreatableTopicResult topic) {

@@ -186,6 +186,8 @@ class FollowerFetcherTest {
     assertThat(leader.fetches).isEmpty(); // nothing else to fetch
     leader.answerOffsets();
     assertThat(followers.get(0).log().logStartOffset()).isEqualTo(4);
+    assertThat(leader.fetches).as("until the truncation is durable").isEmpty();
+    brokers.background.runNext();
     leader.answer();
     assertThat(end(0)).isEqualTo(5);
   }

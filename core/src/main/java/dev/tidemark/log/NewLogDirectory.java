@@ -1,0 +1,147 @@
+package dev.tidemark.log;
+
+import dev.tidemark.env.Directory;
+import dev.tidemark.env.Directory.OpenMode;
+import dev.tidemark.env.LogFile;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * The directory of a new log, which serves before the directory exists. A background thread calls
+ * {@link #create}. Only a write that overtakes it creates the directory on the shard, or waits for
+ * the thread that is creating this very directory. Thread-safe.
+ */
+public final class NewLogDirectory implements Directory {
+  private final LogId id;
+  private final Directory folder;
+  private final Precondition precondition;
+  private volatile boolean isCreated;
+
+  /** Runs before anything is created, and throws if nothing may be. */
+  public interface Precondition {
+    void check() throws IOException;
+  }
+
+  public NewLogDirectory(LogId id, Directory folder, Precondition precondition) {
+    this.id = id;
+    this.folder = folder;
+    this.precondition = precondition;
+  }
+
+  boolean isCreated() {
+    return isCreated;
+  }
+
+  /** Creates the directory with its first files, unsynced; without effect after a success. */
+  @Override
+  public synchronized void create() throws IOException {
+    if (isCreated) {
+      return;
+    }
+    precondition.check();
+    folder.create();
+    if (!folder.list().isEmpty()) {
+      throw new IOException(folder.path() + " exists and is not empty");
+    }
+    new UnsyncedFiles(folder).create(FileNames.METADATA, LogFolder.metadataOf(id));
+    folder.open(FileNames.of(0, FileNames.LOG), OpenMode.READ_WRITE).close();
+    isCreated = true;
+  }
+
+  private Directory created() throws IOException {
+    if (!isCreated) {
+      create();
+    }
+    return folder;
+  }
+
+  @Override
+  public String path() {
+    return folder.path();
+  }
+
+  @Override
+  public boolean exists(String name) throws IOException {
+    return isCreated && folder.exists(name);
+  }
+
+  @Override
+  public boolean isDirectory(String name) throws IOException {
+    return isCreated && folder.isDirectory(name);
+  }
+
+  @Override
+  public Directory directory(String name) {
+    return folder.directory(name);
+  }
+
+  @Override
+  public List<String> list() throws IOException {
+    return created().list();
+  }
+
+  @Override
+  public LogFile open(String name, OpenMode mode) throws IOException {
+    return created().open(name, mode);
+  }
+
+  @Override
+  public long size(String name) throws IOException {
+    return created().size(name);
+  }
+
+  @Override
+  public long lastModifiedMs(String name) throws IOException {
+    return created().lastModifiedMs(name);
+  }
+
+  @Override
+  public String fileIdentity(String name) throws IOException {
+    return created().fileIdentity(name);
+  }
+
+  @Override
+  public byte[] readAll(String name) throws IOException {
+    return created().readAll(name);
+  }
+
+  @Override
+  public void writeAtomically(String name, byte[] content) throws IOException {
+    created().writeAtomically(name, content);
+  }
+
+  @Override
+  public void rename(String from, String to) throws IOException {
+    created().rename(from, to);
+  }
+
+  @Override
+  public void delete(String name) throws IOException {
+    created().delete(name);
+  }
+
+  @Override
+  public void syncFile(String name) throws IOException {
+    created().syncFile(name);
+  }
+
+  @Override
+  public void sync() throws IOException {
+    created().sync();
+  }
+
+  @Override
+  public long totalBytes() throws IOException {
+    return created().totalBytes();
+  }
+
+  @Override
+  public boolean syncAll() throws IOException {
+    return created().syncAll();
+  }
+
+  @Override
+  public long usableBytes() throws IOException {
+    return created().usableBytes();
+  }
+}
