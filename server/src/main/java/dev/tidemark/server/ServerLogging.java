@@ -51,6 +51,11 @@ public final class ServerLogging {
     LogManager manager = LogManager.getLogManager();
     manager.reset();
     Logger root = Logger.getLogger("");
+    // After the first call reset() keeps the handlers, and a second one would print each line
+    // again.
+    for (Handler earlier : root.getHandlers()) {
+      root.removeHandler(earlier);
+    }
     Handler handler = new ConsoleHandler();
     handler.setFormatter(new LogLineFormatter());
     handler.setLevel(Level.ALL);
