@@ -201,6 +201,9 @@
           <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>
             <tidemark.test.tar>${project.build.directory}/tidemark-${project.version}.tar.gz</tidemark.test.tar>
+            <!-- Only for the tests of a class with @Execution(CONCURRENT); classes still run one at a time. -->
+            <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
+            <junit.jupiter.execution.parallel.config.dynamic.max-pool-size-factor>1</junit.jupiter.execution.parallel.config.dynamic.max-pool-size-factor>
             <tidemark.test.version>${project.version}</tidemark.test.version>
             <tidemark.test.classArchive>${tidemark.test.classArchive}</tidemark.test.classArchive>
             <tidemark.faults.runs>${tidemark.faults.runs}</tidemark.faults.runs>

@@ -10,8 +10,11 @@ import java.util.Map;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @Tag("slow")
+@Execution(ExecutionMode.CONCURRENT) // each test has its own processes, and no cluster
 class CommandLineIT {
   private final Installation installation = Installation.get();
 
@@ -128,7 +131,7 @@ class CommandLineIT {
     assertThat(second.out()).startsWith(data + ": formatted already for cluster ");
     Process server =
         installation
-            .command(Map.of(), with(overrides, "server", "--config", config))
+            .command(Map.of(), with(overrides, "server", "--config=" + config))
             .redirectErrorStream(true)
             .start();
     try (var lines = server.inputReader()) {
@@ -138,7 +141,7 @@ class CommandLineIT {
       }
       assertThat(line).contains("node 1 of cluster ", "PLAINTEXT://127.0.0.1:", data.toString());
       assertThat(server.toHandle().destroy()).as("asked to stop").isTrue(); // keeps our end open
-      assertThat(lines.lines()).anyMatch(last -> last.contains("Tidemark stopped."));
+      assertThat(lines.lines()).filteredOn(last -> last.contains("Tidemark stopped.")).hasSize(1);
       assertThat(server.waitFor()).isZero();
     }
   }

@@ -13,8 +13,11 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** What was acknowledged is there after the process was killed. */
+@Execution(ExecutionMode.CONCURRENT) // each test has its own processes, and no cluster
 class CrashIT {
   private static final int LINES = 100_000;
 

@@ -99,7 +99,8 @@ public final class NodeCluster implements AutoCloseable {
       nodes.add(new NodeUnderTest(id, Installation.get().newFolder("node-" + id), network, more));
       controllers.add("%d@%s:%s".formatted(id, network.controller(id), Uuid.randomUuid()));
     }
-    String clusterId = clusterId();
+    String clusterId = Uuid.randomUuid().toString();
+    List<Callable<Boolean>> formats = new ArrayList<>();
     for (NodeUnderTest node : nodes) {
       node.install(installation);
       List<String> options =
@@ -117,8 +118,13 @@ public final class NodeCluster implements AutoCloseable {
                 "--add-scram",
                 TestSecurity.scramOption(TestSecurity.USER)));
       }
-      node.format(options);
+      formats.add(
+          () -> {
+            node.format(options);
+            return true;
+          });
     }
+    Together.call(formats);
     return startFormatted(nodes, network, security);
   }
 
@@ -157,13 +163,6 @@ public final class NodeCluster implements AutoCloseable {
       cluster.close();
       throw e;
     }
-  }
-
-  private static String clusterId() throws Exception {
-    return Ran.of(Installation.get().command(Map.of(), "random-uuid"), "")
-        .requireSuccess()
-        .out()
-        .strip();
   }
 
   public List<NodeUnderTest> nodes() {

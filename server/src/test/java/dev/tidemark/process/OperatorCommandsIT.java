@@ -11,9 +11,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The commands that look after groups, settings and folders, as an operator types them. */
 @Tag("slow")
+@Execution(ExecutionMode.CONCURRENT) // each test has its own processes, and no cluster
 class OperatorCommandsIT {
   private final Installation installation = Installation.get();
   private BrokerUnderTest broker;
