@@ -90,6 +90,7 @@ public final class ClusterConfig {
     return new BrokerControlSettings(
         clusterId,
         sessionTimeoutMs(),
+        maxSessionTimeoutMs(),
         settings.get(SupportedConfigs.TIDEMARK_FENCING_FAST).equals(ON),
         settings.get(SupportedConfigs.AUTO_LEADER_REBALANCE_ENABLE),
         settings.get(SupportedConfigs.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS) * MS_PER_SECOND,
@@ -110,6 +111,16 @@ public final class ClusterConfig {
   /** broker.session.timeout.ms: silence that fences. */
   public int sessionTimeoutMs() {
     return settings.get(SupportedConfigs.BROKER_SESSION_TIMEOUT_MS);
+  }
+
+  /**
+   * broker.session.timeout.ms if it is set, otherwise Kafka's default. The short default is for
+   * detecting silence; a broker that responds but needs time, as in a handover, gets this long.
+   */
+  public int maxSessionTimeoutMs() {
+    return settings.texts().containsKey(SupportedConfigs.BROKER_SESSION_TIMEOUT_MS.name())
+        ? sessionTimeoutMs()
+        : BrokerControlSettings.KAFKA_SESSION_TIMEOUT_MS;
   }
 
   /** broker.heartbeat.interval.ms. */

@@ -1,5 +1,8 @@
 package dev.tidemark.config;
 
+import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.metadata.BrokerControlSettings;
 import dev.tidemark.metadata.BrokerKeys;
 import dev.tidemark.metadata.DynamicOnlyKeys;
 import dev.tidemark.metadata.GroupConfigs;
@@ -28,6 +31,7 @@ public final class ConfigParser {
   public static ConfigParser parse(Map<String, String> properties) {
     ConfigParser parser = new ConfigParser();
     new TreeMap<>(properties).forEach(parser::parseOne);
+    parser.fitSessionToHeartbeats();
     parser.checkRoles();
     parser.listeners = ListenerConfig.parse(parser::value);
     parser.security.keySet().forEach(parser::warnIfIgnored);
@@ -136,6 +140,16 @@ public final class ConfigParser {
     return "Unknown key "
         + name
         + (nearest == null ? "; it is ignored." : "; it is ignored. Did you mean " + nearest + "?");
+  }
+
+  /** A config that only makes heartbeats rarer than the default was written for Kafka's session. */
+  private void fitSessionToHeartbeats() {
+    ConfigDefinition<Integer> interval = SupportedConfigs.BROKER_HEARTBEAT_INTERVAL_MS;
+    String session = SupportedConfigs.BROKER_SESSION_TIMEOUT_MS.name();
+    if (!values.containsKey(session)
+        && number(interval) > requireNonNull(interval.defaultValue())) {
+      parseOne(session, String.valueOf(BrokerControlSettings.KAFKA_SESSION_TIMEOUT_MS));
+    }
   }
 
   private void checkRoles() {

@@ -105,9 +105,9 @@ public final class SupportedConfigs {
 
   // Brokers and their controller
   public static final ConfigDefinition<Integer> BROKER_SESSION_TIMEOUT_MS =
-      add(ConfigDefinition.ofInt("broker.session.timeout.ms", 9000, 1));
+      add(ConfigDefinition.ofInt("broker.session.timeout.ms", 3000, 1));
   public static final ConfigDefinition<Integer> BROKER_HEARTBEAT_INTERVAL_MS =
-      add(ConfigDefinition.ofInt("broker.heartbeat.interval.ms", 2000, 1));
+      add(ConfigDefinition.ofInt("broker.heartbeat.interval.ms", 500, 1));
   public static final ConfigDefinition<Integer> INITIAL_BROKER_REGISTRATION_TIMEOUT_MS =
       add(ConfigDefinition.ofInt("initial.broker.registration.timeout.ms", 60_000, 1));
   public static final ConfigDefinition<Boolean> AUTO_LEADER_REBALANCE_ENABLE =

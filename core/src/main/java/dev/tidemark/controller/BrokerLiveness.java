@@ -24,24 +24,31 @@ final class BrokerLiveness {
   /** A heartbeat that comes sooner than this part of a session after an answer is urgent. */
   private static final int HASTE_DIVISOR = 9;
 
-  private final long sessionMs;
+  private final long minSessionMs;
+  private final long maxSessionMs;
   private final Map<Integer, Contact> contacts = new TreeMap<>();
   private final Map<Integer, Long> recoveringUntilMs = new TreeMap<>();
   private long inheritedLeaseEndMs;
 
-  BrokerLiveness(long sessionMs) {
-    this.sessionMs = sessionMs;
+  BrokerLiveness(BrokerControlSettings settings) {
+    this.minSessionMs = settings.sessionTimeoutMs();
+    this.maxSessionMs = settings.maxSessionTimeoutMs();
+  }
+
+  /** The silence that fences this broker. One with a longer session may send fewer heartbeats. */
+  long sessionMs(BrokerRegistration broker) {
+    return Math.max(minSessionMs, Math.min(maxSessionMs, RegisteredSession.timeoutMs(broker)));
   }
 
   /** This node decides from now on. */
   void onActive(MetadataImage image, long nowMs) {
     contacts.clear();
-    inheritedLeaseEndMs = nowMs + sessionMs;
+    inheritedLeaseEndMs = nowMs + maxSessionMs;
     for (BrokerRegistration broker : image.cluster().brokers().values()) {
       // Also one that is fenced: the controller before may have fenced it without proof.
-      long leaseEndMs = nowMs + Math.max(sessionMs, RegisteredSession.timeoutMs(broker));
+      long leaseEndMs = nowMs + Math.max(minSessionMs, RegisteredSession.timeoutMs(broker));
       inheritedLeaseEndMs = Math.max(inheritedLeaseEndMs, leaseEndMs);
-      Contact contact = new Contact(broker.epoch(), nowMs, leaseEndMs);
+      Contact contact = new Contact(broker.epoch(), sessionMs(broker), nowMs, leaseEndMs);
       contact.neededOffset = image.provenance().lastContainedOffset();
       contacts.put(broker.id(), contact);
     }
@@ -49,7 +56,7 @@ final class BrokerLiveness {
 
   /** A new run of a broker; {@code isLocal}: it is this process, which needs no heartbeats. */
   void onRegistered(int brokerId, long brokerEpoch, boolean isLocal, long nowMs) {
-    Contact contact = new Contact(brokerEpoch, nowMs, nowMs);
+    Contact contact = new Contact(brokerEpoch, maxSessionMs, nowMs, nowMs);
     contact.isLocal = isLocal;
     contacts.put(brokerId, contact);
   }
@@ -65,10 +72,11 @@ final class BrokerLiveness {
   }
 
   /** The heartbeat that came at {@code arrivedMs} may be answered so that the broker may lead. */
-  void onGrant(int brokerId, long arrivedMs) {
-    Contact contact = contacts.get(brokerId);
+  void onGrant(BrokerRegistration broker, long arrivedMs) {
+    Contact contact = contacts.get(broker.id());
     if (contact != null) {
-      contact.leaseEndMs = Math.max(contact.leaseEndMs, arrivedMs + sessionMs);
+      contact.sessionMs = sessionMs(broker);
+      contact.leaseEndMs = Math.max(contact.leaseEndMs, arrivedMs + contact.sessionMs);
     }
   }
 
@@ -106,13 +114,13 @@ final class BrokerLiveness {
     Contact contact = contacts.get(brokerId);
     return contact != null
         && contact.answeredMs != NEVER
-        && nowMs - contact.answeredMs >= sessionMs / HASTE_DIVISOR
-        && nowMs - contact.grantedMs < BrokerControlSettings.leaseMs(sessionMs) / 2;
+        && nowMs - contact.answeredMs >= contact.sessionMs / HASTE_DIVISOR
+        && nowMs - contact.grantedMs < BrokerControlSettings.leaseMs(contact.sessionMs) / 2;
   }
 
   /** The broker has registered after a power loss, with topics that it synced. */
   void onRecovering(int brokerId, long nowMs) {
-    recoveringUntilMs.put(brokerId, nowMs + sessionMs);
+    recoveringUntilMs.put(brokerId, nowMs + maxSessionMs);
   }
 
   /** True for about one session timeout after {@link #onRecovering}. */
@@ -142,7 +150,7 @@ final class BrokerLiveness {
 
   /** A lease from an earlier controller may outlast this one's session timeout. */
   private long silentFromMs(Contact contact) {
-    return Math.max(contact.lastMs + sessionMs, contact.leaseEndMs);
+    return Math.max(contact.lastMs + contact.sessionMs, contact.leaseEndMs);
   }
 
   /** The broker, registered or not, serves as no leader any more unless it is granted it anew. */
@@ -229,6 +237,7 @@ final class BrokerLiveness {
   /** One broker's. */
   private static final class Contact {
     final long epoch;
+    long sessionMs;
     long lastMs;
     long leaseEndMs;
     long metadataOffset = UNKNOWN;
@@ -238,8 +247,9 @@ final class BrokerLiveness {
     long answeredMs = NEVER;
     boolean isLocal;
 
-    Contact(long epoch, long nowMs, long leaseEndMs) {
+    Contact(long epoch, long sessionMs, long nowMs, long leaseEndMs) {
       this.epoch = epoch;
+      this.sessionMs = sessionMs;
       this.lastMs = nowMs;
       this.leaseEndMs = leaseEndMs;
     }

@@ -1,5 +1,7 @@
 package dev.tidemark.controller;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Probe;
 import dev.tidemark.env.Shard;
@@ -198,8 +200,7 @@ final class ClusterControl {
     List<Integer> silent = context.liveness().silent(loop.image(), nowMs);
     if (!silent.isEmpty()) {
       Probe.FENCED_BY_SILENCE.reached();
-      LOG.warn(
-          "Brokers {} were silent for {} ms and are fenced", silent, settings.sessionTimeoutMs());
+      LOG.warn("Brokers {} were silent for broker.session.timeout.ms and are fenced", silent);
       // Asked again when it is decided: a heartbeat may have come while the decision waited.
       loop.decide(
           image -> fence(image, context.liveness().silent(image, clock.monotonicMs())),
@@ -225,7 +226,7 @@ final class ClusterControl {
     Long since = context.handovers().waitingSinceMs(brokerId);
     BrokerRegistration broker = loop.image().cluster().broker(brokerId);
     return since != null
-        && nowMs - since >= settings.sessionTimeoutMs()
+        && nowMs - since >= settings.maxSessionTimeoutMs()
         && broker != null
         && !broker.fenced();
   }
@@ -289,7 +290,7 @@ final class ClusterControl {
     long atMs = next == null ? Long.MAX_VALUE : next;
     for (int id : context.handovers().brokers()) {
       Long since = context.handovers().waitingSinceMs(id);
-      long stuckMs = since == null ? Long.MAX_VALUE : since + settings.sessionTimeoutMs();
+      long stuckMs = since == null ? Long.MAX_VALUE : since + settings.maxSessionTimeoutMs();
       atMs = Math.min(atMs, Math.min(stuckMs, context.liveness().leaseEndMs(id)));
     }
     if (!context.handovers().ready().isEmpty()) {
@@ -420,7 +421,8 @@ final class ClusterControl {
       if (!answer.isFenced()) {
         context.liveness().onAnswered(request.brokerId(), arrivedMs, clock.monotonicMs());
       }
-      SessionField.put(answer, settings.sessionTimeoutMs());
+      BrokerRegistration broker = loop.image().cluster().broker(request.brokerId());
+      SessionField.put(answer, context.liveness().sessionMs(requireNonNull(broker)));
       ConfirmationField.respond(request, answer, loop.image().offset());
       reply.succeed(answer);
     }

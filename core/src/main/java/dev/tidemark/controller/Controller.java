@@ -105,7 +105,7 @@ public final class Controller {
         new ElectionContext(
             new PartitionPolicy(configs),
             new PartitionIndex(),
-            new BrokerLiveness(brokerSettings.sessionTimeoutMs()),
+            new BrokerLiveness(brokerSettings),
             new LeadershipHandovers(),
             new MinIsrChanges(),
             new ReplicaReports(),

@@ -88,7 +88,7 @@ final class HeartbeatDecision {
     if (draft.registered(broker.id()).fenced()) {
       return recorded(draft);
     }
-    context.liveness().onGrant(broker.id(), arrivedMs);
+    context.liveness().onGrant(broker, arrivedMs);
     return broker.fenced() || hasReports ? electRest(draft) : recorded(draft);
   }
 

@@ -1,5 +1,6 @@
 package dev.tidemark.controller;
 
+import dev.tidemark.metadata.BrokerControlSettings;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.VersionRange;
@@ -27,9 +28,9 @@ public final class RegisteredSession {
                 .setMaxSupportedVersion((short) seconds));
   }
 
-  /** Returns 0 for a broker that registered without one. */
+  /** A 0.1.0 broker registers none, and is assumed to have that release's default. */
   static long timeoutMs(BrokerRegistration broker) {
     VersionRange range = broker.supportedFeatures().get(FEATURE);
-    return range == null ? 0 : range.max() * MS_PER_S;
+    return range == null ? BrokerControlSettings.KAFKA_SESSION_TIMEOUT_MS : range.max() * MS_PER_S;
   }
 }

@@ -62,7 +62,7 @@ final class Membership {
             owner);
     this.handovers =
         new PlannedHandovers(
-            config.nodeId(), view, data.timers(), cluster.sessionTimeoutMs(), life::beatNow);
+            config.nodeId(), view, data.timers(), cluster.maxSessionTimeoutMs(), life::beatNow);
     view.addListener(handovers);
     life.acknowledgeAtMost(handovers::maxAcknowledgedOffset);
   }

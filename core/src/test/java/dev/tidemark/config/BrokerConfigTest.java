@@ -23,6 +23,8 @@ class BrokerConfigTest {
           "controller.listener.names",
           "controller.quorum.election.timeout.ms",
           "controller.quorum.fetch.timeout.ms",
+          "broker.session.timeout.ms",
+          "broker.heartbeat.interval.ms",
           "log.dir",
           "queued.max.request.bytes",
           "group.consumer.assignment.interval.ms",
@@ -176,10 +178,22 @@ class BrokerConfigTest {
   }
 
   @Test
+  void aConfigThatOnlyMakesHeartbeatsRarerKeepsKafkasSession() {
+    Map.of("100", 3_000, "500", 3_000, "501", 9_000, "4500", 9_000)
+        .forEach(
+            (intervalMs, sessionMs) ->
+                assertThat(
+                        BrokerConfig.parse(Map.of("broker.heartbeat.interval.ms", intervalMs))
+                            .cluster()
+                            .sessionTimeoutMs())
+                    .isEqualTo(sessionMs));
+  }
+
+  @Test
   void heartbeats_come_at_least_twice_within_a_session() {
-    assertThatThrownBy(() -> BrokerConfig.parse(Map.of("broker.session.timeout.ms", "3000")))
+    assertThatThrownBy(() -> BrokerConfig.parse(Map.of("broker.session.timeout.ms", "900")))
         .hasMessageContaining("broker.heartbeat.interval.ms")
-        .hasMessageContaining("3000");
+        .hasMessageContaining("900");
     assertThatThrownBy(() -> BrokerConfig.parse(Map.of("tidemark.leader.lease", "no")))
         .hasMessageContaining("must be one of on, off");
   }

@@ -155,7 +155,7 @@ class BrokerFencingTest {
 
   @Test
   void where_a_refusal_proves_nothing_nobody_is_asked() {
-    cluster.failOver(new BrokerControlSettings("", 1, false, false, 1_000, false));
+    cluster.failOver(new BrokerControlSettings("", 9_000, 9_000, false, false, 1_000, false));
     cluster.probes.clear();
 
     cluster.controller.onConnectionLost(1, cluster.epochs.get(1));

@@ -38,9 +38,9 @@ import org.apache.kafka.metadata.Replicas;
 /** A controller with brokers that do what a test says, in virtual time. */
 final class ControlledCluster {
   static final BrokerControlSettings DEFAULTS =
-      new BrokerControlSettings("", 9_000, true, true, 300_000, false);
+      new BrokerControlSettings("", 9_000, 9_000, true, true, 300_000, false);
   static final BrokerControlSettings STANDALONE =
-      new BrokerControlSettings("", 9_000, true, true, 300_000, true);
+      new BrokerControlSettings("", 9_000, 9_000, true, true, 300_000, true);
   static final String CLUSTER_ID = "the-cluster";
   static final long SESSION_MS = 9_000;
   static final int NO_LEADER = -1;
@@ -94,7 +94,8 @@ final class ControlledCluster {
         new ControllerConfig(9, 1, OptionalInt.empty(), true, Map.of()),
         new BrokerControlSettings(
             CLUSTER_ID,
-            SESSION_MS,
+            settings.sessionTimeoutMs(),
+            settings.maxSessionTimeoutMs(),
             settings.fastFencing(),
             settings.autoRebalance(),
             settings.rebalanceIntervalMs(),

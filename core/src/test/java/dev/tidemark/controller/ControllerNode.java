@@ -58,7 +58,7 @@ final class ControllerNode {
         control,
         machine.newShard("data"),
         new ControllerConfig(id(), 1, OptionalInt.empty(), true, Map.of()),
-        new BrokerControlSettings(CLUSTER, 9_000, true, true, 300_000, false),
+        new BrokerControlSettings(CLUSTER, 9_000, 9_000, true, true, 300_000, false),
         BrokerProbe.none());
   }
 

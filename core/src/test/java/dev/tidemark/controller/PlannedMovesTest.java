@@ -202,7 +202,7 @@ class PlannedMovesTest {
 
   @Test
   void they_stay_where_they_are_if_the_operator_says_so() {
-    cluster.failOver(new BrokerControlSettings("", 1, true, false, 300_000, false));
+    cluster.failOver(new BrokerControlSettings("", 9_000, 9_000, true, false, 300_000, false));
     cluster.pass(400_000, 1, 2, 3);
 
     assertThat(leader()).isEqualTo(2);

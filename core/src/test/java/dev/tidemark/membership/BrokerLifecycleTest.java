@@ -46,7 +46,7 @@ class BrokerLifecycleTest {
         control,
         data,
         new ControllerConfig(9, 1, OptionalInt.empty(), true, Map.of()),
-        new BrokerControlSettings(CLUSTER, 9_000, true, true, 300_000, false),
+        new BrokerControlSettings(CLUSTER, 9_000, 9_000, true, true, 300_000, false),
         BrokerProbe.none());
   }
 

@@ -45,7 +45,7 @@ class SharedHeartbeatsTest {
             control,
             data,
             new ControllerConfig(9, 1, OptionalInt.empty(), true, Map.of()),
-            new BrokerControlSettings(CLUSTER, sessionMs, true, true, 300_000, false),
+            new BrokerControlSettings(CLUSTER, sessionMs, sessionMs, true, true, 300_000, false),
             BrokerProbe.none());
     controller.start();
     step();

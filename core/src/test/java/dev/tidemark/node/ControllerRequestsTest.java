@@ -69,7 +69,7 @@ class ControllerRequestsTest {
             control,
             data,
             new ControllerConfig(9, 1, OptionalInt.empty(), true, Map.of()),
-            new BrokerControlSettings("the-cluster", 9_000, true, true, 300_000, false),
+            new BrokerControlSettings("the-cluster", 9_000, 9_000, true, true, 300_000, false),
             (broker, whenDone) -> {
               probed.add(broker.id());
               whenDone.accept(BrokerProbe.Outcome.REFUSED);

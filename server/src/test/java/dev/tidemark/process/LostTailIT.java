@@ -114,7 +114,8 @@ class LostTailIT {
 
   @Test
   void itIsListedFromTheElectionOnShownExactlyAndDropped() throws Exception {
-    try (NodeCluster cluster = NodeCluster.start(3)) {
+    // The frozen follower must stay in the ISR while the tail is written.
+    try (NodeCluster cluster = NodeCluster.start(3, "broker.session.timeout.ms=9000")) {
       loseATail(cluster);
       JsonNode open = cluster.json("lost-tail", "list").get("lostTails");
       assertThat(open).hasSize(1);

@@ -48,7 +48,8 @@ class MonitoringIT {
     Browser.require();
     try (NodeCluster cluster =
         NodeCluster.start(
-            3, "tidemark.http.listener=127.0.0.1:0\noffsets.topic.num.partitions=1")) {
+            3,
+            "tidemark.http.listener=127.0.0.1:0\noffsets.topic.num.partitions=1\nbroker.session.timeout.ms=9000")) {
       for (NodeUnderTest node : cluster.nodes()) {
         targets.add("127.0.0.1:" + node.log().replaceAll("(?s).*HTTP port (\\d+).*", "$1"));
       }

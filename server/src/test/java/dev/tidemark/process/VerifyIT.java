@@ -33,7 +33,7 @@ class VerifyIT {
     cluster =
         NodeCluster.start(
             3,
-            "tidemark.scrub.interval.ms=1000\ntidemark.scrub.bytes.per.second=50000000\nlog.cleaner.backoff.ms=100\nlog.retention.check.interval.ms=200");
+            "tidemark.scrub.interval.ms=1000\ntidemark.scrub.bytes.per.second=50000000\nlog.cleaner.backoff.ms=100\nlog.retention.check.interval.ms=200\nbroker.session.timeout.ms=9000");
     cluster.awaitBrokers();
   }
 

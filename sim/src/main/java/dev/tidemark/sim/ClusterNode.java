@@ -97,6 +97,9 @@ public final class ClusterNode {
           String.join(
               ",", controllers.stream().map(one -> "n" + one + ":" + CONTROLLER_PORT).toList()));
     }
+    // Scenario files count on these, which were the defaults when the first ones were written.
+    properties.put("broker.session.timeout.ms", "9000");
+    properties.put("broker.heartbeat.interval.ms", "2000");
     properties.putAll(more);
     this.voters = roles.contains("controller") ? voters : new InitialVoters.Unknown();
     format();

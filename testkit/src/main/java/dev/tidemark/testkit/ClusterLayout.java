@@ -138,6 +138,9 @@ final class ClusterLayout {
     all.put("group.initial.rebalance.delay.ms", "0");
     // A follower may hear of a new partition before its leader does, and would then wait a second.
     all.put("replica.fetch.backoff.ms", "10");
+    // Tests advance time by these, and their JVM pauses for longer than a server's.
+    all.put("broker.session.timeout.ms", "9000");
+    all.put("broker.heartbeat.interval.ms", "2000");
     all.put("transaction.state.log.num.partitions", "3");
     all.put("transaction.state.log.replication.factor", String.valueOf(Math.min(plan.brokers, 3)));
     all.put("transaction.state.log.min.isr", plan.brokers < 3 ? "1" : "2");
