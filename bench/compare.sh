@@ -7,6 +7,8 @@
 #     -r PAIRS      alternating pairs, Kafka first in the odd ones (default 3; the figures are medians)
 #     -w WORKLOADS  of run.py, comma separated (default: those of the bars; not without -m)
 #     -o FILE       the measured lines, one JSON each; .MODE is added (default: new files under $BENCH_HOME)
+#   bench/compare.sh --quick [--help]
+#     latency beside neighbours, CPU per record and scaling with shards, from a light load generator; under 15 minutes
 #
 # From a clone: `mvn -B package` first (it makes the distribution that is measured). Needs python3, a JDK and Maven
 # (which fetches Kafka's jars once). Never two clusters at a time. Takes about ten
@@ -15,7 +17,8 @@
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 export BENCH_HOME=${BENCH_HOME:-${TMPDIR:-/tmp}/kbase}
-usage() { sed -n '2,15p' "${BASH_SOURCE[0]}"; exit 2; }
+usage() { sed -n '2,17p' "${BASH_SOURCE[0]}"; exit 2; }
+if [ "${1:-}" = --quick ]; then exec python3 -B "$here/quick/compare.py" "${@:2}"; fi
 modes='single combined3' pairs=3 out= w=
 while getopts m:r:w:o: f; do
   case $f in m) modes=$OPTARG ;; r) pairs=$OPTARG ;; w) w=$OPTARG ;; o) out=$OPTARG ;; *) usage ;; esac

@@ -6,7 +6,7 @@
 # Environment (defaults): BENCH_HOME (${TMPDIR:-/tmp}/kbase), TIDEMARK_PORT (29092), TIDEMARK_NAME (tidemark: names
 #   the data folder), TIDEMARK_DIST (the newest server/target/tidemark-*.tar.gz), JAVA_HOME (Temurin 25 if it is
 #   there, else java of PATH), TIDEMARK_EXTRA_CONFIG (more server.properties lines). The JVM flags are those that
-#   bin/tidemark ships.
+#   bin/tidemark ships. Clusters with the same TIDEMARK_DIST_NAME (TIDEMARK_NAME) share one unpacked distribution.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 BENCH_HOME=${BENCH_HOME:-${TMPDIR:-/tmp}/kbase}
@@ -17,7 +17,7 @@ STOP_WAIT=${STOP_WAIT:-30}
 CLUSTER_ID=kVf3bqXvT0-0XcJpQ1mKbw
 DIRECTORY_IDS=(- Yd6kq0pJQmK3v5cW1u8tAg r2Nw7ZsXTFOeL9hB4yVdMw b8JcUoGqRZ-5iD0mEaTnPQ)
 run=$BENCH_HOME/$TIDEMARK_NAME
-home=$BENCH_HOME/$TIDEMARK_NAME-dist
+home=$BENCH_HOME/${TIDEMARK_DIST_NAME:-$TIDEMARK_NAME}-dist
 if [ -z "${JAVA_HOME:-}" ]; then # a JDK 25 beside the java of PATH, as for the peer
   jvms=$(dirname "$(readlink -f "$(command -v java)")")/../..
   for j in "$jvms"/*-25-jdk*; do [ -x "$j/bin/java" ] && JAVA_HOME=$(cd "$j" && pwd); done
