@@ -157,6 +157,58 @@ class LauncherIT {
         .startsWith("LANGUAGE=C ");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "server, 16, 0::/, cpu.max, max 100000, , G1, -Xmx2048m -XX:MaxDirectMemorySize=2048m",
+    "server, 16, 0::/, memory.max, 4294967296, , G1, -Xmx1024m",
+    "server, 16, 0::/, memory.max, 2147483648, , Serial, -Xmn24m -Xmx512m",
+    "server, 16, 0::/pod/container, pod/cpu.max, 300000 100000, , Serial, -Xmn24m -Xmx512m",
+    "server, 16, 0::/, cpu.max, 350000 100000, , G1, -Xmx2048m",
+    "server, 16, '2:cpu,cpuacct:/', cpu/cpu.cfs_quota_us, 200000, , Serial, -Xmx512m",
+    "server, 16, '2:cpu,cpuacct:/', cpu/cpu.cfs_quota_us, -1, , G1, -Xmx2048m",
+    "server, 2, 0::/, cpu.max, max 100000, , Serial, -Xmn24m -Xmx512m",
+    "dev, 16, 0::/, cpu.max, max 100000, , Serial, -Xmn24m -Xmx512m",
+    "server, 16, 0::/, cpu.max, max 100000, -XX:+UseZGC, Z, -Xmx2048m",
+    "server, 2, 0::/, cpu.max, max 100000, -XX:+UseG1GC, G1, -Xmx512m"
+  })
+  void aServerWithFourCoresAndFourGibGetsG1UnlessTheUserChooses(
+      String command,
+      int cores,
+      String cgroup,
+      String file,
+      String limit,
+      String userFlag,
+      String collector,
+      String heap)
+      throws Exception {
+    Files.writeString(
+        Files.createDirectories(work.resolve("proc/self")).resolve("cgroup"), cgroup + "\n");
+    Files.writeString(work.resolve("proc/meminfo"), "MemTotal:  16777216 kB\n");
+    Path limitFile = work.resolve("sys/fs/cgroup").resolve(file);
+    Files.writeString(
+        Files.createDirectories(limitFile.getParent()).resolve("cpu.cfs_period_us"), "100000\n");
+    Files.writeString(limitFile, limit + "\n");
+    executable(tools.resolve("nproc"), "echo " + cores);
+    executable(jdk.resolve("bin/java"), "echo \"$*\"");
+
+    String flags =
+        run(
+                Map.of(
+                    "JAVA_HOME", jdk.toString(),
+                    "TIDEMARK_ARCHIVE", "off",
+                    "TIDEMARK_SYSTEM_ROOT", work.toString(),
+                    "TIDEMARK_JVM_OPTS", userFlag == null ? "" : userFlag),
+                command)
+            .requireSuccess()
+            .out();
+
+    assertThat(flags).contains(heap, "-XX:SweeperThreshold=90", "-XX:MetaspaceSize=128m");
+    assertThat(flags.split(" "))
+        .filteredOn(flag -> flag.matches("-XX:\\+Use\\w+GC"))
+        .containsExactly("-XX:+Use" + collector + "GC");
+    assertThat(flags.contains("-Xmn")).isEqualTo(collector.equals("Serial"));
+  }
+
   private Ran run(Map<String, String> environment) throws Exception {
     return run(environment, "topic");
   }
