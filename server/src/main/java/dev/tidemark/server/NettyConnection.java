@@ -8,6 +8,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
+import io.netty.channel.SingleThreadEventLoop;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.SocketChannel;
 import java.io.IOException;
@@ -23,7 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A peer's connection on its shard. What is sent while a burst of bytes is read leaves in one write
- * at the end of the burst; what is sent at other times leaves at once.
+ * at the end of the burst; what is sent at other times leaves at the end of the loop's turn, so
+ * that the responses which one advance of a high watermark completes share a write.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures come as exceptionCaught, ends as inactive
 final class NettyConnection extends ChannelInboundHandlerAdapter
@@ -48,6 +50,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
   private final FrameReader reader;
   private final FrameWriter writer;
   private final boolean encrypted;
+  private final Runnable flushAfterTurn = this::flushAfterTurn;
   private Optional<String> tlsPrincipal = Optional.empty();
   private @Nullable Listener listener;
 
@@ -56,6 +59,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
   private int pauses;
   private boolean inBurst;
   private boolean needsFlush;
+  private boolean flushScheduled;
   private boolean awaitsDrain;
   private boolean inputEnded;
   private boolean closing;
@@ -141,9 +145,20 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
       onUnwritable(e);
       return;
     }
-    if (inBurst && writer.unsentBytes() <= MAX_UNSENT_BYTES) {
-      needsFlush = true;
-    } else {
+    if (writer.unsentBytes() > MAX_UNSENT_BYTES) {
+      flush();
+      return;
+    }
+    needsFlush = true;
+    if (!inBurst && !flushScheduled) {
+      flushScheduled = true;
+      ((SingleThreadEventLoop) channel.eventLoop()).executeAfterEventLoopIteration(flushAfterTurn);
+    }
+  }
+
+  private void flushAfterTurn() {
+    flushScheduled = false;
+    if (needsFlush && !closing) {
       flush();
     }
   }
@@ -214,7 +229,11 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public void close() {
+    boolean sendsFirst = flushScheduled && !closing;
     closing = true;
+    if (sendsFirst) {
+      writer.flush();
+    }
     channel.close();
   }
 
