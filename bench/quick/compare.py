@@ -78,7 +78,7 @@ class Comparison:
 
     def three_nodes(self, system: str) -> None:
         with Cluster(system, 3).running(self.work.neighbour) as cluster:
-            self.throughput([cluster], UNBATCHED, 75 if system == "kafka" else 40, 3)
+            self.throughput([cluster], UNBATCHED, 70, 3)
             self.throughput([cluster], BATCHED, 20, 3)
             self.step([cluster], "steady", lambda: [self.work.steady(cluster, 500, 45)])
 

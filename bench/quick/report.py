@@ -12,7 +12,8 @@ Key = tuple[str, int, str]
 
 CPU = "cpu_us_per_record"
 RATE = "records_per_s"
-UNITS = {CPU: "µs/record", RATE: "records/s"}
+CPU_WITHOUT_JIT = "cpu_us_without_jit"
+UNITS = {CPU: "µs/record", CPU_WITHOUT_JIT: "µs/record", RATE: "records/s"}
 PROJECTED_CORES = (4, 8, 16)
 
 
@@ -38,8 +39,10 @@ ROWS = [
     Row("p99 at 500 records/s, three nodes", 3, "steady", "p99_ms"),
     Row("p99.9 at 500 records/s, three nodes", 3, "steady", "p999_ms", 0.25),
     Row("Broker CPU, batched 1 KiB, three nodes", 3, "batched", CPU, 0.25),
+    Row("The same without JIT compilation", 3, "batched", CPU_WITHOUT_JIT),
     Row("Throughput, batched 1 KiB, three nodes", 3, "batched", RATE),
     Row("Broker CPU, unbatched, three nodes", 3, "unbatched", CPU, 0.1),
+    Row("The same without JIT compilation", 3, "unbatched", CPU_WITHOUT_JIT),
     Row("Throughput, unbatched, three nodes", 3, "unbatched", RATE),
     Row("gzip throughput, 2 shards against Kafka", 1, "gzip", RATE, 1, "tidemark-2"),
     Row(

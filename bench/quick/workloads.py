@@ -13,7 +13,7 @@ from rig import BenchError, Cluster, Generator, log, wait_for
 # A rate is level when two rounds in a row beat no earlier one by more than this factor,
 LEVEL_GAIN = 1.05
 # and the JIT compilers took no more than this share of the brokers' CPU in the last.
-LEVEL_JIT_SHARE = 0.1
+LEVEL_JIT_SHARE = 0.05
 
 
 @dataclass(frozen=True)
@@ -48,7 +48,8 @@ def is_level(rounds: list[dict]) -> bool:
 
 
 def summary(warm_up: list[dict], rounds: list[dict]) -> dict:
-    keys = ("records_per_s", "cpu_us_per_record", "jit_share", "generator_cpu_share")
+    keys = ("records_per_s", "cpu_us_per_record", "cpu_us_without_jit")
+    keys += ("jit_share", "generator_cpu_share")
     threads = sum((one["threads"] for one in rounds), Counter())
     return {key: statistics.median(one[key] for one in rounds) for key in keys} | {
         "level": is_level(warm_up),
@@ -105,6 +106,7 @@ class Workloads:
         return {
             "records_per_s": result["records"] / result["seconds"],
             "cpu_us_per_record": cpu / result["records"] * 1e6,
+            "cpu_us_without_jit": (cpu - jit) / result["records"] * 1e6,
             "cpu_s": cpu,
             "jit_share": jit / cpu,
             "generator_cpu_share": generator_cpu / cpu,

@@ -194,10 +194,14 @@ class LauncherIT {
     String flags =
         run(
                 Map.of(
-                    "JAVA_HOME", jdk.toString(),
-                    "TIDEMARK_ARCHIVE", "off",
-                    "TIDEMARK_SYSTEM_ROOT", work.toString(),
-                    "TIDEMARK_JVM_OPTS", userFlag == null ? "" : userFlag),
+                    "JAVA_HOME",
+                    jdk.toString(),
+                    "TIDEMARK_ARCHIVE",
+                    "off",
+                    "TIDEMARK_SYSTEM_ROOT",
+                    work.toString(),
+                    "TIDEMARK_JVM_OPTS",
+                    userFlag == null ? "" : userFlag),
                 command)
             .requireSuccess()
             .out();
