@@ -2,11 +2,13 @@ package dev.tidemark.api;
 
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Probe;
+import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
 import dev.tidemark.membership.LeaderLease;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
+import dev.tidemark.shard.ShardCalls;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -18,7 +20,7 @@ import org.apache.kafka.image.TopicsDelta;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's lease as requests meet it. Owned by the data shard.
+ * The leader's lease as requests meet it. Each data shard has one.
  *
  * <p>Whoever meets a lapsed lease waits for as long as its margin. If it is not renewed by then the
  * controller may have let others lead; and when the metadata say that others lead, nobody waits
@@ -26,18 +28,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ServingLease implements MetadataListener {
   private final LeaderLease lease;
+  private final ShardCalls<LeaderLease> grantor;
   private final int nodeId;
   private final Clock clock;
   private final Timers timers;
   private final BooleanSupplier held = this::isHeld; // one for all requests
   private final Set<Waiting> waiting = new LinkedHashSet<>();
 
-  public ServingLease(LeaderLease lease, int nodeId, Clock clock, Timers timers) {
+  public ServingLease(LeaderLease lease, int nodeId, ShardCalls<?> shards) {
+    Shard shard = shards.shard(shards.here());
     this.lease = lease;
+    this.grantor = shards.with(any -> lease);
     this.nodeId = nodeId;
-    this.clock = clock;
-    this.timers = timers;
-    lease.whenGranted(this::endAll);
+    this.clock = shard.clock();
+    this.timers = shard.timers();
+    lease.whenGranted(shards.here() == 0 ? this::endAll : () -> shard.execute(this::endAll));
   }
 
   public boolean isHeld() {
@@ -105,7 +110,7 @@ public final class ServingLease implements MetadataListener {
     void start() {
       Probe.LEASE_LAPSED.reached();
       if (waiting.isEmpty()) {
-        lease.want();
+        grantor.run(0, LeaderLease::want);
       }
       waiting.add(this);
       request.takesLonger();

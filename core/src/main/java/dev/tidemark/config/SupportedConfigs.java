@@ -1,6 +1,7 @@
 package dev.tidemark.config;
 
 import dev.tidemark.metadata.BrokerKeys;
+import dev.tidemark.shard.ShardPlacement;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -186,6 +187,11 @@ public final class SupportedConfigs {
       add(ConfigDefinition.ofLong("tidemark.replica.lag.max.offsets", Long.MAX_VALUE, 0));
   public static final ConfigDefinition<Long> TIDEMARK_REPLICA_HW_LINGER_MS =
       add(ConfigDefinition.ofLong("tidemark.replica.hw.linger.ms", 20L, 0));
+
+  /** 0 lets the number of cores decide. */
+  public static final ConfigDefinition<Integer> TIDEMARK_DATA_SHARDS =
+      add(ConfigDefinition.ofInt("tidemark.data.shards", 0, 0, ShardPlacement.MAX_SHARDS));
+
   public static final ConfigDefinition<Integer> TIDEMARK_READ_WAIT_MS =
       add(ConfigDefinition.ofInt("tidemark.read.wait.ms", 50, 0));
   public static final ConfigDefinition<Long> TIDEMARK_LEADER_ISOLATION_TIMEOUT_MS =

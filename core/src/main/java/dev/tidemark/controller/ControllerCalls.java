@@ -10,10 +10,15 @@ import org.apache.kafka.common.errors.KafkaStorageException;
 public final class ControllerCalls {
   private final Controller controller;
   private final Shard control;
-  private final Shard data;
+  private final Consumer<Runnable> data;
   private Runnable whenStorageFails = () -> {};
 
   public ControllerCalls(Controller controller, Shard control, Shard data) {
+    this(controller, control, (Consumer<Runnable>) data::execute);
+  }
+
+  /** {@code data} runs the replies on the data shard. */
+  public ControllerCalls(Controller controller, Shard control, Consumer<Runnable> data) {
     this.controller = controller;
     this.control = control;
     this.data = data;
@@ -46,12 +51,12 @@ public final class ControllerCalls {
 
     @Override
     public void succeed(T result) {
-      data.execute(() -> reply.succeed(result));
+      data.accept(() -> reply.succeed(result));
     }
 
     @Override
     public void fail(Throwable cause) {
-      data.execute(
+      data.accept(
           () -> {
             if (cause instanceof KafkaStorageException) {
               whenStorageFails.run();

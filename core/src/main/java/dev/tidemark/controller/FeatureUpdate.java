@@ -4,6 +4,7 @@ import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.MetadataBootstrap;
 import dev.tidemark.metadata.Refusal;
+import dev.tidemark.metadata.RegisteredShards;
 import dev.tidemark.metadata.TidemarkTopicKeys;
 import java.util.ArrayList;
 import java.util.List;
@@ -155,8 +156,19 @@ final class FeatureUpdate {
     }
   }
 
-  /** A node of the lower level would ignore the topic config, and so break its guarantee. */
+  /**
+   * A node of the lower level could not fetch from several shards, and ignores our topic configs.
+   */
   private static void checkUnused(MetadataImage image, FeatureUpdateKey update) {
+    for (BrokerRegistration broker : new TreeMap<>(image.cluster().brokers()).values()) {
+      int shards = RegisteredShards.of(broker).count();
+      if (shards > 1 && update.feature().equals(MetadataBootstrap.TIDEMARK_FEATURE)) {
+        throw refused(
+            update,
+            "broker %d has %d data shards; restart it with tidemark.data.shards=1 first"
+                .formatted(broker.id(), shards));
+      }
+    }
     for (String topic : new TreeSet<>(image.topics().topicsByName().keySet())) {
       ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
       for (String key : new TreeSet<>(image.configs().configMapForResource(resource).keySet())) {

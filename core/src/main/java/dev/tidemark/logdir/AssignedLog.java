@@ -2,7 +2,7 @@ package dev.tidemark.logdir;
 
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogSettings;
-import dev.tidemark.metadata.ShardPlacement.Share;
+import dev.tidemark.shard.ShardPlacement.Share;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

@@ -3,7 +3,7 @@ package dev.tidemark.logdir;
 import dev.tidemark.env.Directory;
 import dev.tidemark.log.CorruptLog;
 import dev.tidemark.log.LogId;
-import dev.tidemark.metadata.ShardPlacement.Share;
+import dev.tidemark.shard.ShardPlacement.Share;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;

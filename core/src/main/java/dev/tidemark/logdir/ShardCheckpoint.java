@@ -2,7 +2,7 @@ package dev.tidemark.logdir;
 
 import dev.tidemark.env.Background;
 import dev.tidemark.log.LogId;
-import dev.tidemark.metadata.ShardPlacement.Share;
+import dev.tidemark.shard.ShardPlacement.Share;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

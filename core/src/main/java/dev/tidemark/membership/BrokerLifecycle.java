@@ -11,13 +11,14 @@ import dev.tidemark.freshness.LeadershipProof;
 import dev.tidemark.metadata.InterBrokerListener;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
-import dev.tidemark.metadata.ReplicaReport;
+import dev.tidemark.metadata.RegisteredShards;
 import dev.tidemark.protocol.KnownRegistrationField;
 import dev.tidemark.protocol.PeerConnection;
 import dev.tidemark.protocol.SessionField;
 import java.io.IOException;
 import java.util.List;
-import java.util.function.LongSupplier;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
@@ -85,11 +86,11 @@ public final class BrokerLifecycle implements MetadataListener {
   private final Timers timers;
   private final Owner owner;
   private Supplier<List<Uuid>> offlineFolders = List::of;
-  private LongSupplier maxAcknowledgedOffset = () -> Long.MAX_VALUE;
-  private Supplier<List<ReplicaReport>> replicaReports = List::of;
+  private Consumer<Consumer<List<ShardStatus>>> shardStatus;
+  private IntSupplier shardCount = () -> 1;
   private History history = (previous, image, request) -> {};
   private State state = State.WAITING;
-  private long brokerEpoch = -1;
+  private volatile long brokerEpoch = -1;
   private boolean isLoaded;
   private boolean isRegistrationTold;
   private boolean isStartTold;
@@ -147,12 +148,14 @@ public final class BrokerLifecycle implements MetadataListener {
     this.timers = data.timers();
     this.owner = owner;
     this.rounds = new ConfirmationRounds(view, lease, clock, settings.standalone(), this::beatNow);
+    this.shardStatus =
+        done -> done.accept(List.of(new ShardStatus(view.image().offset(), List.of())));
     lease.onWanted(this::beatNow);
     channel.whenLost(this::onConnectionLost);
     known.onChange(this::onControllerChange);
   }
 
-  /** The epoch of the registration; -1 before it. */
+  /** The epoch of the registration; -1 before it. Callable on any shard. */
   public long brokerEpoch() {
     return brokerEpoch;
   }
@@ -166,14 +169,14 @@ public final class BrokerLifecycle implements MetadataListener {
     offlineFolders = failed;
   }
 
-  /** Caps the metadata offset that heartbeats report as applied. */
-  public void acknowledgeAtMost(LongSupplier offset) {
-    maxAcknowledgedOffset = offset;
+  /** How the status of all data shards is collected for a heartbeat. */
+  public void shardStatus(Consumer<Consumer<List<ShardStatus>>> collect) {
+    shardStatus = collect;
   }
 
-  /** Which replicas are reported with each heartbeat. */
-  public void replicaReports(Supplier<List<ReplicaReport>> reports) {
-    replicaReports = reports;
+  /** The number of data shards to register. It must be the same each time. */
+  public void shardCount(IntSupplier count) {
+    shardCount = count;
   }
 
   /** To be set before the start; without it the broker registers as after an unclean shutdown. */
@@ -241,6 +244,7 @@ public final class BrokerLifecycle implements MetadataListener {
         incarnation.registration(settings.clusterId(), brokerEpoch);
     RegisteredSession.put(request, settings.sessionTimeoutMs());
     InterBrokerListener.put(request, settings.interBrokerListener());
+    RegisteredShards.put(request, shardCount.getAsInt());
     BrokerRegistration known = view.image().cluster().broker(id());
     KnownRegistrationField.put(request, known == null ? -1 : known.epoch());
     if (known != null && brokerEpoch < 0) {
@@ -380,12 +384,18 @@ public final class BrokerLifecycle implements MetadataListener {
     }
     inFlight = true;
     beatAgain = false;
+    // Every shard takes part, so a broker with one hung shard is fenced like one that hangs whole.
+    List<Uuid> offlineDirs = offlineFolders.get();
+    shardStatus.accept(shards -> send(heartbeat(shards).setOfflineLogDirs(offlineDirs)));
+  }
+
+  private void send(BrokerHeartbeatRequestData request) {
     long sentMs = clock.monotonicMs();
     long sentWallMs = clock.wallMs();
     rhythm.onSent(sentMs);
     channel.send(
         ApiKeys.BROKER_HEARTBEAT,
-        rounds.onSending(ReplicaReportsField.put(heartbeat(), replicaReports.get())),
+        rounds.onSending(request),
         Math.max(1, settings.sessionTimeoutMs() / 2),
         new PeerConnection.Answer() {
           @Override
@@ -404,15 +414,17 @@ public final class BrokerLifecycle implements MetadataListener {
         });
   }
 
-  private BrokerHeartbeatRequestData heartbeat() {
-    return new BrokerHeartbeatRequestData()
-        .setBrokerId(incarnation.brokerId())
-        .setBrokerEpoch(brokerEpoch)
-        .setCurrentMetadataOffset(
-            Math.min(view.image().offset(), maxAcknowledgedOffset.getAsLong()))
-        .setWantFence(!isLoaded)
-        .setWantShutDown(state == State.LEAVING)
-        .setOfflineLogDirs(offlineFolders.get());
+  /** It acknowledges the lowest offset: a shard that is behind may still lead. */
+  private BrokerHeartbeatRequestData heartbeat(List<ShardStatus> shards) {
+    return ReplicaReportsField.put(
+        new BrokerHeartbeatRequestData()
+            .setBrokerId(incarnation.brokerId())
+            .setBrokerEpoch(brokerEpoch)
+            .setCurrentMetadataOffset(
+                shards.stream().mapToLong(ShardStatus::metadataOffset).min().orElseThrow())
+            .setWantFence(!isLoaded)
+            .setWantShutDown(state == State.LEAVING),
+        shards.stream().flatMap(shard -> shard.reports().stream()).toList());
   }
 
   private void onHeartbeat(BrokerHeartbeatResponseData response, long sentMs, long sentWallMs) {

@@ -2,15 +2,15 @@ package dev.tidemark.membership;
 
 import dev.tidemark.env.Clock;
 import dev.tidemark.metadata.BrokerControlSettings;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * Whether this broker may serve as a leader. It may from a heartbeat that the controller has
  * acknowledged, counted from when that was sent, for a session less a margin, of this broker or of
  * that controller, whichever is the shorter; and not after the connection to the controller has
- * broken, for the controller may find out that nobody serves here and let others lead. Owned by the
- * data shard.
+ * broken, for the controller may find out that nobody serves here and let others lead. Shard 0
+ * grants and revokes it. Every shard reads it, and sees a revocation at once.
  *
  * <p>Time is that of the monotonic clock, which may stand still while the machine is suspended: a
  * wall clock that has got ahead of it by the margin ends the lease as well.
@@ -18,17 +18,19 @@ import java.util.List;
 public final class LeaderLease {
   private final Clock clock;
   private final boolean isNeeded;
-  private final List<Runnable> onGranted = new ArrayList<>();
+  private final List<Runnable> onGranted = new CopyOnWriteArrayList<>();
   private Runnable renewal = () -> {};
-  private long marginMs;
   private long grantedMs = Long.MIN_VALUE; // when the heartbeat was sent that it rests on
-  private long endMs = Long.MIN_VALUE;
-  private long wallAheadMs;
+  private volatile Term term;
+
+  private record Term(long endMs, long marginMs, long wallAheadMs) {}
 
   private LeaderLease(Clock clock, boolean isNeeded, long sessionMs) {
     this.clock = clock;
     this.isNeeded = isNeeded;
-    this.marginMs = isNeeded ? sessionMs - BrokerControlSettings.leaseMs(sessionMs) : 0;
+    this.term =
+        new Term(
+            Long.MIN_VALUE, isNeeded ? sessionMs - BrokerControlSettings.leaseMs(sessionMs) : 0, 0);
   }
 
   /** A lease that is yet to be granted; {@code sessionMs} is broker.session.timeout.ms. */
@@ -47,7 +49,9 @@ public final class LeaderLease {
    * @param nowMs of the monotonic clock
    */
   public boolean isHeld(long nowMs) {
-    return !isNeeded || (nowMs < endMs && clock.wallMs() - nowMs - wallAheadMs < marginMs);
+    Term now = term;
+    return !isNeeded
+        || (nowMs < now.endMs && clock.wallMs() - nowMs - now.wallAheadMs < now.marginMs);
   }
 
   /** False if {@link #isHeld} is always true. */
@@ -57,10 +61,10 @@ public final class LeaderLease {
 
   /** How long after its end others may lead at the earliest; 0 where it is not needed. */
   public long marginMs() {
-    return marginMs;
+    return term.marginMs;
   }
 
-  /** {@code action} runs each time the lease is granted after it was not held. */
+  /** {@code action} runs on shard 0 each time the lease is granted after it was not held. */
   public void whenGranted(Runnable action) {
     onGranted.add(action);
   }
@@ -70,7 +74,7 @@ public final class LeaderLease {
     renewal = action;
   }
 
-  /** Somebody waits for the lease, which is not held: it need not wait for the next heartbeat. */
+  /** Somebody waits for the lease: it need not wait for the next heartbeat. On shard 0. */
   public void want() {
     renewal.run();
   }
@@ -85,9 +89,8 @@ public final class LeaderLease {
     long leaseMs = BrokerControlSettings.leaseMs(sessionMs);
     if (sentMs >= grantedMs) {
       grantedMs = sentMs;
-      endMs = sentMs + leaseMs;
-      marginMs = isNeeded ? sessionMs - leaseMs : 0;
-      wallAheadMs = sentWallMs - sentMs;
+      long endMs = sentMs + leaseMs;
+      term = new Term(endMs, isNeeded ? sessionMs - leaseMs : 0, sentWallMs - sentMs);
     }
     if (!wasHeld && isHeld(clock.monotonicMs())) {
       onGranted.forEach(Runnable::run);
@@ -97,6 +100,6 @@ public final class LeaderLease {
   /** Nothing is served until the next grant. */
   void lose() {
     grantedMs = Long.MIN_VALUE;
-    endMs = Long.MIN_VALUE;
+    term = new Term(Long.MIN_VALUE, marginMs(), 0);
   }
 }

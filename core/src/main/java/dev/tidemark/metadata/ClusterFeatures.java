@@ -79,6 +79,11 @@ public final class ClusterFeatures {
         .allMatch(range -> range != null && range.max() >= FIRST_LEVEL_WITH_TRANSACTIONS);
   }
 
+  /** Whether all brokers can fetch from a leader with several data shards. */
+  public static boolean hasDataShards(MetadataImage image) {
+    return hasReadContracts(image); // the same level adds both
+  }
+
   /** Whether all nodes implement read contracts and quorum commit. */
   public static boolean hasReadContracts(MetadataImage image) {
     return image

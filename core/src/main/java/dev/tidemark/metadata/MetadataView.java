@@ -17,9 +17,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MetadataView {
   private final List<MetadataListener> listeners = new ArrayList<>();
-  private MetadataImage image = MetadataImage.EMPTY;
+  private MetadataImage image;
   private Set<Uuid> deletedBefore = Set.of();
   private boolean keepsDeletions;
+
+  public MetadataView() {
+    this(MetadataImage.EMPTY);
+  }
+
+  /** A view that begins where another one is now. */
+  public MetadataView(MetadataImage image) {
+    this.image = image;
+  }
 
   /** The newest image. */
   public MetadataImage image() {

@@ -1,5 +1,6 @@
 package dev.tidemark.metrics;
 
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.IntCountsHistogram;
 
@@ -44,23 +45,27 @@ public final class Latency {
     windowStartNs = nowNs;
   }
 
-  /** Milliseconds; 0 when there was nothing of late. */
-  public double[] quantilesMs(double[] quantiles, long nowNs) {
+  /** A copy of the values so far, which another thread may read. */
+  public Sample sample(long nowNs) {
     rotate(nowNs);
     IntCountsHistogram both = current.copy();
     both.add(previous);
-    double[] values = new double[quantiles.length];
-    for (int i = 0; i < quantiles.length; i++) {
-      values[i] = both.getValueAtPercentile(quantiles[i] * 100) / 1000.0;
+    return new Sample(both, count, sumNs / 1e6);
+  }
+
+  /** {@code recentUs} has the values of the last one to two minutes. */
+  public record Sample(IntCountsHistogram recentUs, long count, double sumMs) {
+    public Sample plus(Sample other) {
+      IntCountsHistogram both = recentUs.copy();
+      both.add(other.recentUs);
+      return new Sample(both, count + other.count, sumMs + other.sumMs);
     }
-    return values;
-  }
 
-  public long count() {
-    return count;
-  }
-
-  public double sumMs() {
-    return sumNs / 1e6;
+    /** Milliseconds; 0 when there was nothing of late. */
+    public double[] quantilesMs(double[] quantiles) {
+      return Arrays.stream(quantiles)
+          .map(one -> recentUs.getValueAtPercentile(one * 100) / 1000.0)
+          .toArray();
+    }
   }
 }

@@ -55,13 +55,8 @@ public final class RequestMetrics {
 
   private static void visit(MetricVisitor visitor, String request, Latency latency, long nowNs) {
     List<String> labels = List.of("request", request);
-    visitor.counter("kafka_network_requestmetrics_requests_total", labels, latency.count());
-    visitor.summary(
-        "kafka_network_requestmetrics_totaltimems",
-        labels,
-        QUANTILES,
-        latency.quantilesMs(QUANTILES, nowNs),
-        latency.count(),
-        latency.sumMs());
+    Latency.Sample sample = latency.sample(nowNs);
+    visitor.counter("kafka_network_requestmetrics_requests_total", labels, sample.count());
+    visitor.latency("kafka_network_requestmetrics_totaltimems", labels, QUANTILES, sample, 1);
   }
 }

@@ -66,6 +66,13 @@ public record LeaderSummary(
       }
     }
 
+    void addAll(Builder other) {
+      writeRate = writeRate.plus(other.writeRate);
+      underMinIsr += other.underMinIsr;
+      other.followers.forEach((brokerId, lag) -> followers.merge(brokerId, lag, Lag::plus));
+      other.lagging.stream().limit(MAX_LAGGING - lagging.size()).forEach(lagging::add);
+    }
+
     LeaderSummary build(CommitLatency latency) {
       return new LeaderSummary(
           underMinIsr, writeRate, latency, List.copyOf(followers.values()), lagging);

@@ -9,6 +9,7 @@ import dev.tidemark.metrics.Latency;
 import dev.tidemark.metrics.MetricVisitor;
 import dev.tidemark.monitor.ReplicationEvent.Kind;
 import dev.tidemark.replica.ReplicaEvents;
+import dev.tidemark.shard.ShardPlacement.Share;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Collection;
@@ -27,8 +28,8 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 
 /**
- * Records events and commit latency since the broker started, in bounded memory. Owned by the data
- * shard.
+ * Records events and commit latency since the broker started, in bounded memory. Each data shard
+ * has one, for the partitions of its share on all brokers.
  */
 final class ReplicationHistory implements MetadataListener, ReplicaEvents {
   /** Per {@link Bucket}. */
@@ -38,7 +39,13 @@ final class ReplicationHistory implements MetadataListener, ReplicaEvents {
   private static final long RECENT_MS = 600_000;
   private static final double[] QUANTILES = {0.5, 0.99, 0.999};
 
+  static final Comparator<ReplicationEvent> OLDEST_FIRST =
+      Comparator.comparingLong(ReplicationEvent::timestampMs)
+          .thenComparingInt(ReplicationEvent::leaderEpoch)
+          .thenComparing(ReplicationEvent::kind);
+
   private final int brokerId;
+  private final Share share;
   private final Clock clock;
   private final Clock replicaClock;
   private final Latency commits;
@@ -57,7 +64,8 @@ final class ReplicationHistory implements MetadataListener, ReplicaEvents {
    */
   private record Bucket(Kind kind, boolean internal) {}
 
-  ReplicationHistory(int brokerId, Shard shard) {
+  ReplicationHistory(int brokerId, Shard shard, Share share) {
+    this.share = share;
     this.brokerId = brokerId;
     this.clock = shard.clock();
     this.replicaClock = shard.replicaClock();
@@ -97,7 +105,7 @@ final class ReplicationHistory implements MetadataListener, ReplicaEvents {
           .forEach(
               (index, after) -> {
                 PartitionRegistration before = topic.image().partitions().get(index);
-                if (before != null) {
+                if (before != null && share.owns(topic.name(), index)) {
                   LogId id = new LogId(topic.name(), index, topic.id());
                   compareLeaders(id, before, after);
                   compareIsrs(id, before, after);
@@ -167,10 +175,6 @@ final class ReplicationHistory implements MetadataListener, ReplicaEvents {
     return events.values().stream()
         .flatMap(Collection::stream)
         .filter(event -> event.timestampMs() >= timestampMs)
-        .sorted(
-            Comparator.comparingLong(ReplicationEvent::timestampMs)
-                .thenComparingInt(ReplicationEvent::leaderEpoch)
-                .thenComparing(ReplicationEvent::kind))
         .toList();
   }
 
@@ -183,9 +187,13 @@ final class ReplicationHistory implements MetadataListener, ReplicaEvents {
     return (int) Arrays.stream(timesMs).filter(ms -> ms > sinceMs).count();
   }
 
-  CommitLatency commitLatency() {
-    double[] ms = commits.quantilesMs(QUANTILES, replicaClock.monotonicNs());
-    return new CommitLatency(ms[0], ms[1], ms[2], commits.count(), commits.sumMs());
+  Latency.Sample commits() {
+    return commits.sample(replicaClock.monotonicNs());
+  }
+
+  static CommitLatency commitLatency(Latency.Sample sample) {
+    double[] ms = sample.quantilesMs(QUANTILES);
+    return new CommitLatency(ms[0], ms[1], ms[2], sample.count(), sample.sumMs());
   }
 
   void visit(MetricVisitor visitor) {
@@ -195,17 +203,8 @@ final class ReplicationHistory implements MetadataListener, ReplicaEvents {
     visitor.counter("tidemark_lost_tails_total", List.of(), lostTails);
     visitor.counter("tidemark_lost_tail_offsets_total", List.of(), lostOffsets);
     // A restarted broker truncates before its first scrape, so increase() of the counter misses it.
-    visitor.gauge("tidemark_lost_tail_timestamp_seconds", List.of(), lastLostTailMs / 1000);
-    double[] seconds =
-        Arrays.stream(commits.quantilesMs(QUANTILES, replicaClock.monotonicNs()))
-            .map(ms -> ms / 1000)
-            .toArray();
-    visitor.summary(
-        "tidemark_commit_latency_seconds",
-        List.of(),
-        QUANTILES,
-        seconds,
-        commits.count(),
-        commits.sumMs() / 1000);
+    visitor.gauge(
+        "tidemark_lost_tail_timestamp_seconds", List.of(), lastLostTailMs / 1000, Math::max);
+    visitor.latency("tidemark_commit_latency_seconds", List.of(), QUANTILES, commits(), 1000);
   }
 }

@@ -4,71 +4,36 @@ import dev.tidemark.env.Shard;
 import dev.tidemark.group.CommittedOffsets;
 import dev.tidemark.group.GroupCoordination;
 import dev.tidemark.group.GroupStatus;
-import dev.tidemark.log.LogId;
-import dev.tidemark.log.PartitionLog;
-import dev.tidemark.metadata.MetadataView;
-import dev.tidemark.metrics.MetricVisitor;
-import dev.tidemark.partition.Partitions;
-import dev.tidemark.replica.FetchHold;
-import dev.tidemark.replica.PartitionFollower;
-import dev.tidemark.replica.PartitionLeader;
-import dev.tidemark.replica.PartitionReplica;
-import dev.tidemark.scrub.Scrubber;
+import dev.tidemark.metrics.Latency;
+import dev.tidemark.shard.ShardCalls;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
-import org.apache.kafka.common.TopicPartition;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
-/** Takes snapshots of a broker's replicas on request. Owned by the data shard. */
+/** Takes snapshots of a broker's replicas on request, from all its shards. Owned by shard 0. */
 public final class ReplicationMonitor {
-  /** Bounds a response, and the time for which it occupies the shard. */
-  private static final int PAGE_SIZE = 1_000;
-
-  private static final Comparator<TopicPartition> ORDER =
-      Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
-
   private final int brokerId;
+  private final ShardCalls<ShardMonitor> shards;
   private final Shard shard;
-  private final Partitions partitions;
   private final GroupCoordination groups;
-  private final ReplicationHistory history;
-  private @Nullable Scrubber scrubber;
 
   public ReplicationMonitor(
-      int brokerId, Shard shard, Partitions partitions, GroupCoordination groups) {
+      int brokerId, ShardCalls<ShardMonitor> shards, GroupCoordination groups) {
     this.brokerId = brokerId;
-    this.shard = shard;
-    this.partitions = partitions;
+    this.shards = shards;
+    this.shard = shards.shard(shards.here());
     this.groups = groups;
-    this.history = new ReplicationHistory(brokerId, shard);
-    partitions.traffic().reportTo(history);
-  }
-
-  /**
-   * Records elections and ISR changes from now on; call it after old metadata has been replayed.
-   */
-  public void watch(MetadataView view, Scrubber newScrubber) {
-    scrubber = newScrubber;
-    view.addListener(history);
-  }
-
-  /** Reports the broker-wide counters and the commit latency. */
-  public void visit(MetricVisitor visitor) {
-    history.visit(visitor);
-    if (scrubber != null) {
-      scrubber.visit(visitor);
-    }
   }
 
   /** Calls back on the shard with one page, which other threads may then read. */
   public void snapshot(SnapshotQuery query, Consumer<ReplicationSnapshot> callback) {
-
     if (query.groups()) {
-      CommittedOffsets.list(groups, shard, listed -> callback.accept(page(query, listed)));
+      CommittedOffsets.list(groups, shard, listed -> page(query, listed, callback));
     } else {
-      callback.accept(page(query, List.of()));
+      page(query, List.of(), callback);
     }
   }
 
@@ -83,69 +48,46 @@ public final class ReplicationMonitor {
       SnapshotQuery query, ReplicationSnapshot page, List<ReplicaStatus> all, Runnable done) {
     all.addAll(page.replicas());
     if (page.hasMore()) {
-      shard
-          .timers()
-          .schedule(0, () -> collect(query, page(query.next(page), List.of()), all, done));
+      Runnable next =
+          () -> page(query.next(page), List.of(), one -> collect(query, one, all, done));
+      shard.timers().schedule(0, next);
     } else {
       done.run();
     }
   }
 
-  private ReplicationSnapshot page(SnapshotQuery query, List<GroupStatus> listed) {
+  private void page(
+      SnapshotQuery query, List<GroupStatus> listed, Consumer<ReplicationSnapshot> callback) {
+    shards.<ShardMonitor.Page>gather(
+        (monitor, done) -> done.accept(monitor.page(query)),
+        pages -> callback.accept(join(pages, listed)),
+        ShardCalls::rethrow);
+  }
+
+  private ReplicationSnapshot join(List<ShardMonitor.Page> pages, List<GroupStatus> listed) {
     LeaderSummary.Builder summary = new LeaderSummary.Builder();
-    if (query.after() == null) {
-      partitions.forEachLeader(summary::add);
-    }
-    List<PartitionReplica> selected = select(query);
+    pages.forEach(page -> summary.addAll(page.leaders()));
+    Latency.Sample commits =
+        pages.stream().map(ShardMonitor.Page::commits).reduce(Latency.Sample::plus).orElseThrow();
+    List<ReplicaStatus> replicas =
+        all(pages, ShardMonitor.Page::replicas)
+            .sorted(Comparator.comparing(ReplicaStatus::topicPartition, ShardMonitor.ORDER))
+            .toList();
     return new ReplicationSnapshot(
         brokerId,
         shard.clock().wallMs(),
-        partitions.mayServe(),
-        summary.build(history.commitLatency()),
-        selected.stream().limit(PAGE_SIZE).map(this::status).toList(),
-        selected.size() > PAGE_SIZE,
-        history.eventsSince(query.eventsSinceMs()),
+        pages.get(0).serving(),
+        summary.build(ReplicationHistory.commitLatency(commits)),
+        replicas.stream().limit(ShardMonitor.PAGE_SIZE).toList(),
+        replicas.size() > ShardMonitor.PAGE_SIZE
+            || pages.stream().anyMatch(ShardMonitor.Page::hasMore),
+        all(pages, ShardMonitor.Page::events).sorted(ReplicationHistory.OLDEST_FIRST).toList(),
         listed,
-        scrubber == null || query.after() != null ? List.of() : scrubber.damage());
+        all(pages, ShardMonitor.Page::damage).toList());
   }
 
-  private List<PartitionReplica> select(SnapshotQuery query) {
-    List<PartitionReplica> selected = new ArrayList<>();
-    if (query.partitions() == null) {
-      partitions.forEach(selected::add);
-    } else {
-      query.partitions().stream()
-          .filter(one -> partitions.role(one.topic(), one.partition()) != null)
-          .distinct()
-          .sorted(ORDER)
-          .forEach(one -> selected.add(partitions.role(one.topic(), one.partition())));
-    }
-    TopicPartition after = query.after();
-    if (after != null) {
-      selected.removeIf(
-          replica -> {
-            LogId id = replica.log().id();
-            return ORDER.compare(new TopicPartition(id.topic(), id.partition()), after) <= 0;
-          });
-    }
-    return selected;
-  }
-
-  private ReplicaStatus status(PartitionReplica replica) {
-    PartitionLog log = replica.log();
-    return new ReplicaStatus(
-        log.id().topic(),
-        log.id().partition(),
-        replica instanceof PartitionFollower follower ? follower.leaderId() : brokerId,
-        replica.leaderEpoch(),
-        log.logStartOffset(),
-        replica.lastStableOffset(),
-        replica.highWatermark(),
-        log.logEndOffset(),
-        log.sizeInBytes(),
-        history.recentElections(log.id()),
-        replica instanceof PartitionFollower follower && follower.hold() != FetchHold.NONE,
-        replica instanceof PartitionLeader leader ? leader.status() : null,
-        LeaderlessLog.of(replica));
+  private static <T> Stream<T> all(
+      List<ShardMonitor.Page> pages, Function<ShardMonitor.Page, List<T>> part) {
+    return pages.stream().flatMap(page -> part.apply(page).stream());
   }
 }

@@ -166,10 +166,13 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     if (started.isEmpty()) {
       return true;
     }
-    boolean produce =
-        frame.buffer().remaining() >= 2
-            && frame.buffer().getShort(frame.buffer().position()) == ApiKeys.PRODUCE.id;
-    return produce && startedOthers == 0 && started.size() < MAX_STARTED;
+    return isPipelined(frame) && started.size() < MAX_STARTED;
+  }
+
+  private boolean isPipelined(InboundFrame frame) {
+    return startedOthers == 0
+        && frame.buffer().remaining() >= 2
+        && frame.buffer().getShort(frame.buffer().position()) == ApiKeys.PRODUCE.id;
   }
 
   private void start(InboundFrame frame) {
@@ -191,11 +194,8 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
       } else {
         handleWithin(throttle, request);
       }
-      if (request.isTakingLonger()) {
-        kept = true;
-        takingLonger = true;
-        request.keep(frame);
-      }
+      kept = request.keep(frame);
+      takingLonger |= request.isTakingLonger();
     } catch (InvalidRequestException | UnsupportedVersionException e) {
       closeFor(String.valueOf(e.getMessage()));
     } finally {
@@ -241,6 +241,13 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   @Override
   public ApiMessage throttled(Request request, ApiMessage response) {
     return throttle == null ? response : throttle.onResponse(request, response);
+  }
+
+  @Override
+  public void chargeTime(Request request, long ns) {
+    if (throttle != null) {
+      throttle.timed(request, metrics.nowNs() - ns, () -> {});
+    }
   }
 
   private void handle(Request request) {
@@ -388,7 +395,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   }
 
   private void end() {
-    onClosed(connection);
+    release();
     connection.closeAfterSending(); // what was answered before still leaves
     if (!isAuthenticated()) {
       connection.close(); // an unauthenticated peer that does not read must not keep the socket
@@ -403,6 +410,18 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   @Override
   public void onClosed(Connection from) {
     shard.requireCurrent();
+    // A producer with acks=0 may close while its last requests wait for another shard's appends.
+    while (!draining
+        && !queued.isEmpty()
+        && !takingLonger
+        && !isMuted()
+        && isPipelined(queued.getFirst())) {
+      start(queued.removeFirst());
+    }
+    release();
+  }
+
+  private void release() {
     if (closed) {
       return;
     }

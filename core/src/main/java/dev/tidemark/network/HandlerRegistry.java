@@ -2,6 +2,7 @@ package dev.tidemark.network;
 
 import dev.tidemark.acl.Authorization;
 import dev.tidemark.acl.Permissions;
+import dev.tidemark.env.Shard;
 import java.util.EnumMap;
 import java.util.Map;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
@@ -36,6 +37,21 @@ public final class HandlerRegistry {
     }
     maxVersions.put(api, maxVersion);
     return this;
+  }
+
+  /**
+   * Has {@code primary} answer the APIs that have no handler here. It applies their access rules,
+   * and must not change any more.
+   *
+   * @param origin the shard of this registry
+   * @param target the shard of {@code primary}
+   */
+  public void handOffOthers(HandlerRegistry primary, Shard origin, Shard target) {
+    primary.handlers.forEach(
+        (api, handler) ->
+            handlers.putIfAbsent(
+                api, request -> ShardHandoff.start(request, origin, target, handler)));
+    primary.maxVersions.forEach(maxVersions::putIfAbsent);
   }
 
   private RequestHandler guarded(AccessRule rule, RequestHandler handler) {

@@ -37,7 +37,9 @@ public final class Request {
   private @Nullable InboundFrame keptFrame;
   private BooleanSupplier mayLeave = () -> true;
   private Consumer<ApiMessage> beforeAnswer = response -> {};
+  private int frameUsers;
   private boolean takesLonger;
+  private boolean blocksConnection;
   private boolean abandoned;
   private boolean answered;
 
@@ -45,6 +47,11 @@ public final class Request {
     this.received = received;
     this.connection = connection;
     this.startedNs = startedNs;
+  }
+
+  /** The same request with another owner, to be answered separately. */
+  Request copyFor(RequestOwner owner) {
+    return new Request(received, owner, startedNs);
   }
 
   public ApiKeys api() {
@@ -102,11 +109,16 @@ public final class Request {
     beforeAnswer = amendment;
   }
 
-  /** Hands over the answer. */
+  /** Hands over the answer, which the caller must not change afterwards. */
   public void answer(ApiMessage response) {
     OutboundFrame encoded;
     try {
       beforeAnswer.accept(response);
+      if (!answered && connection.takesResponse(this, response)) {
+        answered = true;
+        onAbandoned = null;
+        return;
+      }
       encoded = encode(connection.throttled(this, response));
     } catch (RuntimeException e) {
       // Answers leave in order: one that never comes would hold up all that follow.
@@ -188,18 +200,41 @@ public final class Request {
     return takesLonger;
   }
 
-  void keep(InboundFrame frame) {
-    keptFrame = frame;
+  /**
+   * Keeps the request's memory until {@link #releaseFrame}. Unlike {@link #takesLonger}, it lets
+   * the connection's next request start.
+   */
+  public void retainFrame() {
+    frameUsers++;
+  }
+
+  public void releaseFrame() {
+    frameUsers--;
+    releaseFrameIfUnused();
+  }
+
+  /** Takes over the frame if the handler still uses it. */
+  boolean keep(InboundFrame frame) {
+    blocksConnection = takesLonger;
+    keptFrame = takesLonger || frameUsers > 0 ? frame : null;
+    return keptFrame != null;
   }
 
   /** The handler is through with the memory of a request that took longer. */
   public void tookIn() {
     takesLonger = false;
-    InboundFrame frame = keptFrame;
-    keptFrame = null;
-    if (frame != null) {
-      frame.release();
+    releaseFrameIfUnused();
+    if (blocksConnection) {
+      blocksConnection = false;
       connection.onTookIn();
+    }
+  }
+
+  private void releaseFrameIfUnused() {
+    InboundFrame frame = keptFrame;
+    if (frame != null && !takesLonger && frameUsers == 0) {
+      keptFrame = null;
+      frame.release();
     }
   }
 
@@ -224,6 +259,14 @@ public final class Request {
   /** The answer is sent only if this is true then; else the connection is closed without it. */
   public void leavesOnlyWhile(BooleanSupplier condition) {
     mayLeave = condition;
+  }
+
+  BooleanSupplier sendCondition() {
+    return mayLeave;
+  }
+
+  void chargeTime(long ns) {
+    connection.chargeTime(this, ns);
   }
 
   boolean mayLeave() {

@@ -15,6 +15,14 @@ interface RequestOwner {
     return response;
   }
 
+  /** Charges time that another shard has spent on the request to the client's quota. */
+  default void chargeTime(Request request, long ns) {}
+
+  /** True if the response is taken as it is; {@link #onAnswered} is not called then. */
+  default boolean takesResponse(Request request, ApiMessage response) {
+    return false;
+  }
+
   /** The request is answered: its frame is there, or it gets none. */
   void onAnswered(Request request);
 

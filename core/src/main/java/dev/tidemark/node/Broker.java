@@ -9,6 +9,7 @@ import dev.tidemark.api.records.RecordAccess;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.controller.BrokerIncarnation;
 import dev.tidemark.env.Connection;
+import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Shard;
 import dev.tidemark.logdir.LogDirIdentity;
@@ -16,6 +17,7 @@ import dev.tidemark.logdir.LogDirectories;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.membership.BrokerLifecycle;
 import dev.tidemark.metadata.RandomIds;
+import dev.tidemark.monitor.ReplicationMonitor;
 import dev.tidemark.network.SaslListener;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -35,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  * stopped once; whoever owns it drops it after either has failed.
  *
  * <p>This class orders the startup and shutdown of the {@link ControlSide}, the {@link Membership}
- * and the {@link DataShard}. A standalone node takes the same steps as one in a cluster.
+ * and the {@link DataShards}. A standalone node takes the same steps as one in a cluster. "The data
+ * shard" below is the first one.
  */
 public final class Broker {
   private final BrokerConfig settings;
@@ -44,9 +47,10 @@ public final class Broker {
   private final List<Directory> directories;
   private final Consumer<String> fatalErrorHandler;
   private final String bootId;
-  private final DataShard dataShard;
+  private final DataShards dataShards;
+  private final Dialer controllerDialer;
   private final ControlSide controlSide;
-  private final Map<String, SaslListener> saslListeners = new HashMap<>();
+  private final Map<String, List<SaslListener>> saslListeners = new HashMap<>();
   private Runnable whenControllerServes = () -> {};
   private @Nullable Membership membership;
 
@@ -58,7 +62,7 @@ public final class Broker {
   }
 
   /**
-   * @param data the shard of connections and partitions
+   * @param data the shards of connections and partitions; see {@link #shardCount}
    * @param control the shard of the metadata log, which may block
    * @param directories the formatted log directories; the first holds the metadata log
    * @param fatalErrorHandler called on the data shard, with the reason in one line, when the node
@@ -69,7 +73,7 @@ public final class Broker {
    */
   public Broker(
       BrokerConfig settings,
-      Shard data,
+      List<Shard> data,
       Shard control,
       List<Directory> directories,
       Consumer<String> fatalErrorHandler,
@@ -77,13 +81,14 @@ public final class Broker {
       NodeControls controls,
       NodeDialers dialers) {
     this.settings = settings;
-    this.data = data;
+    this.data = data.get(0);
+    this.controllerDialer = dialers.controller();
     this.control = control;
     this.directories = List.copyOf(directories);
     this.fatalErrorHandler = fatalErrorHandler;
     this.bootId = bootId;
-    this.dataShard = new DataShard(settings, data, dialers, controls, fatalErrorHandler);
-    this.controlSide = new ControlSide(settings, dataShard.view(), data, control, dialers);
+    this.dataShards = new DataShards(settings, data, dialers, controls, fatalErrorHandler);
+    this.controlSide = new ControlSide(settings, dataShards.view(), this.data, control, dialers);
   }
 
   /** Calls back with the metadata quorum's progress if this node leads it; on the control shard. */
@@ -94,7 +99,7 @@ public final class Broker {
 
   /** Creates topics on first use; on the data shard, once a broker has started. */
   public AutoTopicCreation topicCreation() {
-    return dataShard.topicCreation();
+    return dataShards.services().topicCreation();
   }
 
   /** Metrics of a node that is only a controller; to be asked on the control shard. */
@@ -109,23 +114,38 @@ public final class Broker {
   public @Nullable Permissions permissions(
       KafkaPrincipal principal, InetAddress address, String request) {
     Authorization authorization =
-        settings.cluster().isBroker() ? dataShard.authorization() : controlSide.authorization();
+        settings.cluster().isBroker()
+            ? dataShards.all().get(0).registry().authorization()
+            : controlSide.authorization();
     return authorization == null ? null : authorization.of(principal, address, request);
   }
 
   /** What it knows, for a simulator's checks. */
   public NodeInsight insight() {
-    return new NodeInsight(dataShard, controlSide::committed, this::metrics);
+    return new NodeInsight(dataShards, controlSide::committed, () -> metrics(0));
   }
 
-  /** Whom the transport asks for each new connection; to be used once the start is done. */
-  public Connection.Acceptor acceptor() {
-    return connection -> dataShard.accept(connection, saslListeners.get(connection.listenerName()));
+  /**
+   * How many of its data shards a started broker uses: all, or one while the cluster may have nodes
+   * of an earlier release.
+   */
+  public int shardCount() {
+    return Math.max(1, dataShards.all().size());
+  }
+
+  /** Whom the transport asks for each new connection on a shard; once the start is done. */
+  public Connection.Acceptor acceptor(int shard) {
+    return connection -> dataShards.all().get(shard).accept(connection, sasl(connection, shard));
+  }
+
+  private @Nullable SaslListener sasl(Connection connection, int shard) {
+    List<SaslListener> byShard = saslListeners.get(connection.listenerName());
+    return byShard == null ? null : byShard.get(shard);
   }
 
   /** Makes the connections of a listener authenticate; to be called before the start. */
-  public void requireSasl(String listenerName, SaslListener sasl) {
-    saslListeners.put(listenerName, sasl);
+  public void requireSasl(String listenerName, List<SaslListener> byShard) {
+    saslListeners.put(listenerName, List.copyOf(byShard));
   }
 
   /** The committed SCRAM credentials as far as this node knows them; on any thread. */
@@ -137,16 +157,22 @@ public final class Broker {
    * Reads with a consistency level and writes with a position; available once a broker has started.
    */
   public RecordAccess records() {
-    return dataShard.records();
+    return dataShards.all().get(0).records();
   }
 
-  /** What this node tells of itself; to be asked on the data shard, once the start is done. */
-  public NodeMetrics metrics() {
-    return dataShard.metrics(
+  /** The metrics of one data shard; to be asked there, once the start is done. */
+  public NodeMetrics metrics(int shard) {
+    ControllerMetrics controller =
         new ControllerMetrics(
-            dataShard.view()::image,
+            dataShards.view()::image,
             controlSide.known()::now,
-            controlSide.controller()::uncleanElections));
+            controlSide.controller()::uncleanElections);
+    return dataShards.all().get(shard).metrics(shard == 0 ? controller : null);
+  }
+
+  /** The source of per-partition and per-follower measurements; on the data shard. */
+  public ReplicationMonitor replication() {
+    return dataShards.services().monitor();
   }
 
   /**
@@ -154,8 +180,7 @@ public final class Broker {
    * shard; to be used once {@link #whenControllerServes} says so.
    */
   public Connection.Acceptor controllerAcceptor() {
-    return connection ->
-        controlSide.accept(connection, saslListeners.get(connection.listenerName()));
+    return connection -> controlSide.accept(connection, sasl(connection, 0));
   }
 
   /**
@@ -237,14 +262,15 @@ public final class Broker {
       PreviousIncarnation previous,
       String clusterId,
       Outcome outcome) {
-    dataShard.view().keepDeletions();
+    dataShards.view().keepDeletions();
     Membership joined =
         new Membership(
             settings,
             clusterId,
             incarnation,
             controlSide,
-            dataShard,
+            dataShards,
+            controllerDialer,
             new Joining(previous.folders(), outcome));
     membership = joined;
     joined.life().history(previous);
@@ -263,7 +289,7 @@ public final class Broker {
 
     @Override
     public void onRegistered() {
-      dataShard.start(requireNonNull(membership), folders, outcome::onFailed);
+      dataShards.start(requireNonNull(membership), folders, outcome::onFailed);
     }
 
     @Override
@@ -292,7 +318,7 @@ public final class Broker {
       return;
     }
     joined.life().end();
-    dataShard.stop(joined.epochToStore(), () -> stopControl(outcome));
+    dataShards.stop(joined.epochToStore(), () -> stopControl(outcome));
   }
 
   /**

@@ -110,8 +110,8 @@ final class ControlSide {
   }
 
   /** Makes the way from the data shard to the controller in this process. */
-  ControllerCalls calls() {
-    return new ControllerCalls(controller(), control, data);
+  ControllerCalls calls(Consumer<Runnable> replies) {
+    return new ControllerCalls(controller(), control, replies);
   }
 
   /** The metadata that are committed as far as is known here; empty before the start. */

@@ -6,6 +6,7 @@ import dev.tidemark.api.TopicCreator;
 import dev.tidemark.api.admin.IncrementalAlterConfigsHandler.Alterer;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.controller.ControllerCalls;
+import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Shard;
 import dev.tidemark.membership.ControllerChannel;
 import dev.tidemark.membership.Forwarder;
@@ -25,10 +26,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
 import org.apache.kafka.server.common.ProducerIdsBlock;
 
-/**
- * How a broker reaches the active controller, in this process or in another. Owned by the data
- * shard.
- */
+/** How a broker reaches the active controller, in this process or in another. Owned by shard 0. */
 final class ControllerAccess {
   private static final long REQUEST_TIMEOUT_MS = 30_000;
 
@@ -44,19 +42,21 @@ final class ControllerAccess {
   private final RequestHandler quorumHere;
 
   ControllerAccess(
-      BrokerConfig config, ControlSide control, DataShard data, LongSupplier brokerEpoch) {
+      BrokerConfig config,
+      ControlSide control,
+      DataShards data,
+      Dialer dialer,
+      LongSupplier brokerEpoch) {
     this.nodeId = config.nodeId();
     this.standalone = config.cluster().isAlone();
     this.brokerEpoch = brokerEpoch;
     this.known = control.known();
-    this.calls = control.calls();
+    this.calls = control.calls(reply -> data.first().execute(() -> data.whenApplied(reply)));
     this.quorumHere = control.quorumFromData();
     String name = "broker-" + nodeId;
-    Shard shard = data.shard();
-    this.requests =
-        new RoutedChannel(known, calls, data.controllerDialer(), shard, name + "-requests");
-    this.forwarding =
-        new RoutedChannel(known, calls, data.controllerDialer(), shard, name + "-forwarding");
+    Shard shard = data.first();
+    this.requests = new RoutedChannel(known, calls, dialer, shard, name + "-requests");
+    this.forwarding = new RoutedChannel(known, calls, dialer, shard, name + "-forwarding");
     this.forwarder = new Forwarder(known, forwarding, shard);
     this.creation =
         new ForwardedCreation(forwarder, TopicCreator.of(calls), data.view(), shard.timers(), name);

@@ -3,8 +3,6 @@ package dev.tidemark.node;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.acl.Authorization;
-import dev.tidemark.api.AutoTopicCreation;
-import dev.tidemark.api.FreeSpaceCheck;
 import dev.tidemark.api.ServingLease;
 import dev.tidemark.api.records.RecordAccess;
 import dev.tidemark.config.AuthorizerConfigs;
@@ -13,109 +11,229 @@ import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Shard;
+import dev.tidemark.freshness.LeadershipProof;
+import dev.tidemark.freshness.ReadGates;
 import dev.tidemark.log.LogId;
-import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.membership.ClusterPartitionCalls;
-import dev.tidemark.membership.LedPartitionCalls;
+import dev.tidemark.membership.ShardStatus;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.TopicConfigs;
 import dev.tidemark.metrics.RequestMetrics;
+import dev.tidemark.monitor.ShardMonitor;
 import dev.tidemark.network.ClientConnection;
 import dev.tidemark.network.ClientErrorLogLimiter;
 import dev.tidemark.network.HandlerRegistry;
 import dev.tidemark.network.SaslListener;
-import dev.tidemark.partition.HostedLogs;
+import dev.tidemark.partition.HostedLostTails;
+import dev.tidemark.partition.PartitionRouter;
 import dev.tidemark.partition.Partitions;
+import dev.tidemark.partition.RackAwareSelector;
+import dev.tidemark.partition.ReplicaSelector;
+import dev.tidemark.partition.ShardPartitions;
 import dev.tidemark.quota.ClientQuotas;
 import dev.tidemark.replication.Replication;
-import dev.tidemark.transaction.InterBroker;
-import dev.tidemark.transaction.TransactionCoordinator;
-import java.util.List;
+import dev.tidemark.replication.SharedThrottles;
+import dev.tidemark.shard.ShardCalls;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node has on its data shard: the metadata view, the replicas, their periodic work and the
- * request handlers. Every method runs on that shard.
+ * What each data shard has: a view of the metadata, the replicas of its share, their periodic work,
+ * and the connections that were given to it. It is created on shard 0; every method runs on its own
+ * shard.
  */
 final class DataShard {
+  private final Shared node;
   private final BrokerConfig config;
+  private final ShardCalls<DataShard> shards;
   private final Shard shard;
   private final Dialer dialer;
-  private final Dialer controllerDialer;
-  private final Consumer<String> fatalErrorHandler;
-
-  private final MetadataView view = new MetadataView();
-  private final Partitions partitions = new Partitions(view);
+  private final MetadataView view;
+  private final Partitions partitions;
   private final HandlerRegistry registry;
-  private final TopicConfigs topicConfigs;
   private final RequestMetrics requestMetrics;
   private final ClientErrorLogLimiter clientErrors;
   private final ClientQuotas quotas;
-  private final Handlers handlers;
-  private final DynamicBrokerConfig dynamicConfig;
-  private @Nullable NodeStorage nodeStorage;
-  private @Nullable ShardStorage storage;
-  private @Nullable RecordAccess records;
+  private final ShardMonitor monitor;
+  private final PartitionRouter router;
+  private final RecordAccess records;
+  private @Nullable Wired wired;
 
-  DataShard(
+  /**
+   * What all shards of a node share.
+   *
+   * @param services to be used on shard 0
+   * @param fatalErrorHandler likewise
+   */
+  record Shared(
       BrokerConfig config,
-      Shard shard,
-      NodeDialers dialers,
-      NodeControls controls,
-      Consumer<String> fatalErrorHandler) {
-    this.config = config;
-    this.shard = shard;
-    this.dialer = dialers.brokers();
-    this.controllerDialer = dialers.controller();
-    this.fatalErrorHandler = fatalErrorHandler;
+      Membership membership,
+      NodeStorage storage,
+      ClientQuotas quotas,
+      SharedThrottles throttles,
+      Supplier<Handlers> services,
+      Consumer<String> fatalErrorHandler) {}
 
-    this.topicConfigs =
-        new TopicConfigs(config.nodeId(), config.texts(), config.producerIdExpirationMs());
-    this.quotas =
-        new ClientQuotas(
-            () -> view.image().clientQuotas(),
-            shard.clock(),
-            config.get(SupportedConfigs.QUOTA_WINDOW_SIZE_SECONDS),
-            config.get(SupportedConfigs.QUOTA_WINDOW_NUM));
+  /** What sets timers or listens to the view, and so has to be created on the shard itself. */
+  private record Wired(
+      ShardMembership membership,
+      Replication replication,
+      ShardStorage storage,
+      ServingLease lease,
+      ShardPartitions partitions) {}
+
+  DataShard(Shared node, ShardCalls<DataShard> shards, MetadataView view, Dialer dialer) {
+    this.node = node;
+    this.config = node.config;
+    this.shards = shards;
+    this.shard = shards.shard(shards.here());
+    this.dialer = dialer;
+    this.view = view;
+    this.partitions = new Partitions(view, shards.placement().share(shards.here()));
+    this.quotas = node.quotas.forShard(() -> view.image().clientQuotas());
     this.requestMetrics = new RequestMetrics(shard.clock());
     this.clientErrors = new ClientErrorLogLimiter(shard.clock(), shard.timers());
-    // Handlers are registered only once the view holds this incarnation's registration.
+    // The view holds this incarnation's registration, and so all ACLs from before the start.
     Authorization authorization =
         AuthorizerConfigs.isEnabled(config)
             ? new Authorization(
-                AuthorizerConfigs.forAuthorizer(config),
-                view::image,
-                () -> storage != null,
-                shard.clock())
+                AuthorizerConfigs.forAuthorizer(config), view::image, () -> true, shard.clock())
             : null;
     if (authorization != null) {
+      authorization.refresh();
       view.addListener((delta, image) -> authorization.refresh());
     }
     this.registry = new HandlerRegistry(authorization);
-    this.handlers =
-        new Handlers(config, shard, view, partitions, controls.logLevels(), authorization);
-    this.dynamicConfig = new DynamicBrokerConfig(config, controls.connectionBounds());
+    this.monitor = new ShardMonitor(config.nodeId(), shard, partitions.share(), partitions);
+    this.router = new PartitionRouter(shards.map(other -> other.wired().partitions));
+    this.records = new RecordAccess(config.nodeId(), router, view, shards.map(DataShard::records));
+  }
+
+  void wire() {
+    int nodeId = config.nodeId();
+    LongSupplier brokerEpoch = node.membership::brokerEpoch;
+    ShardMembership membership = new ShardMembership(config, node.membership, shards, view);
+    Replication replication =
+        new Replication(
+            nodeId,
+            shard,
+            partitions.share(),
+            view,
+            dialer,
+            membership,
+            brokerEpoch,
+            config.replication(config.cluster().interBrokerListener()),
+            node.throttles);
+    ShardStorage storage =
+        new ShardStorage(
+            node.storage,
+            view,
+            partitions,
+            new TopicConfigs(nodeId, config.texts(), config.producerIdExpirationMs()),
+            replication,
+            new ClusterPartitionCalls(nodeId, brokerEpoch, view, membership),
+            dialer,
+            new StorageOwner());
+    if (!config.cluster().isAlone()) {
+      storage.logs().roles().deferFor(membership.handovers());
+    }
+    ServingLease lease = new ServingLease(node.membership.lease(), nodeId, shards);
+    partitions.serveWhile(lease::isHeld);
+    view.addListener(lease); // after the roles have changed
+    wired = new Wired(membership, replication, storage, lease, owned(membership, replication));
+  }
+
+  private ShardPartitions owned(LeadershipProof leadership, Replication replication) {
+    ReadGates gates =
+        new ReadGates(
+            new ReadGates.Config(
+                config.nodeId(),
+                config.get(SupportedConfigs.TIDEMARK_READ_WAIT_MS),
+                config.get(SupportedConfigs.REPLICA_FETCH_WAIT_MAX_MS)),
+            shard,
+            view,
+            leadership,
+            replication::newReadPointChannel);
+    ReplicaSelector selector =
+        config.readsFromNearestReplica()
+            ? new RackAwareSelector(view, config.nodeId(), gates)
+            : ReplicaSelector.LEADER;
+    return new ShardPartitions(
+        shard, partitions, selector, gates, () -> replication.newSession(partitions));
+  }
+
+  private Wired wired() {
+    return requireNonNull(wired, "the shard has not started");
+  }
+
+  /** Registers the APIs that every shard serves itself; once all logs are open. */
+  void register() {
+    ShardCalls<Handlers> services = shards.with(any -> node.services.get());
+    RecordHandlers.register(
+        config,
+        this,
+        node.membership.clusterId(),
+        (id, producerId, epoch, written, mode, done) ->
+            services.call(
+                0,
+                (first, result) ->
+                    first
+                        .transactions()
+                        .verifier()
+                        .verify(id, producerId, epoch, written, mode, result),
+                done,
+                ShardCalls::rethrow));
+    monitor.watch(view, storage().scrubber());
+  }
+
+  /** Registers its own APIs, and hands the others to the registry of shard 0. */
+  void registerBeside(HandlerRegistry first) {
+    register();
+    registry.handOffOthers(first, shard, shards.shard(0));
+  }
+
+  ShardStatus status() {
+    return new ShardStatus(wired().membership.appliedOffset(), storage().replicaReports());
+  }
+
+  void stop(Runnable done) {
+    storage().stop(shards.here() == 0 ? node.services.get()::stop : () -> {}, done);
+  }
+
+  Connection.Listener accept(Connection connection, @Nullable SaslListener sasl) {
+    shard.requireCurrent();
+    return new ClientConnection(
+        connection, shard, registry, requestMetrics, clientErrors, sasl, quotas);
+  }
+
+  /** {@code controller} is null on all shards but the first. Callable on any thread. */
+  NodeMetrics metrics(@Nullable ControllerMetrics controller) {
+    return new NodeMetrics(
+        partitions,
+        requestMetrics,
+        storage().logs(),
+        controller,
+        monitor,
+        () -> Transactions.lateBeforeMs(config, shard));
+  }
+
+  HostedLostTails lostTails() {
+    return new HostedLostTails(
+        config.nodeId(), partitions, storage().logs()::logDirs, replication().losses());
   }
 
   Shard shard() {
     return shard;
   }
 
-  AutoTopicCreation topicCreation() {
-    return handlers.topicCreation();
+  ShardCalls<DataShard> shards() {
+    return shards;
   }
 
-  TransactionCoordinator transactions() {
-    return handlers.transactions().coordinator();
-  }
-
-  Dialer controllerDialer() {
-    return controllerDialer;
-  }
-
-  @Nullable Authorization authorization() {
-    return registry.authorization();
+  Dialer dialer() {
+    return dialer;
   }
 
   MetadataView view() {
@@ -126,133 +244,50 @@ final class DataShard {
     return partitions;
   }
 
+  HandlerRegistry registry() {
+    return registry;
+  }
+
+  PartitionRouter router() {
+    return router;
+  }
+
   RecordAccess records() {
-    return requireNonNull(records, "the broker has not started");
+    return records;
   }
 
-  Connection.Listener accept(Connection connection, @Nullable SaslListener sasl) {
-    shard.requireCurrent();
-    return new ClientConnection(
-        connection, shard, registry, requestMetrics, clientErrors, sasl, quotas);
+  ShardMonitor monitor() {
+    return monitor;
   }
 
-  NodeMetrics metrics(ControllerMetrics controller) {
-    HostedLogs logs = requireNonNull(storage, "the broker has not started").logs();
-    return new NodeMetrics(
-        partitions,
-        requestMetrics,
-        logs,
-        controller,
-        handlers.monitor(),
-        handlers.transactions()::lateBeforeMs);
+  ShardStorage storage() {
+    return wired().storage;
   }
 
-  /** How often periodic work has looked at a partition. */
-  long maintenanceVisits() {
-    return storage == null ? 0 : storage.maintenanceVisits();
+  Replication replication() {
+    return wired().replication;
   }
 
-  /**
-   * Opens the logs of a registered broker in the background. Then registers the handlers, starts
-   * the periodic work and reports to the broker's lifecycle.
-   */
-  void start(Membership membership, List<LogDirectory> directories, Consumer<Throwable> onFailure) {
-    shard.requireCurrent();
-    int nodeId = config.nodeId();
-    ControllerAccess controller = membership.controller();
-    Replication replication =
-        new Replication(
-            nodeId,
-            shard,
-            view,
-            dialer,
-            controller.requests(),
-            membership::brokerEpoch,
-            config.replication(config.cluster().interBrokerListener()));
-    LedPartitionCalls calls =
-        new ClusterPartitionCalls(nodeId, membership::brokerEpoch, view, controller.requests());
-    NodeStorage node =
-        new NodeStorage(config, List.of(shard), directories, membership::brokerEpoch);
-    ShardStorage opening =
-        new ShardStorage(
-            node,
-            view,
-            partitions,
-            topicConfigs,
-            replication,
-            calls,
-            dialer,
-            new StorageOwner(membership));
-    nodeStorage = node;
-    storage = opening;
-    HostedLogs logs = opening.logs();
-    controller.here().onStorageFailure(logs::suspectMetadataFolder);
-    ServingLease lease =
-        new ServingLease(membership.lease(), nodeId, shard.clock(), shard.timers());
-    partitions.serveWhile(lease::isHeld);
-
-    view.addListener(lease); // after the roles have changed
-    membership.watchReplicas(node, opening);
-    dynamicConfig.onCleanerSettings(opening::onCleanerConfig);
-    dynamicConfig.apply(view.image());
-    view.addListener(dynamicConfig);
-    FreeSpaceCheck space = new FreeSpaceCheck(nodeId, logs::logDirs, logs::suspectFolders);
-    Handlers.Self self =
-        new Handlers.Self(
-            membership.clusterId(),
-            space,
-            logs::logDirs,
-            logs.moves(),
-            replication,
-            opening.scrubber(),
-            lease,
-            membership.life().leadershipProof(),
-            new InterBroker(
-                nodeId,
-                membership::brokerEpoch,
-                shard,
-                view,
-                dialer,
-                config.cluster().interBrokerListener()));
-    Runnable onOpened =
-        () -> {
-          records = handlers.register(registry, controller, self);
-          membership.life().onLoaded();
-        };
-    node.prepare(view, () -> opening.open(onOpened, onFailure), onFailure);
-  }
-
-  /** Stops the replicas, syncs and closes their logs, and writes the clean shutdown markers. */
-  void stop(long brokerEpoch, Runnable whenClosed) {
-    shard.requireCurrent();
-    NodeStorage node = nodeStorage;
-    if (node == null || storage == null) {
-      whenClosed.run();
-    } else {
-      storage.stop(handlers::stop, () -> node.markClean(brokerEpoch, whenClosed));
-    }
+  ServingLease lease() {
+    return wired().lease;
   }
 
   private final class StorageOwner implements ShardStorage.Owner {
-    private final Membership membership;
-
-    StorageOwner(Membership membership) {
-      this.membership = membership;
-    }
-
     @Override
     public void onReportsNeeded() {
-      shard.execute(membership.life()::beatNow);
+      shard.execute(wired().membership::beatNow);
     }
 
     @Override
     public void wentOffline(LogId id) {
-      handlers.wentOffline(id);
+      if (shards.here() == 0) { // it has the coordinators' partitions
+        node.services.get().wentOffline(id);
+      }
     }
 
     @Override
     public void cannotGoOn(String why) {
-      fatalErrorHandler.accept(why);
+      shards.run(0, first -> node.fatalErrorHandler.accept(why));
     }
   }
 }

@@ -7,14 +7,13 @@ import static org.apache.kafka.common.acl.AclOperation.DESCRIBE_CONFIGS;
 import dev.tidemark.acl.Authorization;
 import dev.tidemark.api.AutoTopicCreation;
 import dev.tidemark.api.ClusterNodes;
-import dev.tidemark.api.CurrentLeaders;
+import dev.tidemark.api.FreeSpaceCheck;
 import dev.tidemark.api.LeasedRegistry;
 import dev.tidemark.api.ServingLease;
 import dev.tidemark.api.SpaceForPartitions;
 import dev.tidemark.api.access.ApiRule;
 import dev.tidemark.api.admin.AlterReplicaLogDirsHandler;
 import dev.tidemark.api.admin.ConfigDescriptions;
-import dev.tidemark.api.admin.DeleteRecordsHandler;
 import dev.tidemark.api.admin.DescribeConfigsHandler;
 import dev.tidemark.api.admin.DescribeLogDirsHandler;
 import dev.tidemark.api.admin.IncrementalAlterConfigsHandler;
@@ -22,16 +21,11 @@ import dev.tidemark.api.admin.ListConfigResourcesHandler;
 import dev.tidemark.api.admin.LoggerConfigs;
 import dev.tidemark.api.admin.LostTailHandler;
 import dev.tidemark.api.admin.UnregisterBrokerHandler;
-import dev.tidemark.api.cluster.AdvertisedFeatures;
-import dev.tidemark.api.cluster.ApiVersionsHandler;
 import dev.tidemark.api.cluster.DescribeClusterHandler;
 import dev.tidemark.api.cluster.DescribeQuorumHandler;
 import dev.tidemark.api.cluster.DescribeTopicPartitionsHandler;
 import dev.tidemark.api.cluster.MetadataHandler;
 import dev.tidemark.api.controller.QuorumHandler;
-import dev.tidemark.api.fetch.FetchHandler;
-import dev.tidemark.api.fetch.ListOffsetsHandler;
-import dev.tidemark.api.fetch.OffsetForLeaderEpochHandler;
 import dev.tidemark.api.group.ConsumerGroupDescribeHandler;
 import dev.tidemark.api.group.ConsumerGroupHeartbeatHandler;
 import dev.tidemark.api.group.DeleteGroupsHandler;
@@ -46,16 +40,10 @@ import dev.tidemark.api.group.OffsetDeleteHandler;
 import dev.tidemark.api.group.OffsetFetchHandler;
 import dev.tidemark.api.group.SyncGroupHandler;
 import dev.tidemark.api.group.TxnOffsetCommitHandler;
-import dev.tidemark.api.produce.DescribeProducersHandler;
-import dev.tidemark.api.produce.ProduceHandler;
-import dev.tidemark.api.records.RecordAccess;
 import dev.tidemark.api.transaction.MarkerWriter;
 import dev.tidemark.config.BrokerConfig;
-import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.env.LogLevels;
 import dev.tidemark.env.Shard;
-import dev.tidemark.freshness.LeadershipProof;
-import dev.tidemark.freshness.ReadGates;
 import dev.tidemark.group.GroupCoordination;
 import dev.tidemark.log.LogId;
 import dev.tidemark.logdir.LogDirStatus;
@@ -64,16 +52,17 @@ import dev.tidemark.monitor.ReplicationMonitor;
 import dev.tidemark.monitor.SnapshotHandler;
 import dev.tidemark.network.AccessRule;
 import dev.tidemark.network.HandlerRegistry;
-import dev.tidemark.partition.HostedLostTails;
+import dev.tidemark.partition.BrokerLostTails;
+import dev.tidemark.partition.BrokerOfflinePartitions;
+import dev.tidemark.partition.HostedLogs;
 import dev.tidemark.partition.LogDirMoveAccess;
+import dev.tidemark.partition.LostTailAccess;
+import dev.tidemark.partition.OfflinePartitions;
 import dev.tidemark.partition.PartitionRouter;
 import dev.tidemark.partition.Partitions;
-import dev.tidemark.partition.RackAwareSelector;
-import dev.tidemark.partition.ReplicaSelector;
 import dev.tidemark.replica.PartitionReplica;
-import dev.tidemark.replication.Replication;
 import dev.tidemark.scrub.CheckHandler;
-import dev.tidemark.scrub.Scrubber;
+import dev.tidemark.shard.ShardCalls;
 import dev.tidemark.transaction.InterBroker;
 import dev.tidemark.transaction.ProducerIds;
 import java.util.List;
@@ -83,30 +72,31 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the handlers of a broker and registers them. */
+/** What a broker has once, on shard 0: the coordinators, and the handlers that do not route. */
 final class Handlers {
   private final BrokerConfig settings;
+  private final ShardCalls<DataShard> shards;
   private final Shard data;
   private final MetadataView view;
   private final Partitions partitions;
   private final GroupCoordination groups;
   private final ReplicationMonitor monitor;
   private final LoggerConfigs loggers;
+  private final OfflinePartitions offline;
   private @Nullable AutoTopicCreation creation;
   private @Nullable Transactions transactions;
 
-  Handlers(
-      BrokerConfig settings,
-      Shard data,
-      MetadataView view,
-      Partitions partitions,
-      LogLevels logLevels,
-      @Nullable Authorization authorization) {
+  Handlers(BrokerConfig settings, List<DataShard> all, LogLevels logLevels) {
+    DataShard first = all.get(0);
+    Authorization authorization = first.registry().authorization();
     this.loggers = new LoggerConfigs(settings.nodeId(), logLevels);
     this.settings = settings;
-    this.data = data;
-    this.view = view;
-    this.partitions = partitions;
+    this.shards = first.shards();
+    this.data = first.shard();
+    this.view = first.view();
+    this.partitions = first.partitions();
+    this.offline =
+        new BrokerOfflinePartitions(all.stream().map(DataShard::partitions).toList(), shards);
     this.groups =
         new GroupCoordination(
             new HostedOffsetsPartitions(partitions, data, () -> transactions().verifier()),
@@ -117,7 +107,8 @@ final class Handlers {
             this::maxMessageBytes,
             settings.heap().groupBytes(),
             authorization == null ? Optional.empty() : Optional.of(authorization.plugin()));
-    this.monitor = new ReplicationMonitor(settings.nodeId(), data, partitions, groups);
+    this.monitor =
+        new ReplicationMonitor(settings.nodeId(), shards.map(DataShard::monitor), groups);
   }
 
   AutoTopicCreation topicCreation() {
@@ -139,73 +130,40 @@ final class Handlers {
         : partition.log().settings().maxMessageBytes();
   }
 
-  /** Who this broker is, as far as handlers need it. */
-  record Self(
-      String clusterId,
-      SpaceForPartitions room,
-      Supplier<List<LogDirStatus>> logDirs,
-      LogDirMoveAccess moves,
-      Replication replication,
-      Scrubber scrubber,
-      ServingLease lease,
-      LeadershipProof leadership,
-      InterBroker peers) {}
-
-  /** Returns the operations on records that have no Kafka API. */
-  RecordAccess register(HandlerRegistry registry, ControllerAccess controller, Self self) {
-    registry.add(
-        ApiKeys.API_VERSIONS,
-        AccessRule.OPEN,
-        new ApiVersionsHandler(
-            registry,
-            new AdvertisedFeatures(view::image)::make,
-            self.clusterId(),
-            settings.nodeId()));
-    ReadGates gates =
-        new ReadGates(
-            new ReadGates.Config(
-                settings.nodeId(),
-                settings.get(SupportedConfigs.TIDEMARK_READ_WAIT_MS),
-                settings.get(SupportedConfigs.REPLICA_FETCH_WAIT_MAX_MS)),
-            data,
-            view,
-            self.leadership(),
-            self.replication()::newReadPointChannel);
-    ReplicaSelector selector =
-        settings.readsFromNearestReplica()
-            ? new RackAwareSelector(view, settings.nodeId(), gates)
-            : ReplicaSelector.LEADER;
-    PartitionRouter router =
-        new PartitionRouter(
-            data, partitions, selector, gates, () -> self.replication().newSession(partitions));
+  void register(Membership membership) {
+    DataShard first = shards.local();
+    HandlerRegistry registry = first.registry();
+    ControllerAccess controller = membership.controller();
+    HostedLogs logs = first.storage().logs();
+    SpaceForPartitions room =
+        new FreeSpaceCheck(settings.nodeId(), logs::logDirs, logs::suspectFolders);
     ProducerIds producerIds = new ProducerIds(controller.producerIdBlocks());
     producerIds.prefetch(); // so that the first producer need not wait for a sync
+    InterBroker peers =
+        new InterBroker(
+            settings.nodeId(),
+            membership::brokerEpoch,
+            data,
+            view,
+            first.dialer(),
+            settings.cluster().interBrokerListener());
     transactions =
         new Transactions(
-            settings, self.peers(), partitions, producerIds, new MarkerWriter(router, groups));
-    transactions.register(registry, self.lease());
-    registerRecords(registry, router, self.replication(), self.lease());
-    registerFolders(
-        registry, router, self.logDirs(), self.moves(), self.replication(), self.scrubber());
-    registerMetadata(registry, router, controller, self);
-    registerTopics(registry, router, controller, self.room());
+            settings, peers, partitions, producerIds, new MarkerWriter(first.router(), groups));
+    transactions.register(registry, first.lease());
+    registerFolders(registry, first.router(), logs::logDirs);
+    registerMetadata(registry, controller, membership.clusterId(), room);
+    registerTopics(registry, controller, room);
     registerConfigs(registry, controller);
     SecurityHandlers.register(registry, view::image, controller.here(), controller::deciding);
-    registerGroups(registry, self.lease());
-    monitor.watch(view, self.scrubber());
-    return new RecordAccess(settings.nodeId(), router, view, data.timers());
+    registerGroups(registry, first.lease());
   }
 
   /** What is asked of data folders, and of what was lost from the logs in them. */
   private void registerFolders(
-      HandlerRegistry registry,
-      PartitionRouter router,
-      Supplier<List<LogDirStatus>> dirs,
-      LogDirMoveAccess moves,
-      Replication replication,
-      Scrubber scrubber) {
-    HostedLostTails tails =
-        new HostedLostTails(settings.nodeId(), partitions, dirs, replication.losses());
+      HandlerRegistry registry, PartitionRouter router, Supplier<List<LogDirStatus>> dirs) {
+    LostTailAccess tails = new BrokerLostTails(shards.map(DataShard::lostTails));
+    ShardCalls<LogDirMoveAccess> moves = shards.map(shard -> shard.storage().logs().moves());
     registry
         .add(
             ApiKeys.DESCRIBE_LOG_DIRS,
@@ -214,7 +172,7 @@ final class Handlers {
                 new SnapshotHandler(
                     new CheckHandler(
                         new DescribeLogDirsHandler(router, dirs, moves, data.timers()),
-                        scrubber,
+                        shards.map(shard -> shard.storage().scrubber()),
                         data.background()),
                     monitor,
                     data.background()),
@@ -225,49 +183,14 @@ final class Handlers {
             new LostTailHandler(new AlterReplicaLogDirsHandler(moves), tails));
   }
 
-  /** What clients and followers do with records. */
-  private void registerRecords(
-      HandlerRegistry registry,
-      PartitionRouter router,
-      Replication replication,
-      ServingLease lease) {
-    registry.add(
-        ApiKeys.DESCRIBE_PRODUCERS,
-        ApiRule.DESCRIBE_PRODUCERS,
-        new DescribeProducersHandler(router));
-    CurrentLeaders leaders = new CurrentLeaders(view, settings.nodeId());
-    new LeasedRegistry(registry, lease)
-        .produce(
-            ApiRule.PRODUCE,
-            new ProduceHandler(router, transactions().verifier(), data.timers(), leaders))
-        .fetch(
-            ApiRule.FETCH,
-            new FetchHandler(
-                router,
-                data.clock(),
-                data.randomness().fork("fetch-sessions"),
-                settings.fetchMaxBytes(),
-                settings.maxIncrementalFetchSessionCacheSlots(),
-                replication::servesFollowersOn,
-                leaders,
-                registry::permissionsOf))
-        .leaderTells(
-            ApiKeys.LIST_OFFSETS, ApiRule.LIST_OFFSETS, new ListOffsetsHandler(router, data))
-        .leaderTells(
-            ApiKeys.OFFSET_FOR_LEADER_EPOCH,
-            ApiRule.OFFSET_FOR_LEADER_EPOCH,
-            new OffsetForLeaderEpochHandler(router))
-        .leaderCommits(
-            ApiKeys.DELETE_RECORDS, ApiRule.DELETE_RECORDS, new DeleteRecordsHandler(router));
-  }
-
   private void registerMetadata(
-      HandlerRegistry registry, PartitionRouter router, ControllerAccess controller, Self self) {
+      HandlerRegistry registry,
+      ControllerAccess controller,
+      String clusterId,
+      SpaceForPartitions room) {
     ClusterNodes nodes =
-        new ClusterNodes(
-            view, self.clusterId(), settings.nodeId(), router, controller::activeController);
-    creation =
-        new AutoTopicCreation(controller.topicCreator(), self.room(), view, settings.texts());
+        new ClusterNodes(view, clusterId, settings.nodeId(), offline, controller::activeController);
+    creation = new AutoTopicCreation(controller.topicCreator(), room, view, settings.texts());
     registry
         .add(
             ApiKeys.METADATA,
@@ -298,12 +221,9 @@ final class Handlers {
   }
 
   private void registerTopics(
-      HandlerRegistry registry,
-      PartitionRouter router,
-      ControllerAccess controller,
-      SpaceForPartitions room) {
+      HandlerRegistry registry, ControllerAccess controller, SpaceForPartitions room) {
     AdminHandlers.register(
-        registry, controller.here(), room, router, view::image, controller::deciding);
+        registry, controller.here(), room, offline, view::image, controller::deciding);
     registry.add(
         ApiKeys.UNREGISTER_BROKER,
         AccessRule.cluster(ALTER),

@@ -3,42 +3,37 @@ package dev.tidemark.node;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.ClusterConfig;
 import dev.tidemark.controller.BrokerIncarnation;
+import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Shard;
 import dev.tidemark.logdir.BrokerEpochFiles;
 import dev.tidemark.membership.BrokerLifecycle;
 import dev.tidemark.membership.LeaderLease;
-import dev.tidemark.membership.PlannedHandovers;
 import dev.tidemark.membership.RoutedChannel;
 import dev.tidemark.metadata.MetadataView;
 
-/**
- * Wires a broker's session with the controller: its lifecycle, lease and handovers. Owned by the
- * data shard.
- */
+/** Wires a broker's session with the controller: its lifecycle and lease. Owned by shard 0. */
 final class Membership {
   private final String clusterId;
   private final boolean standalone;
   private final ControllerAccess controller;
   private final LeaderLease lease;
   private final BrokerLifecycle life;
-  private final PlannedHandovers handovers;
-  private final MetadataView view;
-  private final Shard data;
 
   Membership(
       BrokerConfig config,
       String clusterId,
       BrokerIncarnation incarnation,
       ControlSide control,
-      DataShard dataShard,
+      DataShards shards,
+      Dialer dialer,
       BrokerLifecycle.Owner owner) {
     ClusterConfig cluster = config.cluster();
     this.clusterId = clusterId;
     this.standalone = cluster.isAlone();
-    this.view = dataShard.view();
-    this.data = dataShard.shard();
+    MetadataView view = shards.view();
+    Shard data = shards.first();
 
-    this.controller = new ControllerAccess(config, control, dataShard, this::brokerEpoch);
+    this.controller = new ControllerAccess(config, control, shards, dialer, this::brokerEpoch);
     this.lease =
         cluster.leaderLease() && !standalone
             ? LeaderLease.needed(data.clock(), cluster.sessionTimeoutMs())
@@ -47,7 +42,7 @@ final class Membership {
         new RoutedChannel(
             control.known(),
             controller.here(),
-            dataShard.controllerDialer(),
+            dialer,
             data,
             "broker-" + config.nodeId() + "-heartbeats");
     this.life =
@@ -60,11 +55,7 @@ final class Membership {
             view,
             data,
             owner);
-    this.handovers =
-        new PlannedHandovers(
-            config.nodeId(), view, data.timers(), cluster.maxSessionTimeoutMs(), life::beatNow);
-    view.addListener(handovers);
-    life.acknowledgeAtMost(handovers::maxAcknowledgedOffset);
+    life.shardCount(shards::count);
   }
 
   String clusterId() {
@@ -87,15 +78,6 @@ final class Membership {
 
   BrokerLifecycle life() {
     return life;
-  }
-
-  /** Keeps the controller informed of which replicas here can lead. */
-  void watchReplicas(NodeStorage node, ShardStorage storage) {
-    if (!standalone) { // otherwise no other replica could be elected
-      life.offlineFolders(node::offlineDirectoryIds);
-      life.replicaReports(storage::replicaReports);
-      storage.logs().roles().deferFor(handovers);
-    }
   }
 
   /** Whether this broker may serve as a leader. */

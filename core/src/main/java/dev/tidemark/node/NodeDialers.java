@@ -2,24 +2,25 @@ package dev.tidemark.node;
 
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Shard;
+import java.util.List;
 
 /**
  * How a node calls others. Each dialer encrypts if the listener that it calls requires it.
  *
- * @param brokers on the data shard, to the inter-broker listener
- * @param controller on the data shard, to the controller listener
+ * @param brokers one for each data shard, to the inter-broker listener
+ * @param controller on shard 0, to the controller listener
  * @param quorum on the control shard, to the controller listener
  * @param probe on the control shard; only finds out whether a port is open, without a handshake
  */
-public record NodeDialers(Dialer brokers, Dialer controller, Dialer quorum, Dialer probe) {
+public record NodeDialers(List<Dialer> brokers, Dialer controller, Dialer quorum, Dialer probe) {
   /** For a network without encryption, with one dialer for each shard. */
-  public NodeDialers(Dialer data, Dialer control) {
-    this(data, data, control, control);
+  public NodeDialers(List<Dialer> data, Dialer control) {
+    this(data, data.get(0), control, control);
   }
 
   /** For a node that is a whole cluster: there is nobody to call. */
-  public static NodeDialers none(Shard data, Shard control) {
-    return new NodeDialers(nobody(data), nobody(control));
+  public static NodeDialers none(List<Shard> data, Shard control) {
+    return new NodeDialers(data.stream().map(NodeDialers::nobody).toList(), nobody(control));
   }
 
   private static Dialer nobody(Shard shard) {

@@ -3,7 +3,7 @@ package dev.tidemark.node;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.metrics.MetricVisitor;
 import dev.tidemark.metrics.RequestMetrics;
-import dev.tidemark.monitor.ReplicationMonitor;
+import dev.tidemark.monitor.ShardMonitor;
 import dev.tidemark.partition.HostedLogs;
 import dev.tidemark.partition.HostedTopic;
 import dev.tidemark.partition.Partitions;
@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a node tells of itself when it is asked, under the names that dashboards for Apache Kafka
- * know from its JMX exporter. Nothing is computed until then. To be used on the data shard.
+ * know from its JMX exporter. Nothing is computed until then. It covers one data shard, and is used
+ * there; the node's values are the totals over all shards.
  */
 public final class NodeMetrics {
   /** Partitions that are told of before others on the shard get their turn. */
@@ -32,16 +33,16 @@ public final class NodeMetrics {
 
   private final RequestMetrics requests;
   private final HostedLogs logs;
-  private final ControllerMetrics controller;
-  private final ReplicationMonitor replication;
+  private final @Nullable ControllerMetrics controller;
+  private final ShardMonitor replication;
   private final LongSupplier lateTransactionsBeforeMs;
 
   NodeMetrics(
       Partitions partitions,
       RequestMetrics requests,
       HostedLogs logs,
-      ControllerMetrics controller,
-      ReplicationMonitor replication,
+      @Nullable ControllerMetrics controller,
+      ShardMonitor replication,
       LongSupplier lateTransactionsBeforeMs) {
     this.lateTransactionsBeforeMs = lateTransactionsBeforeMs;
     this.replication = replication;
@@ -59,16 +60,15 @@ public final class NodeMetrics {
         : "the broker has not heard from an active controller for too long to serve";
   }
 
-  /** The source of per-partition and per-follower measurements. */
-  public ReplicationMonitor replication() {
-    return replication;
-  }
-
-  /** Tells of the node as a whole. */
+  /** Tells of the shard as a whole; shard 0 adds what the node has once. */
   public void visitNode(MetricVisitor visitor) {
-    visitor.gauge("kafka_server_kafkaserver_brokerstate", NO_LABELS, RUNNING);
+    if (controller != null) {
+      visitor.gauge("kafka_server_kafkaserver_brokerstate", NO_LABELS, RUNNING);
+      int offlineDirs = logs.folders().size() - logs.onlineFolders().size();
+      gauge(visitor, "kafka_log_logmanager_offlinelogdirectorycount", offlineDirs);
+      controller.visit(visitor);
+    }
     visitReplicas(visitor);
-    controller.visit(visitor);
     visitTraffic(visitor, NO_LABELS, partitions.traffic());
     requests.visit(visitor);
     replication.visit(visitor);
@@ -100,8 +100,6 @@ public final class NodeMetrics {
     long lateBeforeMs = lateTransactionsBeforeMs.getAsLong();
     partitions.forEach(role -> counts.add(role, lateBeforeMs));
     int offline = partitions.offline().size();
-    int offlineDirs = logs.folders().size() - logs.onlineFolders().size();
-    gauge(visitor, "kafka_log_logmanager_offlinelogdirectorycount", offlineDirs);
     gauge(visitor, "kafka_server_replicamanager_leadercount", counts.leaders);
     gauge(visitor, "kafka_server_replicamanager_partitioncount", counts.all + offline);
     gauge(visitor, "kafka_server_replicamanager_underreplicatedpartitions", counts.underReplicated);

@@ -15,7 +15,7 @@ import dev.tidemark.logdir.StrayDirectories;
 import dev.tidemark.maintenance.BrokerEpochWriter;
 import dev.tidemark.maintenance.CleanerPermit;
 import dev.tidemark.metadata.MetadataView;
-import dev.tidemark.metadata.ShardPlacement.Share;
+import dev.tidemark.shard.ShardPlacement.Share;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReferenceArray;

@@ -14,6 +14,7 @@ import dev.tidemark.api.transaction.WriteTxnMarkersHandler;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.InternalTopicConfig;
 import dev.tidemark.config.TransactionConfigs;
+import dev.tidemark.env.Shard;
 import dev.tidemark.network.HandlerRegistry;
 import dev.tidemark.partition.Partitions;
 import dev.tidemark.transaction.InterBroker;
@@ -78,8 +79,8 @@ final class Transactions {
   }
 
   /** An open transaction whose last record is older than this should have been aborted. */
-  long lateBeforeMs() {
-    return peers.shard().inApplicationTime().clock().wallMs()
+  static long lateBeforeMs(BrokerConfig config, Shard shard) {
+    return shard.inApplicationTime().clock().wallMs()
         - config.get(TransactionConfigs.MAX_TIMEOUT_MS)
         - LATE_MARGIN_MS;
   }

@@ -3,7 +3,7 @@ package dev.tidemark.partition;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Receives the outcome of {@link PartitionRouter#append}, on the caller's shard. */
+/** Receives the outcome of an append, on the caller's shard. */
 public interface AppendListener {
   /**
    * The batch was appended or rejected, and its buffer is no longer used.

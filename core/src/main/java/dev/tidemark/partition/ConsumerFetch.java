@@ -7,10 +7,26 @@ import java.util.List;
  *
  * @param minBytes the read waits for this many bytes, for at most {@code maxWaitMs}
  * @param maxBytes only the first batch may exceed it
+ * @param partial whether it is one shard's part of a fetch
  */
 public record ConsumerFetch(
     FetchReader reader,
     List<PartitionFetch> partitions,
     int minBytes,
     int maxBytes,
-    int maxWaitMs) {}
+    int maxWaitMs,
+    boolean partial) {
+
+  public ConsumerFetch(
+      FetchReader reader,
+      List<PartitionFetch> partitions,
+      int minBytes,
+      int maxBytes,
+      int maxWaitMs) {
+    this(reader, partitions, minBytes, maxBytes, maxWaitMs, false);
+  }
+
+  ConsumerFetch part(List<PartitionFetch> some, int itsMinBytes, int itsMaxWaitMs) {
+    return new ConsumerFetch(reader, some, itsMinBytes, maxBytes, itsMaxWaitMs, true);
+  }
+}

@@ -110,7 +110,7 @@ final class ConsumerReads {
         || first.bytes() >= fetch.minBytes()
         || fetch.maxWaitMs() <= 0
         || fetch.partitions().isEmpty()) {
-      done.accept(first.complete());
+      done.accept(first.complete(fetch));
       return null;
     }
     List<PartitionReplica> watched = new ArrayList<>(first.parts().size());
@@ -131,7 +131,7 @@ final class ConsumerReads {
             missingBytes,
             () -> {
               try {
-                done.accept(attempt(fetch, staleness).complete());
+                done.accept(attempt(fetch, staleness).complete(fetch));
               } catch (RuntimeException e) {
                 onFailure.accept(e); // must not fail the append that ended the wait
               }

@@ -234,22 +234,27 @@ final class FetchAttempt {
     return aborted;
   }
 
-  private void count(Part part, int bytes) {
-    boolean ok = part.data().errorCode() == Errors.NONE.code();
-    if (part.partition() != null) {
-      part.partition().fetched(ok, bytes);
+  static void count(
+      Partitions partitions, @Nullable PartitionReplica replica, boolean ok, int bytes) {
+    if (replica != null) {
+      replica.fetched(ok, bytes);
     } else {
       partitions.traffic().fetched(ok, bytes);
     }
   }
 
-  /** Counts the read in the topic metrics and hands its records over. */
-  FetchResult complete() {
+  /**
+   * Hands the records over, and counts them in the topic metrics unless they may yet be dropped.
+   */
+  FetchResult complete(ConsumerFetch fetch) {
     List<PartitionData> read = new ArrayList<>(parts.size());
     for (Part part : parts) {
       read.add(part.data());
-      count(part, FetchResponse.recordsSize(part.data()));
+      if (!fetch.partial()) {
+        boolean ok = part.data().errorCode() == Errors.NONE.code();
+        count(partitions, part.partition(), ok, FetchResponse.recordsSize(part.data()));
+      }
     }
-    return new FetchResult(read, isLeaders);
+    return new FetchResult(read, isLeaders, answerNow);
   }
 }

@@ -9,5 +9,10 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
  * @param partitions in the order of the fetch
  * @param needsLease whether a leader was read, so that the response may be sent only under the
  *     lease
+ * @param urgent whether it has something that must not wait for more records, such as an error
  */
-public record FetchResult(List<PartitionData> partitions, boolean needsLease) {}
+public record FetchResult(List<PartitionData> partitions, boolean needsLease, boolean urgent) {
+  public FetchResult(List<PartitionData> partitions, boolean needsLease) {
+    this(partitions, needsLease, false);
+  }
+}

@@ -5,18 +5,19 @@ import dev.tidemark.env.LogFile;
 import dev.tidemark.log.LogId;
 import dev.tidemark.logdir.LogDirStatus;
 import dev.tidemark.logdir.LostTailDirectory;
+import dev.tidemark.partition.LostTailAccess.Answer;
+import dev.tidemark.partition.LostTailAccess.Place;
 import dev.tidemark.replica.LostTail;
 import dev.tidemark.replica.LostTailEntry;
 import dev.tidemark.replica.LostTails;
 import dev.tidemark.replication.OpenLosses;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,11 +26,7 @@ import org.jspecify.annotations.Nullable;
  * also in those that partitions have left behind; those of others that it took over from in {@link
  * OpenLosses}. Files are read and written in the background. Owned by the data shard.
  */
-public final class HostedLostTails implements LostTailAccess {
-  /** More are not told in one answer. */
-  private static final int MAX_TOLD = 10_000;
-
-  private static final int MAX_UNREAD_TOLD = 100;
+public final class HostedLostTails {
   private static final int MAX_READ_BYTES = 1 << 20;
 
   private final int nodeId;
@@ -49,7 +46,7 @@ public final class HostedLostTails implements LostTailAccess {
   }
 
   /** What a broker lists, and where it could not look. */
-  private record Found(List<LostTailEntry> entries, List<String> unread) {
+  record Found(List<LostTailEntry> entries, List<String> unread) {
     Found() {
       this(new ArrayList<>(), new ArrayList<>());
     }
@@ -60,9 +57,13 @@ public final class HostedLostTails implements LostTailAccess {
     }
   }
 
-  @Override
-  public void list(@Nullable String topic, Answer answer) {
+  void find(@Nullable String topic, Consumer<Found> done) {
     Found all = new Found();
+    if (losses != null) {
+      losses.all().stream()
+          .filter(entry -> topic == null || topic.equals(entry.topic()))
+          .forEach(all.entries::add);
+    }
     List<LogDirStatus> asked = dirs.get();
     int[] left = {asked.size()};
     for (LogDirStatus dir : asked) {
@@ -83,12 +84,12 @@ public final class HostedLostTails implements LostTailAccess {
                   all.unread.add(dir.directory().path() + ": " + text(failure));
                 }
                 if (--left[0] == 0) {
-                  answer.onDone(lines(topic, all), null);
+                  done.accept(all);
                 }
               });
     }
     if (left[0] == 0) {
-      answer.onDone(lines(topic, all), null);
+      done.accept(all);
     }
   }
 
@@ -135,41 +136,17 @@ public final class HostedLostTails implements LostTailAccess {
     return all;
   }
 
-  private byte[] lines(@Nullable String topic, Found ofThisBroker) {
-    List<LostTailEntry> all = new ArrayList<>(ofThisBroker.entries);
-    if (losses != null) {
-      losses.all().stream()
-          .filter(entry -> topic == null || topic.equals(entry.topic()))
-          .forEach(all::add);
-    }
-    all.sort(
-        Comparator.comparing(LostTailEntry::topic)
-            .thenComparingInt(LostTailEntry::partition)
-            .thenComparingLong(LostTailEntry::atMs));
-    StringBuilder text = new StringBuilder().append(all.size()).append('\n');
-    for (LostTailEntry entry : all.subList(0, Math.min(all.size(), MAX_TOLD))) {
-      text.append(entry.toLine()).append('\n');
-    }
-    List<String> unread = ofThisBroker.unread.stream().sorted().toList();
-    for (String one : unread.subList(0, Math.min(unread.size(), MAX_UNREAD_TOLD))) {
-      text.append(UNREAD).append(one.replace('\n', ' ')).append('\n');
-    }
-    return text.toString().getBytes(StandardCharsets.UTF_8);
-  }
-
   /** What is asked of one lost tail, in the background. */
   @FunctionalInterface
   private interface Use {
     byte[] on(LostTailDirectory folder, LostTail tail) throws IOException;
   }
 
-  @Override
-  public void read(Place place, long position, Answer answer) {
+  void read(Place place, long position, Answer answer) {
     useFirst(place, (folder, tail) -> kept(folder, tail, position), onlineDirs(), answer);
   }
 
-  @Override
-  public void drop(Place place, Answer answer) {
+  void drop(Place place, Answer answer) {
     if (losses != null && losses.drop(place.topic(), place.partition(), place.name())) {
       answer.onDone(new byte[0], null);
       return;

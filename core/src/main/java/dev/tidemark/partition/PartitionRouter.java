@@ -1,22 +1,25 @@
 package dev.tidemark.partition;
 
-import dev.tidemark.env.Shard;
 import dev.tidemark.freshness.ContractRead;
 import dev.tidemark.freshness.Position;
-import dev.tidemark.freshness.Positions;
-import dev.tidemark.freshness.ReadGates;
 import dev.tidemark.freshness.RecordResult;
 import dev.tidemark.log.LogId;
-import dev.tidemark.log.TransactionChecks;
 import dev.tidemark.log.TransactionGuard;
+import dev.tidemark.protocol.ShardRouteField;
 import dev.tidemark.protocol.TransactionMarker;
-import dev.tidemark.replica.PartitionLeader;
-import dev.tidemark.replica.fetch.ServedSession;
+import dev.tidemark.shard.ShardCalls;
+import dev.tidemark.shard.ShardPlacement.Share;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
@@ -34,82 +37,115 @@ import org.jspecify.annotations.Nullable;
  * The only way from request handlers to replicas. Operations take values and callbacks, so that no
  * request reaches a replica and no replica leaves the shard that owns it.
  *
- * <p>There is one data shard, so every operation is a direct call. A callback runs on that shard,
- * either before the method returns or in a later event. It may run while a leader notifies its
- * waiters, and must not start another operation then.
+ * <p>Each data shard has a router. A callback runs on that shard, either before the method returns
+ * or in a later event. It may run while a leader notifies its waiters, and must not start another
+ * operation then. {@code onFailure} receives what is thrown after the method has returned.
  *
  * <p>Every method throws {@link IllegalStateException} if it is called from another thread.
  */
-public final class PartitionRouter implements OfflinePartitions {
-  private final Shard shard;
-  private final Partitions partitions;
-  private final RejectedSequences sequences = new RejectedSequences();
-  private final ConsumerReads reads;
-  private final FollowerSessions followers;
-  private final OffsetLookups offsets;
-  private final RecordDeletion deletion;
-  private final ReplicaDescriptions descriptions;
+public final class PartitionRouter {
+  private static final Comparator<ReplicaSize> BY_PARTITION =
+      Comparator.comparing((ReplicaSize size) -> size.id().topic())
+          .thenComparingInt(size -> size.id().partition());
 
-  /**
-   * Routes to the {@code partitions} that {@code shard} owns.
-   *
-   * @param newFollowerSession creates the fetch session of a follower's connection
-   */
-  public PartitionRouter(
-      Shard shard,
-      Partitions partitions,
-      ReplicaSelector selector,
-      ReadGates gates,
-      Supplier<ServedSession> newFollowerSession) {
-    this.shard = shard;
-    this.partitions = partitions;
-    this.reads = new ConsumerReads(shard, partitions, selector, gates);
-    this.followers = new FollowerSessions(newFollowerSession);
-    this.offsets = new OffsetLookups(partitions, gates);
-    this.deletion = new RecordDeletion(partitions, shard.timers());
-    this.descriptions = new ReplicaDescriptions(partitions);
+  private final ShardCalls<ShardPartitions> shards;
+  private final Map<String, Integer> followerSessionOwners = new HashMap<>();
+
+  public PartitionRouter(ShardCalls<ShardPartitions> shards) {
+    this.shards = shards;
+  }
+
+  /** This shard rejects a partition whose topic id is unknown. */
+  private int ownerOf(@Nullable String topic, int partition) {
+    return topic == null ? shards.here() : shards.placement().ownerOf(topic, partition);
+  }
+
+  /** Whether {@link #append} takes the batch, or else {@link #appendRemotely}. */
+  public boolean isLocal(ProduceBatch batch) {
+    shards.requireCurrent();
+    return ownerOf(batch.topic(), batch.partition()) == shards.here();
   }
 
   /**
-   * Appends a client's batch. To keep batches in order, wait for {@link AppendListener#onResult}
-   * before appending the next one.
+   * Appends a client's batch to a partition of this shard. To keep batches in order, wait for
+   * {@link AppendListener#onResult} before appending the next one.
    */
   public void append(ProduceBatch batch, AppendListener listener) {
-    shard.requireCurrent();
-    new PartitionAppend(shard, sequences, batch, listener).start(partitions);
+    shards.local().append(batch, listener);
   }
 
-  /** Starts the verification of a transaction; null if none is needed or this is not the leader. */
-  public @Nullable TransactionGuard guardTransaction(
-      TopicPartition partition, long producerId, short producerEpoch) {
-    shard.requireCurrent();
-    PartitionLeader leader = partitions.serving(partition.topic(), partition.partition());
-    return leader == null ? null : TransactionChecks.guard(leader.log(), producerId, producerEpoch);
+  /**
+   * Appends batches on other shards. Each shard appends a connection's batches in the order in
+   * which they were passed, so the caller need not wait. They cannot be cancelled.
+   */
+  public void appendRemotely(String connectionId, List<Append> appends) {
+    shards.requireCurrent();
+    Map<Integer, List<Append>> byOwner = new TreeMap<>();
+    for (Append one : appends) {
+      int owner = ownerOf(one.batch().topic(), one.batch().partition());
+      byOwner.computeIfAbsent(owner, key -> new ArrayList<>()).add(one);
+    }
+    var caller = shards.shard(shards.here());
+    byOwner.forEach(
+        (owner, owned) ->
+            shards.run(owner, partitions -> partitions.appendFor(connectionId, owned, caller)));
+  }
+
+  /** Starts the verification of a transaction; empty if none is needed or this is no leader. */
+  public void guardTransaction(
+      TopicPartition partition,
+      long producerId,
+      short producerEpoch,
+      Consumer<Optional<TransactionGuard>> done,
+      Consumer<RuntimeException> onFailure) {
+    shards.requireCurrent();
+    shards.call(
+        ownerOf(partition.topic(), partition.partition()),
+        (owner, result) ->
+            result.accept(owner.guardTransaction(partition, producerId, producerEpoch)),
+        done,
+        onFailure);
   }
 
   /** Appends a transaction marker, and calls back once it is committed or has failed. */
   public void appendMarker(TransactionMarker marker, Consumer<Errors> done) {
-    shard.requireCurrent();
-    MarkerAppend.run(partitions, marker, shard.inApplicationTime().clock().wallMs(), done);
+    shards.requireCurrent();
+    shards.call(
+        ownerOf(marker.partition().topic(), marker.partition().partition()),
+        (owner, result) -> owner.appendMarker(marker, result),
+        done,
+        ShardCalls::rethrow);
   }
 
-  /** Whether this broker leads a marker's partition, in the epoch that the marker names. */
+  /** Whether this shard leads a marker's partition, in the epoch that the marker names. */
   public Errors checkLeaderFor(TransactionMarker marker) {
-    shard.requireCurrent();
-    return MarkerAppend.checkLeader(partitions, marker);
+    return shards.local().checkLeaderFor(marker);
   }
 
   /**
    * Reads records below the high watermark, waiting for them as long as the fetch allows.
    *
-   * @param onFailure receives what the read or {@code done} throws after a wait
    * @return an action that cancels the wait
    */
   public Runnable fetch(
       ConsumerFetch fetch, Consumer<FetchResult> done, Consumer<RuntimeException> onFailure) {
-    shard.requireCurrent();
-    Runnable cancel = reads.fetch(fetch, done, onFailure);
-    return cancel == null ? () -> {} : guarded(cancel);
+    shards.requireCurrent();
+    int owner = shards.here();
+    if (shards.placement().count() > 1 && !fetch.partitions().isEmpty()) {
+      int[] owners = fetch.partitions().stream().mapToInt(one -> ownerOf(one.key())).toArray();
+      if (Arrays.stream(owners).anyMatch(other -> other != owners[0])) {
+        SplitFetch split = new SplitFetch(shards, fetch, owners, done, onFailure);
+        split.start();
+        return split::cancel;
+      }
+      owner = owners[0];
+    }
+    return shards.await(
+        owner, (target, result, failed) -> target.fetch(fetch, result, failed), done, onFailure);
+  }
+
+  private int ownerOf(PartitionFetch.Key key) {
+    return ownerOf(key.topic() == null ? topicName(key.topicId()) : key.topic(), key.partition());
   }
 
   /**
@@ -119,41 +155,76 @@ public final class PartitionRouter implements OfflinePartitions {
    */
   public Runnable read(
       ContractRead read, Consumer<RecordResult> done, Consumer<RuntimeException> onFailure) {
-    shard.requireCurrent();
-    return guarded(reads.read(read, done, onFailure));
+    shards.requireCurrent();
+    return shards.await(
+        ownerOf(read.topic(), read.partition()),
+        (owner, result, failed) -> owner.read(read, result, failed),
+        done,
+        onFailure);
   }
 
-  /** The position of a record that was just appended; null if the log no longer has it. */
+  /** The position of a record that this shard just appended; null if the log no longer has it. */
   public @Nullable Position position(String topic, int partition, long offset) throws IOException {
-    shard.requireCurrent();
-    PartitionLeader leader = partitions.find(topic, partition);
-    return leader == null ? null : Positions.at(leader, offset);
+    return shards.local().position(topic, partition, offset);
   }
 
   /** Serves a follower in its connection's session. Its fetch offsets advance high watermarks. */
   public void fetchForFollower(
-      String connectionId, FetchRequestData fetch, Consumer<FetchResponseData> done) {
-    shard.requireCurrent();
-    followers.serve(connectionId, fetch, done);
+      String connectionId,
+      FetchRequestData fetch,
+      Consumer<FetchResponseData> done,
+      Consumer<RuntimeException> onFailure) {
+    shards.requireCurrent();
+    Share leader = ShardRouteField.of(fetch).leader();
+    if (!leader.placement().equals(shards.placement())) {
+      // The follower has not seen this broker's registration yet, and retries after a backoff.
+      done.accept(new FetchResponseData().setErrorCode(Errors.NOT_LEADER_OR_FOLLOWER.code()));
+      return;
+    }
+    Integer before = followerSessionOwners.put(connectionId, leader.index());
+    if (before != null && before != leader.index()) {
+      shards.run(before, owner -> owner.endFollowerSession(connectionId));
+    }
+    shards.call(
+        leader.index(),
+        (owner, result) -> owner.fetchForFollower(connectionId, fetch, result),
+        done,
+        onFailure);
   }
 
   /** Ends the session of a closed connection, if it has one. */
   public void endFollowerSession(String connectionId) {
-    shard.requireCurrent();
-    followers.end(connectionId);
+    shards.requireCurrent();
+    Integer index = followerSessionOwners.remove(connectionId);
+    shards.run(
+        index == null ? shards.here() : index, owner -> owner.endFollowerSession(connectionId));
   }
 
   /** Finds the earliest offset, the latest one, or the first at or after a timestamp. */
-  public void listOffset(OffsetQuery query, Consumer<ListOffsetsPartitionResponse> done) {
-    shard.requireCurrent();
-    offsets.listOffset(query, done);
+  public void listOffset(
+      OffsetQuery query,
+      Consumer<ListOffsetsPartitionResponse> done,
+      Consumer<RuntimeException> onFailure) {
+    shards.requireCurrent();
+    shards.call(
+        ownerOf(query.topic(), query.partition().partitionIndex()),
+        (owner, result) -> owner.listOffset(query, result),
+        done,
+        onFailure);
   }
 
   /** Finds where a leader epoch ends in the leader's log. */
   public void endOffsetForEpoch(
-      String topic, OffsetForLeaderPartition query, Consumer<EpochEndOffset> done) {
-    shard.requireCurrent();
-    done.accept(offsets.endOffsetForEpoch(topic, query));
+      String topic,
+      OffsetForLeaderPartition query,
+      Consumer<EpochEndOffset> done,
+      Consumer<RuntimeException> onFailure) {
+    shards.requireCurrent();
+    shards.call(
+        ownerOf(topic, query.partition()),
+        (owner, result) -> result.accept(owner.endOffsetForEpoch(topic, query)),
+        done,
+        onFailure);
   }
 
   /**
@@ -162,51 +233,46 @@ public final class PartitionRouter implements OfflinePartitions {
    * @return an action that cancels the wait, but not the deletion
    */
   public Runnable deleteRecords(
-      DeleteRecordsRequestData targets, Consumer<DeleteRecordsResponseData> done) {
-    shard.requireCurrent();
-    return guarded(deletion.start(targets, done)::cancel);
+      DeleteRecordsRequestData targets,
+      Consumer<DeleteRecordsResponseData> done,
+      Consumer<RuntimeException> onFailure) {
+    shards.requireCurrent();
+    return SplitDeletion.start(shards, targets, done, onFailure);
   }
 
   /** Lists the producers that a partition's leader knows. */
-  public void describeProducers(String topic, int partition, Consumer<PartitionResponse> done) {
-    shard.requireCurrent();
-    done.accept(descriptions.producers(topic, partition));
+  public void describeProducers(
+      String topic,
+      int partition,
+      Consumer<PartitionResponse> done,
+      Consumer<RuntimeException> onFailure) {
+    shards.requireCurrent();
+    shards.call(
+        ownerOf(topic, partition),
+        (owner, result) -> result.accept(owner.describeProducers(topic, partition)),
+        done,
+        onFailure);
   }
 
   /** Measures the {@code wanted} replicas, ordered by topic name and partition. */
-  public void replicaSizes(Predicate<LogId> wanted, Consumer<List<ReplicaSize>> done) {
-    shard.requireCurrent();
-    done.accept(descriptions.sizes(wanted));
+  public void replicaSizes(
+      Predicate<LogId> wanted,
+      Consumer<List<ReplicaSize>> done,
+      Consumer<RuntimeException> onFailure) {
+    shards.requireCurrent();
+    shards.<List<ReplicaSize>>gather(
+        (owner, result) -> result.accept(owner.replicaSizes(wanted)),
+        all -> done.accept(all.stream().flatMap(List::stream).sorted(BY_PARTITION).toList()),
+        onFailure);
   }
 
   /** The name of a topic, or null if no topic has the id. */
   public @Nullable String topicName(Uuid topicId) {
-    shard.requireCurrent();
-    return partitions.topicName(topicId);
+    return shards.local().topicName(topicId);
   }
 
   /** Whether this broker may serve clients as a leader now. */
   public boolean holdsLease() {
-    shard.requireCurrent();
-    return partitions.mayServe();
-  }
-
-  @Override
-  public @Nullable String whyOffline(String topic, int partition) {
-    shard.requireCurrent();
-    return partitions.isOffline(topic, partition) ? partitions.whyMissing(topic, partition) : null;
-  }
-
-  @Override
-  public void afterCreation(Runnable action) {
-    shard.requireCurrent();
-    partitions.afterCreation(action);
-  }
-
-  private Runnable guarded(Runnable action) {
-    return () -> {
-      shard.requireCurrent();
-      action.run();
-    };
+    return shards.local().holdsLease();
   }
 }

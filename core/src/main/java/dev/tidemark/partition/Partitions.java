@@ -5,12 +5,12 @@ import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.logdir.AssignedLog;
 import dev.tidemark.metadata.MetadataView;
-import dev.tidemark.metadata.ShardPlacement.Share;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.replica.Traffic;
 import dev.tidemark.replica.fetch.LedPartitions;
+import dev.tidemark.shard.ShardPlacement.Share;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.HashMap;
@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -43,7 +44,7 @@ public final class Partitions implements LedPartitions {
   private final ActiveLogs activeLogs;
   private final TreeMap<String, HostedTopic> byName = new TreeMap<>();
   private final Map<Uuid, HostedTopic> byId = new HashMap<>();
-  private final Map<String, Offline> offline = new TreeMap<>();
+  private final Map<String, Offline> offline = new ConcurrentSkipListMap<>();
   private final ArrayDeque<HostedTopic> awaiting = new ArrayDeque<>();
   private Function<AssignedLog, @Nullable HostedReplica> maker = log -> null;
   private Consumer<Runnable> afterCreation = Runnable::run;
@@ -236,6 +237,11 @@ public final class Partitions implements LedPartitions {
     return one == null
         ? "%s-%d is not served by this broker".formatted(topic, partition)
         : "%s-%d is offline: %s".formatted(topic, partition, one.why());
+  }
+
+  /** Why a partition is offline, or null if it is not. Callable from any shard. */
+  public @Nullable String whyOffline(String topic, int partition) {
+    return isOffline(topic, partition) ? whyMissing(topic, partition) : null;
   }
 
   /** True if the partition should be here and cannot be served. */

@@ -1,9 +1,11 @@
 package dev.tidemark.protocol;
 
+import java.util.concurrent.atomic.AtomicLong;
+
 /**
  * How many bytes the compressed batches of one request may still become while they are checked. A
  * few bytes can stand for gigabytes, so the work that a request asks for is bounded by this and not
- * by its size. Used by one thread at a time.
+ * by its size. Thread-safe, since a request's batches may be on several shards.
  */
 public final class InflationBudget {
   /**
@@ -15,10 +17,10 @@ public final class InflationBudget {
   /** A request may become so many times its size, if that is more than one batch may become. */
   private static final long MAX_GROWTH = 32;
 
-  private long leftBytes;
+  private final AtomicLong leftBytes;
 
   private InflationBudget(long bytes) {
-    this.leftBytes = bytes;
+    this.leftBytes = new AtomicLong(bytes);
   }
 
   /** For a request of that many bytes. */
@@ -33,11 +35,11 @@ public final class InflationBudget {
 
   /** What the next batch may become. */
   public long ofBatch() {
-    return Math.min(leftBytes, MAX_OF_BATCH);
+    return Math.min(Math.max(0, leftBytes.get()), MAX_OF_BATCH);
   }
 
   /** A batch became so much, or got so far. */
   void spend(long bytes) {
-    leftBytes = Math.max(0, leftBytes - bytes);
+    leftBytes.addAndGet(-bytes);
   }
 }

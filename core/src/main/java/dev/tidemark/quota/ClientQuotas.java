@@ -14,7 +14,8 @@ import org.apache.kafka.image.ClientQuotasImage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A broker's client quotas (KIP-13, KIP-55, KIP-124). Owned by the data shard.
+ * A broker's client quotas (KIP-13, KIP-55, KIP-124). Each data shard has an instance, and all
+ * share the buckets.
  *
  * <p>Each group of clients has a token bucket that holds one window of its rate. A request is
  * always served and may overdraw the bucket; its client then waits until the debt is paid. Kafka
@@ -39,7 +40,7 @@ public final class ClientQuotas {
   private final Clock clock;
   private final int windowSeconds;
   private final int windows;
-  private final Map<Quota.Group, Bucket> buckets = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<Quota.Group, Bucket> buckets; // guarded by itself
 
   private static final class Bucket {
     double tokens = Double.POSITIVE_INFINITY;
@@ -52,10 +53,25 @@ public final class ClientQuotas {
    */
   public ClientQuotas(
       Supplier<ClientQuotasImage> image, Clock clock, int windowSeconds, int windows) {
+    this(image, clock, windowSeconds, windows, new LinkedHashMap<>(16, 0.75f, true));
+  }
+
+  private ClientQuotas(
+      Supplier<ClientQuotasImage> image,
+      Clock clock,
+      int windowSeconds,
+      int windows,
+      Map<Quota.Group, Bucket> buckets) {
+    this.buckets = buckets;
     this.image = image;
     this.clock = clock;
     this.windowSeconds = windowSeconds;
     this.windows = windows;
+  }
+
+  /** The instance for another shard, which has its own view of the metadata. */
+  public ClientQuotas forShard(Supplier<ClientQuotasImage> itsImage) {
+    return new ClientQuotas(itsImage, clock, windowSeconds, windows, buckets);
   }
 
   /** The configured quotas; another instance after each change. */
@@ -95,6 +111,12 @@ public final class ClientQuotas {
 
   /** Records usage, and returns the milliseconds for which the client must now wait. */
   public int charge(Quota quota, long units) {
+    synchronized (buckets) {
+      return chargeBucket(quota, units);
+    }
+  }
+
+  private int chargeBucket(Quota quota, long units) {
     Bucket bucket = buckets.computeIfAbsent(quota.group(), unused -> new Bucket());
     if (buckets.size() > MAX_BUCKETS) {
       buckets.remove(buckets.keySet().iterator().next());

@@ -1,16 +1,20 @@
 package dev.tidemark.replica;
 
 import dev.tidemark.log.LogId;
-import java.util.Arrays;
+import dev.tidemark.shard.ShardPlacement;
+import dev.tidemark.shard.ShardPlacement.Share;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
- * When each follower broker last fetched from this shard, whatever it asked for. In an incremental
- * session a follower does not name a partition whose log it has whole, however long that lasts;
- * that it still fetches shows that it still has it. Owned by the shard.
+ * When each fetcher of a follower broker last fetched from this shard, whatever it asked for. In an
+ * incremental session a follower does not name a partition whose log it has whole, however long
+ * that lasts; that it still fetches shows that it still has it. A follower has one fetcher on each
+ * of its shards, and a live one says nothing about the others. Owned by the shard.
  */
 public final class FollowerContacts {
   private static final long NEVER = Long.MIN_VALUE;
@@ -18,77 +22,91 @@ public final class FollowerContacts {
   /** A follower that is slower than this falls back to the usual long poll. */
   private static final long UPDATE_TIMEOUT_MS = 1_000;
 
-  private final Map<Integer, ExpectedUpdates> expected = new HashMap<>();
-  private int[] brokerIds = {};
-  private long[] lastFetchMs = {};
+  private final Map<Integer, Follower> followers = new HashMap<>();
 
-  /** The partitions for which one follower broker is about to report a new position. */
-  private static final class ExpectedUpdates {
-    private final Set<LogId> partitions = new HashSet<>();
+  private static final class Fetcher {
+    /** The partitions for which it is about to report a new position. */
+    private final Set<LogId> expected = new LinkedHashSet<>();
+
     private long deadlineMs;
     private Runnable listener = () -> {};
+    private long lastFetchMs = NEVER;
   }
 
-  private ExpectedUpdates expectedOf(int brokerId) {
-    return expected.computeIfAbsent(brokerId, id -> new ExpectedUpdates());
+  private record Follower(ShardPlacement placement, List<Fetcher> fetchers) {
+    Follower(ShardPlacement placement) {
+      this(placement, Stream.generate(Fetcher::new).limit(placement.count()).toList());
+    }
+
+    Fetcher of(LogId partition) {
+      return fetchers.get(placement.ownerOf(partition.topic(), partition.partition()));
+    }
+  }
+
+  private Follower follower(int brokerId) {
+    return followers.computeIfAbsent(brokerId, id -> new Follower(ShardPlacement.SINGLE));
+  }
+
+  /** A follower's number of shards is learned from its requests, and changes with its restarts. */
+  private Fetcher fetcher(int brokerId, Share share) {
+    Follower known = follower(brokerId);
+    if (known.placement.equals(share.placement())) {
+      return known.fetchers.get(share.index());
+    }
+    Follower changed = new Follower(share.placement());
+    for (Fetcher old : known.fetchers) {
+      for (LogId partition : old.expected) {
+        changed.of(partition).expected.add(partition);
+        changed.of(partition).deadlineMs = old.deadlineMs;
+      }
+    }
+    followers.put(brokerId, changed);
+    return changed.fetchers.get(share.index());
   }
 
   void expectUpdate(int brokerId, LogId partition, long nowMs) {
-    ExpectedUpdates updates = expectedOf(brokerId);
-    updates.partitions.add(partition);
-    updates.deadlineMs = nowMs + UPDATE_TIMEOUT_MS;
-    updates.listener.run();
+    Fetcher fetcher = follower(brokerId).of(partition);
+    fetcher.expected.add(partition);
+    fetcher.deadlineMs = nowMs + UPDATE_TIMEOUT_MS;
+    fetcher.listener.run();
   }
 
   void onUpdate(int brokerId, LogId partition) {
-    Set<LogId> partitions = expectedOf(brokerId).partitions;
-    if (!partitions.isEmpty()) {
-      partitions.remove(partition);
+    Set<LogId> expected = follower(brokerId).of(partition).expected;
+    if (!expected.isEmpty()) {
+      expected.remove(partition);
     }
   }
 
   /**
-   * Runs {@code listener} now and whenever a leader waits for an update from this broker, such as
+   * Runs {@code listener} now and whenever a leader waits for an update from this fetcher, such as
    * its first fetch in a new epoch. A follower cannot send one while its previous Fetch request is
-   * parked. Replaces the broker's earlier listener.
+   * parked. Replaces the fetcher's earlier listener.
    */
-  public void whenUpdateExpected(int brokerId, long nowMs, Runnable listener) {
-    ExpectedUpdates updates = expectedOf(brokerId);
-    updates.listener = listener;
-    if (updates.partitions.isEmpty()) {
+  public void whenUpdateExpected(int brokerId, Share share, long nowMs, Runnable listener) {
+    Fetcher fetcher = fetcher(brokerId, share);
+    fetcher.listener = listener;
+    if (fetcher.expected.isEmpty()) {
       return;
     }
-    if (nowMs < updates.deadlineMs) {
+    if (nowMs < fetcher.deadlineMs) {
       listener.run();
     } else {
-      updates.partitions.clear();
+      fetcher.expected.clear();
     }
   }
 
-  /** A fetch has come in. */
-  public void note(int brokerId, long nowMs) {
-    int index = indexOf(brokerId);
-    if (index < 0) {
-      index = brokerIds.length;
-      brokerIds = Arrays.copyOf(brokerIds, index + 1);
-      lastFetchMs = Arrays.copyOf(lastFetchMs, index + 1);
-      brokerIds[index] = brokerId;
-    }
-    lastFetchMs[index] = nowMs;
+  /** A Fetch request has come in from the follower's shard that has {@code share}. */
+  public void note(int brokerId, Share share, long nowMs) {
+    fetcher(brokerId, share).lastFetchMs = nowMs;
   }
 
-  /** Monotonic milliseconds; {@code Long.MIN_VALUE} for never. */
-  long lastFetchMs(int brokerId) {
-    int index = indexOf(brokerId);
-    return index < 0 ? NEVER : lastFetchMs[index];
+  void note(int brokerId, LogId partition, long nowMs) {
+    follower(brokerId).of(partition).lastFetchMs = nowMs;
   }
 
-  private int indexOf(int brokerId) {
-    for (int i = 0; i < brokerIds.length; i++) {
-      if (brokerIds[i] == brokerId) {
-        return i;
-      }
-    }
-    return -1;
+  /** Of the partition's fetcher, in monotonic milliseconds; {@code Long.MIN_VALUE} for never. */
+  long lastFetchMs(int brokerId, LogId partition) {
+    return follower(brokerId).of(partition).lastFetchMs;
   }
 }

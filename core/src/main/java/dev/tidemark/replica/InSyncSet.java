@@ -359,7 +359,8 @@ final class InSyncSet {
   /** The leader's log was this long and is longer now. */
   void onLeaderEnd(long endOffsetBefore) {
     for (ReplicaProgress follower : followers) {
-      follower.onLeaderEnd(endOffsetBefore, context.contacts().lastFetchMs(follower.brokerId()));
+      follower.onLeaderEnd(
+          endOffsetBefore, context.contacts().lastFetchMs(follower.brokerId(), id));
     }
   }
 

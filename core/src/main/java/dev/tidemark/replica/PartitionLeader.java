@@ -423,7 +423,7 @@ public final class PartitionLeader extends PartitionReplica {
   private void onFollowerAt(ReplicaProgress follower, FollowerFetch fetch) {
     long nowMs = context().clock().monotonicMs();
     long end = log().logEndOffset();
-    context().contacts().note(fetch.replicaId(), nowMs);
+    context().contacts().note(fetch.replicaId(), log().id(), nowMs);
     long startBefore = follower.logStartOffset();
     follower.onFetch(fetch, end, nowMs);
     logStart.onFetch(fetch, nowMs);
@@ -502,9 +502,12 @@ public final class PartitionLeader extends PartitionReplica {
     return progress == null ? ReplicaProgress.UNKNOWN : progress.endOffset();
   }
 
-  /** When a broker last fetched any partition here; monotonic, {@link Long#MIN_VALUE} for never. */
+  /**
+   * When this partition's fetcher on a broker last fetched; monotonic, {@link Long#MIN_VALUE} for
+   * never.
+   */
   public long lastFetchMs(int brokerId) {
-    return context().contacts().lastFetchMs(brokerId);
+    return context().contacts().lastFetchMs(brokerId, log().id());
   }
 
   /** What this leader's election cost; null when nothing was known of the leader before. */

@@ -6,6 +6,7 @@ import dev.tidemark.env.Timers;
 import dev.tidemark.freshness.LeaderChannel;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.protocol.PeerConnection;
+import dev.tidemark.protocol.ShardRouteField;
 import dev.tidemark.replica.fetch.LeaderConnection;
 import dev.tidemark.replica.fetch.OffsetsQuestion;
 import java.util.List;
@@ -37,6 +38,7 @@ final class RemoteLeaderEndpoint implements LeaderConnection, LeaderChannel {
 
   private final int brokerId;
   private final int leaderId;
+  private final ShardRouteField route;
   private final MetadataView view;
   private final Dialer dialer;
   private final Timers timers;
@@ -47,12 +49,14 @@ final class RemoteLeaderEndpoint implements LeaderConnection, LeaderChannel {
   RemoteLeaderEndpoint(
       int brokerId,
       int leaderId,
+      ShardRouteField route,
       MetadataView view,
       Dialer dialer,
       Timers timers,
       ReplicationConfig settings) {
     this.brokerId = brokerId;
     this.leaderId = leaderId;
+    this.route = route;
     this.view = view;
     this.dialer = dialer;
     this.timers = timers;
@@ -66,6 +70,7 @@ final class RemoteLeaderEndpoint implements LeaderConnection, LeaderChannel {
       timers.schedule(0, () -> reply.onReply(Errors.BROKER_NOT_AVAILABLE, null));
       return;
     }
+    route.addTo(request);
     to.send(
         ApiKeys.FETCH,
         FETCH_VERSION,

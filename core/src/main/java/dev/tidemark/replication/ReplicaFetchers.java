@@ -6,45 +6,63 @@ import dev.tidemark.replica.ElectionLoss;
 import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.replica.RoleListener;
 import dev.tidemark.replica.fetch.FollowerFetcher;
+import dev.tidemark.shard.ShardPlacement;
+import dev.tidemark.shard.ShardPlacement.Share;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One fetcher for each broker that leads partitions which this one follows; it begins with the
- * first of them and ends with the last. Whoever changes its leader does so at the end of the event,
- * so that what one piece of metadata changes goes out in one fetch. Owned by the data shard.
+ * One fetcher for each shard of a broker that leads partitions which this one follows; it begins
+ * with the first of them and ends with the last. Whoever changes its leader does so at the end of
+ * the event, so that what one piece of metadata changes goes out in one fetch. Owned by the data
+ * shard.
  */
 final class ReplicaFetchers implements RoleListener {
   private static final int NOBODY = -1;
 
+  private static final Comparator<Source> ORDER =
+      Comparator.comparingInt(Source::brokerId)
+          .thenComparingInt(source -> source.share().placement().count())
+          .thenComparingInt(source -> source.share().index());
+
+  /** The shard of a leader that a partition is fetched from. */
+  record Source(int brokerId, Share share) {}
+
   private final Timers timers;
-  private final IntFunction<FollowerFetcher> newFetcher;
+  private final IntFunction<ShardPlacement> placements;
+  private final Function<Source, FollowerFetcher> newFetcher;
   private final BiConsumer<LogId, ElectionLoss> elections;
-  private final Map<Integer, FollowerFetcher> byLeader = new TreeMap<>();
-  private final Map<PartitionFollower, Integer> leaders = new HashMap<>();
+  private final Map<Source, FollowerFetcher> byLeader = new TreeMap<>(ORDER);
+  private final Map<PartitionFollower, Source> leaders = new LinkedHashMap<>();
   private Set<PartitionFollower> moving = new LinkedHashSet<>();
   private boolean stopped;
 
   /** {@code elections} hears of what was followed and is led now. */
   ReplicaFetchers(
       Timers timers,
-      IntFunction<FollowerFetcher> newFetcher,
+      IntFunction<ShardPlacement> placements,
+      Function<Source, FollowerFetcher> newFetcher,
       BiConsumer<LogId, ElectionLoss> elections) {
     this.timers = timers;
+    this.placements = placements;
     this.newFetcher = newFetcher;
     this.elections = elections;
   }
 
   @Override
   public void onFollowing(PartitionFollower follower) {
-    if (stopped || leaders.getOrDefault(follower, NOBODY) == follower.leaderId()) {
+    if (stopped || Objects.equals(leaders.get(follower), sourceOf(follower))) {
       return;
     }
     if (moving.isEmpty()) {
@@ -65,31 +83,48 @@ final class ReplicaFetchers implements RoleListener {
     elections.accept(partition, loss);
   }
 
+  private @Nullable Source sourceOf(PartitionFollower follower) {
+    if (follower.leaderId() == NOBODY) {
+      return null;
+    }
+    LogId id = follower.log().id();
+    ShardPlacement placement = placements.apply(follower.leaderId());
+    return new Source(
+        follower.leaderId(), placement.share(placement.ownerOf(id.topic(), id.partition())));
+  }
+
+  /** A leader may have registered again with another number of shards. */
+  void onBrokersChanged() {
+    if (byLeader.keySet().stream()
+        .anyMatch(one -> !one.share().placement().equals(placements.apply(one.brokerId())))) {
+      leaders.keySet().forEach(this::onFollowing);
+    }
+  }
+
   private void move() {
     Set<PartitionFollower> all = moving;
     moving = new LinkedHashSet<>();
     if (stopped) {
       return;
     }
-    Map<Integer, List<PartitionFollower>> joining = new TreeMap<>();
+    Map<Source, List<PartitionFollower>> joining = new TreeMap<>(ORDER);
     for (PartitionFollower follower : all) {
-      int leader = follower.leaderId();
-      if (leaders.getOrDefault(follower, NOBODY) == leader) {
+      Source leader = sourceOf(follower);
+      if (Objects.equals(leaders.get(follower), leader)) {
         continue; // it has come back to where it was
       }
       leave(follower);
-      if (leader != NOBODY) {
+      if (leader != null) {
         leaders.put(follower, leader);
         joining.computeIfAbsent(leader, id -> new ArrayList<>()).add(follower);
       }
     }
-    joining.forEach(
-        (leader, some) -> byLeader.computeIfAbsent(leader, newFetcher::apply).add(some));
+    joining.forEach((leader, some) -> byLeader.computeIfAbsent(leader, newFetcher).add(some));
     endIdle();
   }
 
   private void leave(PartitionFollower follower) {
-    Integer leader = leaders.remove(follower);
+    Source leader = leaders.remove(follower);
     FollowerFetcher fetcher = leader == null ? null : byLeader.get(leader);
     if (fetcher != null) {
       fetcher.remove(follower);

@@ -9,6 +9,8 @@ import dev.tidemark.log.LogId;
 import dev.tidemark.membership.ControllerChannel;
 import dev.tidemark.metadata.InterBrokerListener;
 import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.metadata.RegisteredShards;
+import dev.tidemark.protocol.ShardRouteField;
 import dev.tidemark.replica.BrokerRegistry;
 import dev.tidemark.replica.Checkpoints;
 import dev.tidemark.replica.FollowerContacts;
@@ -19,6 +21,7 @@ import dev.tidemark.replica.fetch.FollowerFetcher;
 import dev.tidemark.replica.fetch.FollowerThrottle;
 import dev.tidemark.replica.fetch.LedPartitions;
 import dev.tidemark.replica.fetch.ServedSession;
+import dev.tidemark.shard.ShardPlacement.Share;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -30,6 +33,7 @@ import org.apache.kafka.metadata.Replicas;
 public final class Replication {
   private final int nodeId;
   private final Shard shard;
+  private final Share share;
   private final MetadataView view;
   private final Dialer dialer;
   private final ReplicationConfig settings;
@@ -49,17 +53,20 @@ public final class Replication {
   public Replication(
       int nodeId,
       Shard shard,
+      Share share,
       MetadataView view,
       Dialer dialer,
       ControllerChannel channel,
       LongSupplier ownEpoch,
-      ReplicationConfig settings) {
+      ReplicationConfig settings,
+      SharedThrottles sharedThrottles) {
     this.nodeId = nodeId;
     this.shard = shard;
+    this.share = share;
     this.view = view;
     this.dialer = dialer;
     this.settings = settings;
-    this.throttles = new ReplicationThrottles(nodeId, settings.throttling());
+    this.throttles = new ReplicationThrottles(nodeId, sharedThrottles);
     throttles.apply(view.image());
     view.addListener(throttles);
     this.brokers = new ImageBrokers(view, ownEpoch);
@@ -67,7 +74,18 @@ public final class Replication {
     this.shared = context(shard.background(), Checkpoints.NONE);
     this.losses = new OpenLosses(nodeId, shard, view, settings.checkpointIntervalMs());
     view.addListener(losses);
-    this.fetchers = new ReplicaFetchers(shard.timers(), this::newFetcher, losses::note);
+    this.fetchers =
+        new ReplicaFetchers(
+            shard.timers(),
+            id -> RegisteredShards.of(view.image().cluster().broker(id)),
+            this::newFetcher,
+            losses::note);
+    view.addListener(
+        (delta, image) -> {
+          if (delta.clusterDelta() != null) {
+            fetchers.onBrokersChanged();
+          }
+        });
   }
 
   /**
@@ -90,19 +108,23 @@ public final class Replication {
         settings.lostTailMaxBytes());
   }
 
-  private FollowerFetcher newFetcher(int leaderId) {
-    RemoteLeaderEndpoint leader =
-        new RemoteLeaderEndpoint(nodeId, leaderId, view, dialer, shard.timers(), settings);
+  private FollowerFetcher newFetcher(ReplicaFetchers.Source source) {
+    RemoteLeaderEndpoint leader = endpoint(source.brokerId(), source.share());
     FollowerThrottle throttle = new FollowerThrottle(throttles.ofFollowers(), this::isInSync);
-    return new FollowerFetcher(leaderId, settings.fetching(), leader, throttle, shared);
+    return new FollowerFetcher(source.brokerId(), settings.fetching(), leader, throttle, shared);
   }
 
   /** A new connection for read points, which is opened with its first request. */
   public LeaderChannel newReadPointChannel(int leaderId) {
-    RemoteLeaderEndpoint channel =
-        new RemoteLeaderEndpoint(nodeId, leaderId, view, dialer, shard.timers(), settings);
+    RemoteLeaderEndpoint channel = endpoint(leaderId, Share.ALL); // the leader routes each query
     readPointChannels.add(channel);
     return channel;
+  }
+
+  private RemoteLeaderEndpoint endpoint(int leaderId, Share leaderShare) {
+    ShardRouteField route = new ShardRouteField(share, leaderShare);
+    return new RemoteLeaderEndpoint(
+        nodeId, leaderId, route, view, dialer, shard.timers(), settings);
   }
 
   private boolean isInSync(LogId id) {

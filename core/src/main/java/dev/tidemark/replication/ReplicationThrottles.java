@@ -3,7 +3,6 @@ package dev.tidemark.replication;
 import dev.tidemark.metadata.DynamicOnlyKeys;
 import dev.tidemark.metadata.EffectiveConfigs;
 import dev.tidemark.metadata.MetadataListener;
-import dev.tidemark.replica.fetch.QuotaWindow;
 import dev.tidemark.replica.fetch.ReplicationThrottle;
 import dev.tidemark.replica.fetch.ThrottledReplicas;
 import java.util.List;
@@ -28,11 +27,11 @@ final class ReplicationThrottles implements MetadataListener {
   private final ReplicationThrottle ofLeaders;
   private final ReplicationThrottle ofFollowers;
 
-  ReplicationThrottles(int nodeId, QuotaWindow window) {
+  ReplicationThrottles(int nodeId, SharedThrottles shared) {
     this.nodeId = nodeId;
     this.effective = new EffectiveConfigs(nodeId, Map.of());
-    this.ofLeaders = new ReplicationThrottle(window);
-    this.ofFollowers = new ReplicationThrottle(window);
+    this.ofLeaders = shared.ofLeaders().forShard();
+    this.ofFollowers = shared.ofFollowers().forShard();
   }
 
   /** Of what this broker sends to followers. */

@@ -4,18 +4,20 @@ import dev.tidemark.env.Background;
 import dev.tidemark.log.RangeCheck;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
+import dev.tidemark.shard.ShardCalls;
 import java.util.Objects;
+import java.util.Optional;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 
 /** Handles DescribeLogDirs requests that carry a {@link CheckField}, and passes on the others. */
 public final class CheckHandler implements RequestHandler {
   private final RequestHandler next;
-  private final Scrubber scrubber;
+  private final ShardCalls<Scrubber> scrubbers;
   private final Background background;
 
-  public CheckHandler(RequestHandler next, Scrubber scrubber, Background background) {
+  public CheckHandler(RequestHandler next, ShardCalls<Scrubber> scrubbers, Background background) {
     this.next = next;
-    this.scrubber = scrubber;
+    this.scrubbers = scrubbers;
     this.background = background;
   }
 
@@ -27,16 +29,18 @@ public final class CheckHandler implements RequestHandler {
       return;
     }
     request.takesLonger(); // one scan per connection, however many requests it pipelines
-    scrubber.check(
-        query,
+    scrubbers.<Optional<RangeCheck>>call(
+        scrubbers.placement().ownerOf(query.topic(), query.partition()),
+        (scrubber, done) -> scrubber.check(query, check -> done.accept(Optional.ofNullable(check))),
         check -> {
-          if (check == null) {
+          if (check.isEmpty()) {
             request.answer(CheckField.notAvailable());
             request.tookIn();
           } else {
-            respond(request, check);
+            respond(request, check.get());
           }
-        });
+        },
+        request::onHandlerFailure);
   }
 
   private void respond(Request request, RangeCheck check) {

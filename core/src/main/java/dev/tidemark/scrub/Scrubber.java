@@ -92,7 +92,8 @@ public final class Scrubber {
     visitor.counter("tidemark_scrub_found_ranges_total", List.of(), rangesFound);
     visitor.counter("tidemark_scrub_repaired_ranges_total", List.of(), rangesRepaired);
     visitor.gauge("tidemark_scrub_damaged_ranges", List.of(), damage().size());
-    visitor.gauge("tidemark_scrub_last_pass_timestamp_seconds", List.of(), lastPassMs / 1000);
+    visitor.gauge(
+        "tidemark_scrub_last_pass_timestamp_seconds", List.of(), lastPassMs / 1000, Math::min);
   }
 
   /** Scans for another node, unthrottled. Calls back with null if the replica is not available. */

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * partition is in the transaction (KIP-890). Without that, nobody might ever write its marker.
  * Owned by the data shard.
  */
-public final class TransactionVerifier {
+public final class TransactionVerifier implements WriteVerifier {
   private static final short REQUEST_VERSION = 5;
 
   /** What a client's request version allows. */
@@ -57,10 +57,7 @@ public final class TransactionVerifier {
     this.queues = new BrokerQueues<>(peers, REQUEST_VERSION, new Requests());
   }
 
-  /**
-   * Calls back once, in a later event, with each partition's error for the client: {@code NONE} if
-   * it may write.
-   */
+  @Override
   public void verify(
       String transactionalId,
       long producerId,

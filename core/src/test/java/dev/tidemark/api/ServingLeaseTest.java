@@ -10,10 +10,12 @@ import dev.tidemark.network.ClientErrorLogLimiter;
 import dev.tidemark.network.FakeConnection;
 import dev.tidemark.network.HandlerRegistry;
 import dev.tidemark.network.Request;
+import dev.tidemark.shard.ShardCalls;
 import dev.tidemark.virtual.FakeShard;
 import dev.tidemark.virtual.FrameBytes;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
@@ -40,7 +42,7 @@ class ServingLeaseTest {
   private final FakeShard shard = new FakeShard();
   private final GrantedLease granted = new GrantedLease(shard.clock(), SESSION_MS);
   private final ServingLease lease =
-      new ServingLease(granted.lease(), 1, shard.clock(), shard.timers());
+      new ServingLease(granted.lease(), 1, new ShardCalls<>(List.of(shard), 0, i -> shard));
   private final Deque<Request> handled = new ArrayDeque<>();
   private final HandlerRegistry registry = new HandlerRegistry(null);
   private final FakeConnection peer = new FakeConnection();

@@ -23,12 +23,13 @@ class ModuleTableTest {
   private static final String BASE = "log replica replica.fetch quorum metadata";
 
   /**
-   * What each package may use besides {@code env} and {@code protocol}. Only {@code node} may use
-   * everything.
+   * What each package may use besides {@code env}, {@code shard} and {@code protocol}. Only {@code
+   * node} may use everything.
    */
   private static final String TABLE =
       """
       env:
+      shard:
       protocol:
       log:
       replica:        log
@@ -154,7 +155,7 @@ class ModuleTableTest {
   private static Stream<String[]> rows() {
     return TABLE
         .lines()
-        .map(line -> line.replace("BASE", BASE) + " env protocol")
+        .map(line -> line.replace("BASE", BASE) + " env shard protocol")
         .map(line -> Arrays.stream(line.split("[: ]+")).map(ROOT::concat).toArray(String[]::new));
   }
 

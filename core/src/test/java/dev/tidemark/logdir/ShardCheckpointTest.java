@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.log.LogId;
-import dev.tidemark.metadata.ShardPlacement;
-import dev.tidemark.metadata.ShardPlacement.Share;
+import dev.tidemark.shard.ShardPlacement;
+import dev.tidemark.shard.ShardPlacement.Share;
 import dev.tidemark.virtual.FakeShard;
 import dev.tidemark.virtual.VirtualDisk;
 import java.io.IOException;

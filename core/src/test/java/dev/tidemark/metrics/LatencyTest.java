@@ -18,28 +18,31 @@ class LatencyTest {
     for (int i = 1; i <= 999; i++) {
       latency.add(i * MS, 0);
     }
-    double[] quantiles = latency.quantilesMs(MEDIAN_AND_MAX, 0);
+    double[] quantiles = latency.sample(0).quantilesMs(MEDIAN_AND_MAX);
     assertThat(quantiles[0]).isCloseTo(500, withPercentage(1));
     assertThat(quantiles[1]).isCloseTo(999, withPercentage(1));
-    assertThat(latency.count()).isEqualTo(999);
-    assertThat(latency.sumMs()).isEqualTo(999 * 500.0);
+    assertThat(latency.sample(0).count()).isEqualTo(999);
+    assertThat(latency.sample(0).sumMs()).isEqualTo(999 * 500.0);
   }
 
   @Test
   void whatIsOlderThanTwoMinutesNoLongerCountsInQuantiles() {
     latency.add(700 * MS, 0);
     latency.add(3 * MS, MINUTE);
-    assertThat(latency.quantilesMs(MEDIAN_AND_MAX, MINUTE)[1]).isCloseTo(700, withPercentage(1));
-    assertThat(latency.quantilesMs(MEDIAN_AND_MAX, 2 * MINUTE)[1]).isCloseTo(3, withPercentage(1));
-    assertThat(latency.quantilesMs(MEDIAN_AND_MAX, 9 * MINUTE)[1]).isZero();
-    assertThat(latency.count()).isEqualTo(2);
-    assertThat(latency.sumMs()).isEqualTo(703);
+    assertThat(latency.sample(MINUTE).quantilesMs(MEDIAN_AND_MAX)[1])
+        .isCloseTo(700, withPercentage(1));
+    assertThat(latency.sample(2 * MINUTE).quantilesMs(MEDIAN_AND_MAX)[1])
+        .isCloseTo(3, withPercentage(1));
+    assertThat(latency.sample(9 * MINUTE).quantilesMs(MEDIAN_AND_MAX)[1]).isZero();
+    assertThat(latency.sample(0).count()).isEqualTo(2);
+    assertThat(latency.sample(0).sumMs()).isEqualTo(703);
   }
 
   @Test
   void oneQuietMinuteForgetsTheMinuteBeforeIt() {
     latency.add(700 * MS, 0);
     latency.add(3 * MS, 2 * MINUTE);
-    assertThat(latency.quantilesMs(MEDIAN_AND_MAX, 2 * MINUTE)[1]).isCloseTo(3, withPercentage(1));
+    assertThat(latency.sample(2 * MINUTE).quantilesMs(MEDIAN_AND_MAX)[1])
+        .isCloseTo(3, withPercentage(1));
   }
 }

@@ -67,13 +67,13 @@ public final class SimBroker {
     this.broker =
         new Broker(
             settings,
-            data,
+            List.of(data),
             control,
             directories(disk, folders),
             lastWords::add,
             "boot " + disk.powerLosses(),
             controls,
-            NodeDialers.none(data, control));
+            NodeDialers.none(List.of(data), control));
   }
 
   private static List<Directory> directories(VirtualDisk disk, List<String> folders) {
@@ -295,7 +295,7 @@ public final class SimBroker {
 
   /** Sends a request on a new connection; the answer may come later. */
   public SimExchange send(AbstractRequest request) {
-    SimExchange exchange = new SimExchange(broker.acceptor(), request);
+    SimExchange exchange = new SimExchange(broker.acceptor(0), request);
     runAll();
     return exchange;
   }
@@ -309,7 +309,7 @@ public final class SimBroker {
 
   /** Sends a request whose answer nobody waits for; what it leads to runs with the next events. */
   void post(AbstractRequest request) {
-    SimExchange unused = new SimExchange(broker.acceptor(), request);
+    SimExchange unused = new SimExchange(broker.acceptor(0), request);
   }
 
   /** Sends a request on a new connection; the answer has to come without time passing. */

@@ -13,6 +13,7 @@ import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.RoleListener;
 import dev.tidemark.replica.SingleReplica;
+import dev.tidemark.shard.ShardCalls;
 import dev.tidemark.virtual.FakeShard;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;
@@ -52,7 +53,12 @@ public final class LocalPartitions {
   }
 
   public PartitionRouter router(ReplicaSelector selector) {
-    return new PartitionRouter(
+    ShardPartitions owned = owned(selector);
+    return new PartitionRouter(new ShardCalls<>(List.of(shard), 0, i -> owned));
+  }
+
+  ShardPartitions owned(ReplicaSelector selector) {
+    return new ShardPartitions(
         shard,
         partitions,
         selector,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.api.CurrentLeaders;
 import dev.tidemark.api.fetch.FetchHandler;
+import dev.tidemark.api.fetch.FetchSessions;
 import dev.tidemark.api.produce.ProduceHandler;
 import dev.tidemark.log.AppendOrigin;
 import dev.tidemark.metadata.MetadataView;
@@ -16,6 +17,7 @@ import dev.tidemark.network.FakeConnection;
 import dev.tidemark.network.HandlerRegistry;
 import dev.tidemark.node.SimFetch;
 import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.shard.ShardPlacement.Share;
 import dev.tidemark.virtual.FakeShard;
 import java.io.IOException;
 import java.lang.reflect.Array;
@@ -59,10 +61,8 @@ class PartitionRouterTest {
                 AccessRule.OPEN,
                 new FetchHandler(
                     router,
-                    shard.clock(),
-                    shard.randomness(),
+                    new FetchSessions(1, Share.ALL, shard.clock(), shard.randomness()),
                     1000,
-                    1,
                     (follower, listener) -> false,
                     leaders,
                     request -> null));

@@ -3,6 +3,7 @@ package dev.tidemark.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.log.LogId;
+import dev.tidemark.shard.ShardPlacement.Share;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualTimers;
 import java.util.ArrayList;
@@ -334,12 +335,12 @@ class InSyncSetTest {
   void whoHadAllUntilTheLogGrewIsCaughtUpAsLongAsItsBrokerFetchedAnything() {
     fetch(2, 10, 10);
     timers.advanceMs(50 * LAG_MS);
-    contacts.note(2, now());
+    contacts.note(2, Share.ALL, now());
     timers.advanceMs(LAG_MS);
     isr.onLeaderEnd(10);
     isr.maybeRemoveLaggards(20, now());
     assertThat(proposals).isEmpty();
-    contacts.note(2, now()); // it fetches other partitions, and no longer this one
+    contacts.note(2, Share.ALL, now()); // it fetches other partitions, and no longer this one
     isr.onLeaderEnd(20);
     timers.advanceMs(1);
     isr.maybeRemoveLaggards(30, now());

@@ -104,6 +104,7 @@ final class DevRun {
     settings.put("listeners", "PLAINTEXT://" + HOST + ":" + port);
     settings.put("advertised.listeners", "PLAINTEXT://localhost:" + port);
     settings.put("log.dirs", folder.toString());
+    settings.put("tidemark.data.shards", "1");
     settings.put("group.initial.rebalance.delay.ms", "0");
     settings.put("tidemark.http.listener", HOST + ":" + httpPort);
     // No network can isolate a leader here, and one whose followers are held should not resign.

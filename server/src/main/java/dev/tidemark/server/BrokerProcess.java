@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -42,6 +43,9 @@ public final class BrokerProcess {
 
   /** They start when there is work. */
   private static final int BACKGROUND_THREADS = 4;
+
+  /** For reads outside the page cache, and for work of which each shard has its own. */
+  private static final int THREADS_OF_A_SHARD = 2;
 
   /** A further folder that hangs keeps one thread for each kind of work on it, and no more. */
   private static final int THREADS_OF_A_FURTHER_FOLDER = 8;
@@ -64,13 +68,14 @@ public final class BrokerProcess {
   private final BrokerConfig settings;
   private final NodeTls tls;
   private final NodeCallers callers;
-  private final NettyShard data;
+  private final List<NettyShard> data = new ArrayList<>();
   private final NettyShard control;
   private final ProcessProbe probe;
   private final NodeSasl sasl;
   private @Nullable NodeHttp http;
   private @Nullable Broker broker;
   private boolean hasLeft;
+  private volatile boolean stoppingShards;
   private @Nullable NodeNetwork network;
   private String clusterId = "";
 
@@ -80,14 +85,24 @@ public final class BrokerProcess {
     this.tls = new NodeTls(settings); // first, because it may reject the configs
     this.callers = new NodeCallers(settings);
     this.files = new OpenFiles(embedding);
-    this.sasl = new NodeSasl(settings);
+    // A test's hooks into the network and the clock are made for one data shard.
+    int shards =
+        embedding.equals(Embedding.NONE)
+            ? DataShardCount.of(settings, Runtime.getRuntime().availableProcessors())
+            : 1;
+    this.sasl = new NodeSasl(settings, shards);
     int furtherFolders = settings.logDirs().size() - 1;
     this.pool =
-        new BackgroundPool(BACKGROUND_THREADS + furtherFolders * THREADS_OF_A_FURTHER_FOLDER);
+        new BackgroundPool(
+            BACKGROUND_THREADS
+                + shards * (THREADS_OF_A_SHARD + furtherFolders * THREADS_OF_A_FURTHER_FOLDER));
     NettyIo io = NettyIo.choose();
-    this.data = newShard("shard-0", io);
+    for (int i = 0; i < shards; i++) {
+      data.add(newShard("shard-" + i, io));
+    }
     this.control = newShard(CONTROL, io);
-    this.probe = new ProcessProbe(settings.cluster().isBroker() ? data : control, HEALTH_TIMEOUT);
+    this.probe =
+        new ProcessProbe(settings.cluster().isBroker() ? data : List.of(control), HEALTH_TIMEOUT);
   }
 
   private NettyShard newShard(String name, NettyIo io) {
@@ -204,19 +219,19 @@ public final class BrokerProcess {
     openHttp();
     NodeNetwork sockets = new NodeNetwork(settings, data, control, tls, embedding);
     network = sockets;
-    Shard dataShard = embedding.dataShard(data);
+    List<Shard> dataShards = data.stream().map(embedding::dataShard).toList();
     Shard controlShard = embedding.controlShard(control);
     Broker started =
         new Broker(
             settings,
-            dataShard,
+            dataShards,
             controlShard,
             folders,
             this::onDiskFailure,
             BootId.withMounts(embedding.bootId(), folders.stream().map(Directory::path).toList()),
             new NodeControls(new JdkLogLevels(), sockets.bounds()),
-            sasl.authenticating(sockets.dialers(), dataShard, controlShard));
-    sasl.protect(started, dataShard, controlShard);
+            sasl.authenticating(sockets.dialers(), dataShards, controlShard));
+    sasl.protect(started, dataShards, controlShard);
     sockets.bind(started);
     broker = started;
     List<BrokerIncarnation.Listener> endpoints = new ArrayList<>(sockets.advertised());
@@ -225,16 +240,18 @@ public final class BrokerProcess {
     }
     started.start(endpoints, sockets.advertisedControllers(), startOutcome);
     startOutcome.await("start", START_TIMEOUT_MS);
-    sockets.acceptClients();
+    sockets.acceptClients(started.shardCount());
     boolean isBroker = settings.cluster().isBroker();
     if (http != null) {
-      http.onServing(new NodeScraper(started, isBroker, data, control, sockets.listeners()));
+      http.onServing(
+          new NodeScraper(
+              started, isBroker, data.subList(0, started.shardCount()), control, sockets));
     }
     probe.onServing(
         () ->
             Optional.ofNullable(
                 isBroker
-                    ? started.metrics().whyNotServing()
+                    ? started.metrics(0).whyNotServing()
                     : started.controllerMetrics().whyNotReady()));
   }
 
@@ -243,7 +260,13 @@ public final class BrokerProcess {
     if (settings.httpListener().isPresent()) {
       http =
           new NodeHttp(
-              settings, callers, sasl.http(), newShard("http", data.io()), data, control, probe);
+              settings,
+              callers,
+              sasl.http(),
+              newShard("http", control.io()),
+              data.get(0),
+              control,
+              probe);
       http.bind(tls.ofHttp());
     }
   }
@@ -303,6 +326,9 @@ public final class BrokerProcess {
   }
 
   private void onFailure(String shard, Throwable failure) {
+    if (stoppingShards && failure instanceof RejectedExecutionException) {
+      return; // a message to a shard that has stopped before this one
+    }
     boolean starting = startOutcome.isPending();
     if (starting) { // the event may have been a step of the start, which would then never end
       startOutcome.onFailed(new IOException("the start failed: " + failure, failure));
@@ -347,8 +373,7 @@ public final class BrokerProcess {
     }
     steps.add(sasl::close);
     steps.add(pool::stop); // while the shards still run its completions
-    steps.add(control::stop);
-    steps.add(data::stop);
+    addShardStops(steps);
     NodeHttp open = http;
     if (open != null) {
       steps.add(open::close);
@@ -373,6 +398,12 @@ public final class BrokerProcess {
     }
   }
 
+  private void addShardStops(List<StopStep> steps) {
+    steps.add(() -> stoppingShards = true);
+    steps.add(control::stop);
+    data.forEach(shard -> steps.add(shard::stop));
+  }
+
   private void stopBroker() throws IOException, InterruptedException {
     Broker running = broker;
     if (running != null) {
@@ -384,7 +415,7 @@ public final class BrokerProcess {
   /** The first part of {@link #kill}: nothing is done any more, and nobody has heard of it yet. */
   public void crash() {
     probe.onStopping();
-    data.crash();
+    data.forEach(NettyShard::crash);
     control.crash();
     pool.crash();
     broker = null;
@@ -403,8 +434,7 @@ public final class BrokerProcess {
       steps.add(sockets::closeClients);
       steps.add(sockets::close);
     }
-    steps.add(control::stop);
-    steps.add(data::stop);
+    addShardStops(steps);
     steps.add(sasl::close);
     steps.add(pool::stop);
     NodeHttp open = http;
@@ -419,22 +449,23 @@ public final class BrokerProcess {
   }
 
   /**
-   * Asks the broker for what it knows, as one event on its data shard; {@link
-   * NodeInsight#committed} is not to be asked there.
+   * Asks the broker for what it knows, as one event on its first data shard; {@link NodeInsight}
+   * says what may be asked there.
    *
    * @throws IOException when the broker has not answered in time
    */
   public <T> T ask(Function<NodeInsight, T> question) throws IOException, InterruptedException {
     Broker running = requireNonNull(broker, "the broker does not run");
     CompletableFuture<T> answer = new CompletableFuture<>();
-    data.execute(
-        () -> {
-          try {
-            answer.complete(question.apply(running.insight()));
-          } catch (RuntimeException e) {
-            answer.completeExceptionally(e);
-          }
-        });
+    data.get(0)
+        .execute(
+            () -> {
+              try {
+                answer.complete(question.apply(running.insight()));
+              } catch (RuntimeException e) {
+                answer.completeExceptionally(e);
+              }
+            });
     try {
       return answer.get(ASK_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {

@@ -7,8 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many connections a node has, in all and per address, over all its listeners. Used on the
- * shard only.
+ * How many connections a node has, in all and per address, over all its listeners and shards.
+ * Thread-safe.
  */
 final class ConnectionLimits implements ConnectionBounds {
   private final int descriptors = FileDescriptors.connections(Integer.MAX_VALUE);
@@ -30,16 +30,16 @@ final class ConnectionLimits implements ConnectionBounds {
   }
 
   @Override
-  public void maxConnections(int count) {
+  public synchronized void maxConnections(int count) {
     max = FileDescriptors.connections(count);
   }
 
   @Override
-  public void maxConnectionsPerIp(int count) {
+  public synchronized void maxConnectionsPerIp(int count) {
     maxPerIp = count;
   }
 
-  int all() {
+  synchronized int all() {
     return all;
   }
 
@@ -48,7 +48,7 @@ final class ConnectionLimits implements ConnectionBounds {
    *
    * @param exempt only the file descriptor limit applies in place of max.connections
    */
-  @Nullable String add(InetAddress ip, boolean exempt) {
+  synchronized @Nullable String add(InetAddress ip, boolean exempt) {
     all++;
     int ofIp = perIp.merge(ip, 1, Integer::sum);
     if (all > descriptors) {
@@ -67,7 +67,7 @@ final class ConnectionLimits implements ConnectionBounds {
   }
 
   /** Counts one out that was counted in. */
-  void remove(InetAddress ip) {
+  synchronized void remove(InetAddress ip) {
     all--;
     perIp.computeIfPresent(ip, (unused, count) -> count == 1 ? null : count - 1);
   }

@@ -38,9 +38,9 @@ record DirectMemory(long maxBytes) {
     return maxBytes / 4;
   }
 
-  /** The share of responses that peers have not read yet. */
-  long unsentBytes() {
-    return Math.min(UnsentAnswers.DEFAULT_MAX_BYTES, maxBytes / 8);
+  /** One shard's share of responses that peers have not read yet. */
+  long unsentBytes(int shards) {
+    return Math.min(UnsentAnswers.DEFAULT_MAX_BYTES, maxBytes / 8 / shards);
   }
 
   /** The largest request of a client. A follower needs room for a Fetch response as large. */

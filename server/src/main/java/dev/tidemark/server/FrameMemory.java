@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * #BIG_ABOVE_BYTES} may begin in any case while there is no other of that kind, else one that is
  * larger than the limit could never be received. Big frames leave a quarter of the limit to the
  * small ones, so that peers that do not finish theirs cannot lock everybody out, and {@link
- * HeldFrames} ends peers that hold memory for nothing while others wait. Used on the shard only.
+ * HeldFrames} ends peers that hold memory for nothing while others wait. With several shards, a
+ * frame above the limit also needs the {@link OversizePermit}. Used on the shard only.
  */
 final class FrameMemory {
   /** Frames above it are big. */
@@ -35,6 +36,7 @@ final class FrameMemory {
   private final ByteBufAllocator allocator;
   private final Shard shard;
   private final HeldFrames held;
+  private final OversizePermit permit;
   private final long limitBytes;
   private final long bigLimitBytes;
   private final ArrayDeque<NettyConnection> waitingForSmall = new ArrayDeque<>();
@@ -55,6 +57,16 @@ final class FrameMemory {
 
   /** With another allocator, and another judge of who keeps memory for nothing. */
   FrameMemory(long limitBytes, Shard shard, ByteBufAllocator allocator, HeldFrames held) {
+    this(limitBytes, shard, allocator, held, new OversizePermit());
+  }
+
+  FrameMemory(
+      long limitBytes,
+      Shard shard,
+      ByteBufAllocator allocator,
+      HeldFrames held,
+      OversizePermit permit) {
+    this.permit = permit;
     this.limitBytes = limitBytes;
     this.bigLimitBytes = limitBytes - limitBytes / 4;
     this.shard = shard;
@@ -92,7 +104,7 @@ final class FrameMemory {
     if (frameBytes <= BIG_ABOVE_BYTES) {
       return smallBytes + Math.min(bigBytes, bigLimitBytes) < limitBytes;
     }
-    return bigBytes == 0
+    return (bigBytes == 0 && (frameBytes <= bigLimitBytes || permit.tryAcquire(this)))
         || (bigBytes + frameBytes <= bigLimitBytes
             && smallBytes + bigBytes + frameBytes <= limitBytes);
   }
@@ -114,6 +126,7 @@ final class FrameMemory {
       smallBytes -= frameBytes;
     } else {
       bigBytes -= frameBytes;
+      releasePermitIfUnused();
     }
     wakeLater();
   }
@@ -121,11 +134,38 @@ final class FrameMemory {
   /** {@code connection} hears {@link NettyConnection#onMemoryFree} when its frame may begin. */
   void await(NettyConnection connection, int frameBytes) {
     waitingFor(frameBytes).add(connection);
-    held.onPressure(this::isAwaited);
+    held.onPressure(this::isUnderPressure);
   }
 
   private boolean isAwaited() {
     return !(waitingForSmall.isEmpty() && waitingForBig.isEmpty());
+  }
+
+  private boolean isUnderPressure() {
+    return isAwaited() || permit.isWantedFrom(this);
+  }
+
+  /** Another shard waits, so a peer that stalls its frame here must not keep the permit. */
+  void onPermitWanted() {
+    shard.execute(
+        () -> {
+          releasePermitIfUnused();
+          if (isUnderPressure()) {
+            held.onPressure(this::isUnderPressure);
+          }
+        });
+  }
+
+  /** Callable on any thread. */
+  void onPermitGranted() {
+    shard.execute(this::wake);
+    onPermitWanted();
+  }
+
+  private void releasePermitIfUnused() {
+    if (bigBytes == 0) {
+      permit.release(this);
+    }
   }
 
   /** Who has frames in memory that are unfinished or wait. */

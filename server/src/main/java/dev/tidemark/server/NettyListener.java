@@ -7,54 +7,62 @@ import dev.tidemark.server.tls.ListenerTls;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.SocketChannelConfig;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** A listening socket whose connections all live on one shard. */
+/**
+ * A listening socket. Its first shard accepts, and gives each connection for good to the shard that
+ * has the fewest.
+ */
 public final class NettyListener {
-
   private final ShardNetwork network;
-  private final ConnectionAdmission admission;
   private final @Nullable ListenerTls tls;
   private final String name;
   private final String securityProtocol;
-  private final Connection.Acceptor onAccept;
-  private final ConnectionOwner owner = new Accepted();
-  private final Set<NettyConnection> connections = new LinkedHashSet<>();
-  private long connectionCounter;
+  private final List<Accepted> shards = new ArrayList<>();
+  private final AtomicLong connectionCounter = new AtomicLong();
+  private volatile int shardsInUse;
   private @Nullable ServerChannel server;
+
+  /**
+   * A listener's part on one shard.
+   *
+   * @param admission decides which connections it keeps
+   * @param onAccept gives who hears of a new connection; called on the shard
+   */
+  record OnShard(ConnectionAdmission admission, Connection.Acceptor onAccept) {}
 
   /**
    * A listener that does not listen yet.
    *
-   * @param admission decides which connections it keeps
    * @param name the listener's name, e.g. PLAINTEXT
-   * @param onAccept gives who hears of a new connection; called on the shard
    */
   NettyListener(
-      ConnectionAdmission admission,
-      String name,
-      String securityProtocol,
-      @Nullable ListenerTls tls,
-      Connection.Acceptor onAccept) {
-    this.admission = admission;
-    this.network = admission.clients();
+      List<OnShard> parts, String name, String securityProtocol, @Nullable ListenerTls tls) {
+    this.network = parts.get(0).admission().clients();
     if (ListenerProtocols.usesTls(securityProtocol) != (tls != null)) {
       throw new IllegalArgumentException("TLS does not match " + name + ":" + securityProtocol);
     }
     this.tls = tls;
     this.name = name;
     this.securityProtocol = securityProtocol;
-    this.onAccept = onAccept;
+    parts.forEach(part -> shards.add(new Accepted(part.admission(), part.onAccept())));
   }
 
   /**
@@ -75,23 +83,16 @@ public final class NettyListener {
             .option(ChannelOption.AUTO_READ, false)
             .option(ChannelOption.SO_BACKLOG, settings.backlog())
             .option(ChannelOption.SO_REUSEADDR, true)
-            .childOption(ChannelOption.TCP_NODELAY, true)
-            .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
-            .childOption(ChannelOption.ALLOCATOR, network.memory().allocator())
-            .childOption(ChannelOption.MESSAGE_SIZE_ESTIMATOR, WholeSizeEstimator.INSTANCE)
-            .childHandler(
-                new ChannelInitializer<SocketChannel>() {
+            .handler(
+                new ChannelInboundHandlerAdapter() {
                   @Override
-                  protected void initChannel(SocketChannel channel) {
-                    initialise(channel);
+                  public void channelRead(ChannelHandlerContext context, Object accepted) {
+                    leastBusy().adopt((SocketChannel) accepted);
                   }
-                });
+                })
+            .childHandler(new ChannelInboundHandlerAdapter()); // required, but never reached
     if (settings.receiveBufferBytes() >= 0) {
       bootstrap.option(ChannelOption.SO_RCVBUF, settings.receiveBufferBytes());
-      bootstrap.childOption(ChannelOption.SO_RCVBUF, settings.receiveBufferBytes());
-    }
-    if (settings.sendBufferBytes() >= 0) {
-      bootstrap.childOption(ChannelOption.SO_SNDBUF, settings.sendBufferBytes());
     }
     ChannelFuture bound = bootstrap.bind(address).await();
     if (!bound.isSuccess()) {
@@ -103,6 +104,12 @@ public final class NettyListener {
 
   /** From now on connections are accepted. */
   public void accept() {
+    accept(shards.size());
+  }
+
+  /** The same on only the first {@code count} shards. */
+  void accept(int count) {
+    shardsInUse = count;
     ServerChannel open = server;
     if (open == null) {
       throw new IllegalStateException("listener " + name + " has no address yet");
@@ -110,12 +117,18 @@ public final class NettyListener {
     open.config().setAutoRead(true);
   }
 
-  private void initialise(SocketChannel channel) {
-    NettyConnection connection = new NettyConnection(channel, owner, connectionCounter++);
-    channel.pipeline().addLast(connection);
-    if (tls != null) {
-      tls.accept(channel, connection::onSecured, connection::onTlsFailure);
+  /** Ties are broken at random: clients that connect in pairs must not all load one shard. */
+  private Accepted leastBusy() {
+    int count = shardsInUse;
+    int first = count == 1 ? 0 : ThreadLocalRandom.current().nextInt(count);
+    Accepted least = shards.get(first);
+    for (int i = 1; i < count; i++) {
+      Accepted other = shards.get((first + i) % count);
+      if (other.sockets.get() < least.sockets.get()) {
+        least = other;
+      }
     }
+    return least;
   }
 
   /** Stops accepting and closes every connection; callable anywhere, once. */
@@ -126,30 +139,75 @@ public final class NettyListener {
         open.close().await();
       }
     } finally {
-      network.shard().giveBack(this::closeConnections);
+      shards.forEach(one -> one.network().shard().giveBack(one::closeConnections));
     }
   }
 
-  private void closeConnections() {
-    for (NettyConnection connection : new ArrayList<>(connections)) {
-      connection.close();
-    }
-  }
-
-  /** Tells how many connections there are; on the shard. */
+  /** Tells how many connections there are; callable anywhere. */
   void visit(MetricVisitor visitor) {
     List<String> labels = List.of("listener", name);
-    visitor.gauge("kafka_server_socketservermetrics_connection_count", labels, connections.size());
+    int open = shards.stream().mapToInt(one -> one.connections.size()).sum();
+    visitor.gauge("kafka_server_socketservermetrics_connection_count", labels, open);
     visitor.counter(
-        "kafka_server_socketservermetrics_connection_creation_total", labels, connectionCounter);
+        "kafka_server_socketservermetrics_connection_creation_total",
+        labels,
+        connectionCounter.get());
   }
 
-  ShardNetwork network() {
-    return network;
-  }
-
-  /** The connections as they know where they come from. */
+  /** The connections on one shard. */
   private final class Accepted implements ConnectionOwner {
+    private final ConnectionAdmission admission;
+    private final Connection.Acceptor onAccept;
+    private final Set<NettyConnection> connections = ConcurrentHashMap.newKeySet();
+
+    /** Also counts those that the shard has not seen yet. */
+    private final AtomicInteger sockets = new AtomicInteger();
+
+    Accepted(ConnectionAdmission admission, Connection.Acceptor onAccept) {
+      this.admission = admission;
+      this.onAccept = onAccept;
+    }
+
+    void adopt(SocketChannel channel) {
+      sockets.incrementAndGet();
+      var unused = channel.closeFuture().addListener(closed -> sockets.decrementAndGet());
+      channel
+          .pipeline()
+          .addLast(
+              new ChannelInitializer<SocketChannel>() {
+                @Override
+                protected void initChannel(SocketChannel registered) {
+                  initialise(registered);
+                }
+              });
+      EventLoop loop = network().shard().loop();
+      unused = loop.register(channel);
+    }
+
+    private void initialise(SocketChannel channel) {
+      NetworkSettings settings = network().settings();
+      SocketChannelConfig config = channel.config();
+      config.setTcpNoDelay(true).setAllowHalfClosure(true);
+      config.setAllocator(network().memory().allocator());
+      config.setMessageSizeEstimator(WholeSizeEstimator.INSTANCE);
+      if (settings.receiveBufferBytes() >= 0) {
+        config.setReceiveBufferSize(settings.receiveBufferBytes());
+      }
+      if (settings.sendBufferBytes() >= 0) {
+        config.setSendBufferSize(settings.sendBufferBytes());
+      }
+      NettyConnection connection =
+          new NettyConnection(channel, this, connectionCounter.getAndIncrement());
+      channel.pipeline().addLast(connection);
+      if (tls != null) {
+        tls.accept(channel, connection::onSecured, connection::onTlsFailure);
+      }
+    }
+
+    void closeConnections() {
+      List.copyOf(connections).forEach(NettyConnection::close);
+    }
+
     @Override
     public String name() {
       return name;
@@ -162,7 +220,7 @@ public final class NettyListener {
 
     @Override
     public ShardNetwork network() {
-      return network;
+      return admission.clients();
     }
 
     @Override

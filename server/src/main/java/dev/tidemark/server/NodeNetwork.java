@@ -7,6 +7,7 @@ import dev.tidemark.env.Connection;
 import dev.tidemark.env.ConnectionBounds;
 import dev.tidemark.node.Broker;
 import dev.tidemark.node.NodeDialers;
+import dev.tidemark.server.NettyListener.OnShard;
 import dev.tidemark.server.tls.ListenerTls;
 import dev.tidemark.server.tls.NodeTls;
 import java.io.IOException;
@@ -15,23 +16,25 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's sockets: the listeners for clients on the data shard, that for controllers on the
+ * A node's sockets: the listeners for clients on the data shards, that for controllers on the
  * control shard, and the calls to other nodes from both.
  */
 final class NodeNetwork {
   private static final Logger LOG = LoggerFactory.getLogger(NodeNetwork.class);
 
   private final BrokerConfig settings;
-  private final NettyShard data;
+  private final List<NettyShard> data;
   private final NettyShard control;
   private final NodeTls tls;
   private final Embedding embedding;
-  private final ShardNetwork clients;
+  private final NetworkSettings limits;
+  private final List<ShardNetwork> clients;
   private final List<ShardNetwork> others = new ArrayList<>();
   private final List<NettyDialer> dialers = new ArrayList<>();
   private final List<NettyListener> listeners = new ArrayList<>();
@@ -41,7 +44,7 @@ final class NodeNetwork {
 
   NodeNetwork(
       BrokerConfig settings,
-      NettyShard data,
+      List<NettyShard> data,
       NettyShard control,
       NodeTls tls,
       Embedding embedding) {
@@ -50,86 +53,92 @@ final class NodeNetwork {
     this.settings = settings;
     this.data = data;
     this.control = control;
-    this.clients = new ShardNetwork(data, NetworkSettings.of(settings));
+    this.limits = NetworkSettings.of(settings);
+    this.clients = ShardNetwork.across(data, limits);
     DirectMemory.ofProcess().warnings(settings).forEach(LOG::warn);
   }
 
   ConnectionBounds bounds() {
-    return clients.connections();
+    return clients.get(0).connections();
   }
 
   /** What the node calls others with; a node that is a whole cluster calls nobody. */
   NodeDialers dialers() {
     if (settings.cluster().isAlone()) {
-      return NodeDialers.none(data, control);
+      return NodeDialers.none(List.copyOf(data), control);
     }
-    NettyDialer ofData = dialer(data);
-    NettyDialer ofControl = dialer(control);
+    List<NettyDialer> ofData = dialers(data);
+    NettyDialer ofControl = dialers(List.of(control)).get(0);
     ListenerTls toBrokers = tls.of(settings.cluster().interBrokerListener());
     ListenerTls toControllers = tls.of(settings.cluster().controllerListener());
     return new NodeDialers(
-        embedding.calls(data, ofData.with(toBrokers)),
-        embedding.calls(data, ofData.with(toControllers)),
+        IntStream.range(0, data.size())
+            .mapToObj(i -> embedding.calls(data.get(i), ofData.get(i).with(toBrokers)))
+            .toList(),
+        embedding.calls(data.get(0), ofData.get(0).with(toControllers)),
         embedding.calls(control, ofControl.with(toControllers)),
         embedding.calls(control, ofControl));
   }
 
-  /** Its memory is apart from that for clients, who may wait for what it brings. */
-  private NettyDialer dialer(NettyShard shard) {
-    NettyDialer dialer = new NettyDialer(network(shard, clients.settings().forResponses()));
-    dialers.add(dialer);
-    return dialer;
+  /** Their memory is apart from that for clients, who may wait for what they bring. */
+  private List<NettyDialer> dialers(List<NettyShard> shards) {
+    List<NettyDialer> made =
+        networks(shards, limits.forResponses()).stream().map(NettyDialer::new).toList();
+    dialers.addAll(made);
+    return made;
   }
 
-  private ShardNetwork network(NettyShard shard, NetworkSettings limits) {
-    ShardNetwork network = new ShardNetwork(shard, limits);
-    others.add(network);
-    return network;
+  private List<ShardNetwork> networks(List<NettyShard> shards, NetworkSettings theirLimits) {
+    List<ShardNetwork> networks = ShardNetwork.across(shards, theirLimits);
+    others.addAll(networks);
+    return networks;
   }
 
   /** Takes the ports; who connects waits until it is accepted. */
   void bind(Broker broker) throws IOException, InterruptedException {
-    Connection.Acceptor acceptor = embedding.accepts(data, broker.acceptor());
+    List<Connection.Acceptor> acceptors =
+        IntStream.range(0, data.size())
+            .mapToObj(i -> embedding.accepts(data.get(i), broker.acceptor(i)))
+            .toList();
     for (ListenerAddress address : settings.listeners()) {
-      bind(address, brokerAdmission(address), acceptor, listeners, addresses);
+      bind(address, onDataShards(address, acceptors), listeners, addresses);
     }
     List<ListenerAddress> controllers = settings.allListeners().controllers();
-    ShardNetwork network = controllers.isEmpty() ? clients : network(control, clients.settings());
+    ShardNetwork network =
+        (controllers.isEmpty() ? clients : networks(List.of(control), limits)).get(0);
     for (ListenerAddress address : controllers) {
-      ShardNetwork nodes = network(control, clients.settings().forNodeRequests());
-      bind(
-          address,
-          new ConnectionAdmission(network, nodes, false),
-          broker.controllerAcceptor(),
-          controllerListeners,
-          controllerAddresses);
+      ShardNetwork nodes = networks(List.of(control), limits.forNodeRequests()).get(0);
+      OnShard onControl =
+          new OnShard(new ConnectionAdmission(network, nodes, false), broker.controllerAcceptor());
+      bind(address, List.of(onControl), controllerListeners, controllerAddresses);
     }
     broker.whenControllerServes(() -> controllerListeners.forEach(NettyListener::accept));
   }
 
-  private ConnectionAdmission brokerAdmission(ListenerAddress address) {
-    boolean interBroker = address.name().equals(settings.cluster().interBrokerListener());
-    if (!interBroker || settings.cluster().isAlone()) {
-      return new ConnectionAdmission(clients, null, false);
-    }
-    ShardNetwork nodes = network(data, clients.settings().forNodeRequests());
-    return new ConnectionAdmission(clients, nodes, settings.listeners().size() > 1);
+  private List<OnShard> onDataShards(ListenerAddress address, List<Connection.Acceptor> acceptors) {
+    boolean hasNodes =
+        address.name().equals(settings.cluster().interBrokerListener())
+            && !settings.cluster().isAlone();
+    List<ShardNetwork> nodes = hasNodes ? networks(data, limits.forNodeRequests()) : List.of();
+    boolean exempt = hasNodes && settings.listeners().size() > 1;
+    return IntStream.range(0, data.size())
+        .mapToObj(
+            i ->
+                new OnShard(
+                    new ConnectionAdmission(clients.get(i), hasNodes ? nodes.get(i) : null, exempt),
+                    acceptors.get(i)))
+        .toList();
   }
 
   private void bind(
       ListenerAddress address,
-      ConnectionAdmission admission,
-      Connection.Acceptor acceptor,
+      List<OnShard> parts,
       List<NettyListener> to,
       List<InetSocketAddress> bound)
       throws IOException, InterruptedException {
     NettyListener listener =
         new NettyListener(
-            admission,
-            address.name(),
-            address.securityProtocol(),
-            tls.of(address.name()),
-            acceptor);
+            parts, address.name(), address.securityProtocol(), tls.of(address.name()));
     to.add(listener);
     bound.add(listener.bind(bindAddress(address)));
   }
@@ -150,8 +159,13 @@ final class NodeNetwork {
   }
 
   /** From now on clients are served. */
-  void acceptClients() {
-    listeners.forEach(NettyListener::accept);
+  void acceptClients(int shards) {
+    listeners.forEach(listener -> listener.accept(shards));
+  }
+
+  /** The memory for clients, by shard. */
+  List<ShardNetwork> clientNetworks() {
+    return clients;
   }
 
   /** The listeners for clients. */
@@ -226,7 +240,7 @@ final class NodeNetwork {
     } finally {
       dialers.forEach(NettyDialer::close);
       others.forEach(ShardNetwork::close);
-      clients.close();
+      clients.forEach(ShardNetwork::close);
     }
   }
 }

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.kafka.image.ScramImage;
 import org.jspecify.annotations.Nullable;
 
@@ -33,17 +34,18 @@ final class NodeSasl {
   private static final String HTTP = SecurityConfigs.HTTP_LISTENER;
 
   /** A mechanism that blocks takes one thread for each shard; the rest serve the others. */
-  private static final int THREADS = 6;
+  private static final int THREADS_PER_SHARD = 3;
 
   private final BrokerConfig settings;
-  private final BackgroundPool pool = new BackgroundPool(THREADS);
+  private final BackgroundPool pool;
   private final Map<String, ListenerMechanisms> listeners = new LinkedHashMap<>();
   private @Nullable SaslLogin interBroker;
   private @Nullable SaslLogin controller;
   private @Nullable HttpAuthenticator http;
   private volatile @Nullable Broker broker;
 
-  NodeSasl(BrokerConfig settings) {
+  NodeSasl(BrokerConfig settings, int dataShards) {
+    this.pool = new BackgroundPool(THREADS_PER_SHARD * (dataShards + 1));
     this.settings = settings;
   }
 
@@ -88,10 +90,12 @@ final class NodeSasl {
   }
 
   /** The same dialers, authenticating where the listener that they call requires it. */
-  NodeDialers authenticating(NodeDialers plain, Shard data, Shard control) {
+  NodeDialers authenticating(NodeDialers plain, List<Shard> data, Shard control) {
     return new NodeDialers(
-        authenticating(plain.brokers(), interBroker, data),
-        authenticating(plain.controller(), controller, data),
+        IntStream.range(0, data.size())
+            .mapToObj(i -> authenticating(plain.brokers().get(i), interBroker, data.get(i)))
+            .toList(),
+        authenticating(plain.controller(), controller, data.get(0)),
         authenticating(plain.quorum(), controller, control),
         plain.probe());
   }
@@ -103,23 +107,29 @@ final class NodeSasl {
   }
 
   /** Has the node authenticate the connections of its SASL listeners; before its start. */
-  void protect(Broker node, Shard data, Shard control) {
+  void protect(Broker node, List<Shard> data, Shard control) {
     broker = node;
     settings.listeners().forEach(address -> protect(node, address.name(), data));
-    settings.allListeners().controllers().forEach(one -> protect(node, one.name(), control));
+    settings
+        .allListeners()
+        .controllers()
+        .forEach(one -> protect(node, one.name(), List.of(control)));
   }
 
-  private void protect(Broker node, String listener, Shard shard) {
+  private void protect(Broker node, String listener, List<Shard> shards) {
     ListenerMechanisms mechanisms = listeners.get(listener);
     if (mechanisms != null && usesSasl(listener)) {
       SaslListener.Limits limits =
           new SaslListener.Limits(
               config(listener).maxFrameBytes(),
               settings.get(SaslConfigs.HANDSHAKE_TIMEOUT_MS),
-              settings.get(SaslConfigs.MAX_PENDING_CONNECTIONS),
+              Math.max(1, settings.get(SaslConfigs.MAX_PENDING_CONNECTIONS) / shards.size()),
               settings.get(SaslConfigs.FAILURE_DELAY_MS));
       node.requireSasl(
-          listener, new SaslListener(mechanisms, limits, new ShardBackground(shard, pool)));
+          listener,
+          shards.stream()
+              .map(shard -> new SaslListener(mechanisms, limits, new ShardBackground(shard, pool)))
+              .toList());
     }
   }
 

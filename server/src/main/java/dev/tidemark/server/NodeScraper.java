@@ -1,5 +1,7 @@
 package dev.tidemark.server;
 
+import dev.tidemark.metrics.MetricTotals;
+import dev.tidemark.metrics.MetricVisitor;
 import dev.tidemark.monitor.ReplicationSnapshot;
 import dev.tidemark.monitor.SnapshotQuery;
 import dev.tidemark.node.Broker;
@@ -10,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
@@ -18,9 +21,9 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData;
 record NodeScraper(
     Broker broker,
     boolean isBroker,
-    NettyShard data,
+    List<NettyShard> data,
     NettyShard control,
-    List<NettyListener> listeners) {
+    NodeNetwork network) {
   private static final long TIMEOUT_MS = 5_000;
 
   /** The control shard waits for syncs; a slow disk there must not cost the other metrics. */
@@ -29,10 +32,11 @@ record NodeScraper(
   void collect(Scrape scrape) throws InterruptedException, ExecutionException, TimeoutException {
     CompletableFuture<Optional<DescribeQuorumResponseData.PartitionData>> quorum =
         new CompletableFuture<>();
-    List.of(data, control).forEach(shard -> shard.visit(scrape));
+    data.forEach(shard -> shard.visit(scrape));
+    control.visit(scrape);
     control.execute(() -> broker.describeQuorum(quorum::complete));
     if (isBroker) {
-      collectBroker(scrape, broker.metrics());
+      collectBroker(scrape);
     } else {
       await(
           CompletableFuture.runAsync(
@@ -44,35 +48,44 @@ record NodeScraper(
         .ifPresent(state -> ReplicationMetrics.addQuorumLag(scrape, state));
   }
 
-  private void collectBroker(Scrape scrape, NodeMetrics metrics)
+  private void collectBroker(Scrape scrape)
       throws InterruptedException, ExecutionException, TimeoutException {
+    MetricTotals totals = new MetricTotals();
+    for (int i = 0; i < data.size(); i++) {
+      collectShard(data.size() == 1 ? scrape : totals, i);
+    }
+    totals.visit(scrape);
+    network.listeners().forEach(listener -> listener.visit(scrape));
+    CompletableFuture<ReplicationSnapshot> snapshot = new CompletableFuture<>();
+    data.get(0)
+        .execute(
+            () ->
+                broker
+                    .replication()
+                    .snapshotAllPages(
+                        new SnapshotQuery(null, null, Long.MAX_VALUE, true), snapshot::complete));
+    ReplicationMetrics.addTo(scrape, await(snapshot));
+  }
+
+  private void collectShard(MetricVisitor visitor, int index)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    Executor shard = data.get(index)::execute;
+    NodeMetrics metrics = broker.metrics(index);
     await(
         CompletableFuture.runAsync(
             () -> {
-              metrics.visitNode(scrape);
-              listeners.forEach(listener -> listener.visit(scrape));
-              listeners.stream()
-                  .map(NettyListener::network)
-                  .distinct()
-                  .forEach(network -> network.visit(scrape));
+              metrics.visitNode(visitor);
+              network.clientNetworks().get(index).visit(visitor);
             },
-            data::execute));
+            shard));
     Optional<String> last = Optional.empty();
     do {
       String after = last.orElse(null);
       last =
           await(
               CompletableFuture.supplyAsync(
-                  () -> Optional.ofNullable(metrics.visitTopics(scrape, after)), data::execute));
+                  () -> Optional.ofNullable(metrics.visitTopics(visitor, after)), shard));
     } while (last.isPresent());
-    CompletableFuture<ReplicationSnapshot> snapshot = new CompletableFuture<>();
-    data.execute(
-        () ->
-            metrics
-                .replication()
-                .snapshotAllPages(
-                    new SnapshotQuery(null, null, Long.MAX_VALUE, true), snapshot::complete));
-    ReplicationMetrics.addTo(scrape, await(snapshot));
   }
 
   private static <T> T await(CompletableFuture<T> result)

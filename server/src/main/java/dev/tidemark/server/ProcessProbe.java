@@ -2,6 +2,7 @@ package dev.tidemark.server;
 
 import dev.tidemark.env.Shard;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -9,26 +10,26 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's health, judged from outside its shards: a check is one small event on the shard that
+ * A node's health, judged from outside its shards: a check is one small event on each shard that
  * serves, and blocks no thread.
  */
 final class ProcessProbe {
-  private final Shard serving;
+  private final List<? extends Shard> serving;
   private final Duration timeout;
   private volatile Supplier<Optional<String>> readiness = Optional::empty;
   private volatile @Nullable String notServing = "the broker starts";
   private volatile @Nullable String fatalFailure;
 
   /**
-   * @param serving the data shard of a broker; the control shard of a node that is none
+   * @param serving the data shards of a broker; the control shard of a node that is none
    * @param timeout a shard that has not run an event after this long hangs
    */
-  ProcessProbe(Shard serving, Duration timeout) {
+  ProcessProbe(List<? extends Shard> serving, Duration timeout) {
     this.serving = serving;
     this.timeout = timeout;
   }
 
-  /** The node has started; from now on {@code whyNotReady} decides, on the shard. */
+  /** The node has started; from now on {@code whyNotReady} decides, on the first shard. */
   void onServing(Supplier<Optional<String>> whyNotReady) {
     readiness = whyNotReady;
     notServing = null;
@@ -62,10 +63,19 @@ final class ProcessProbe {
     if (failure != null) {
       return CompletableFuture.completedFuture(Optional.of(failure));
     }
-    return CompletableFuture.supplyAsync(onShard, serving::execute)
+    CompletableFuture<Optional<String>> result = check(serving.get(0), onShard);
+    for (Shard other : serving.subList(1, serving.size())) {
+      result = result.thenCombine(check(other, Optional::empty), (why, next) -> why.or(() -> next));
+    }
+    return result;
+  }
+
+  private CompletableFuture<Optional<String>> check(
+      Shard shard, Supplier<Optional<String>> onShard) {
+    return CompletableFuture.supplyAsync(onShard, shard::execute)
         .completeOnTimeout(
             Optional.of(
-                serving.name() + " has not answered for " + timeout.toMillis() + " ms; it hangs"),
+                shard.name() + " has not answered for " + timeout.toMillis() + " ms; it hangs"),
             timeout.toMillis(),
             TimeUnit.MILLISECONDS);
   }

@@ -3,6 +3,7 @@ package dev.tidemark.server;
 import dev.tidemark.metrics.MetricVisitor;
 import dev.tidemark.network.ClientErrorLogLimiter;
 import io.netty.buffer.ByteBuf;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -24,23 +25,51 @@ public final class ShardNetwork {
         shard,
         settings,
         new FrameMemory(settings.maxQueuedBytes(), shard, shard.frames()),
-        new UnsentAnswers(DirectMemory.ofProcess().unsentBytes()));
+        new UnsentAnswers(DirectMemory.ofProcess().unsentBytes(1)));
   }
 
   ShardNetwork(
       NettyShard shard, NetworkSettings settings, FrameMemory memory, UnsentAnswers unsent) {
+    this(shard, settings, memory, unsent, connectionLimits(settings));
+  }
+
+  private ShardNetwork(
+      NettyShard shard,
+      NetworkSettings settings,
+      FrameMemory memory,
+      UnsentAnswers unsent,
+      ConnectionLimits connections) {
     this.shard = shard;
     this.settings = settings;
     this.mistakes = new ClientErrorLogLimiter(shard.clock(), shard.timers());
-    this.connections =
-        new ConnectionLimits(
-            settings.maxConnections(),
-            settings.maxConnectionsPerIp(),
-            settings.maxConnectionsPerIpOverrides());
+    this.connections = connections;
     this.memory = memory;
     this.unsent = unsent;
     this.scratch =
         memory.allocator().directBuffer(FrameReader.SCRATCH_BYTES, FrameReader.SCRATCH_BYTES);
+  }
+
+  /** One network for each shard. They divide the memory, and count connections together. */
+  static List<ShardNetwork> across(List<NettyShard> shards, NetworkSettings settings) {
+    ConnectionLimits connections = connectionLimits(settings);
+    OversizePermit permit = new OversizePermit();
+    long queuedBytes = Math.max(1, settings.maxQueuedBytes() / shards.size());
+    long unsentBytes = DirectMemory.ofProcess().unsentBytes(shards.size());
+    List<ShardNetwork> networks = new ArrayList<>();
+    for (NettyShard shard : shards) {
+      HeldFrames held = new HeldFrames(shard.clock(), shard.timers());
+      FrameMemory memory = new FrameMemory(queuedBytes, shard, shard.frames(), held, permit);
+      networks.add(
+          new ShardNetwork(shard, settings, memory, new UnsentAnswers(unsentBytes), connections));
+    }
+    return networks;
+  }
+
+  private static ConnectionLimits connectionLimits(NetworkSettings settings) {
+    return new ConnectionLimits(
+        settings.maxConnections(),
+        settings.maxConnectionsPerIp(),
+        settings.maxConnectionsPerIpOverrides());
   }
 
   /** Tells how much memory the clients take; on the shard. */

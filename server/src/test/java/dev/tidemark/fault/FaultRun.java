@@ -74,14 +74,14 @@ final class FaultRun {
   /** Injects faults for so long, then checks. */
   void run(int seconds) throws Exception {
     try (NodeCluster cluster =
-        WITH_CUTS ? NodeCluster.startLinked(NODES, HTTP) : NodeCluster.start(NODES, HTTP)) {
+        WITH_CUTS ? NodeCluster.startLinked(NODES, config()) : NodeCluster.start(NODES, config())) {
       injectAndCheck(cluster, seconds);
     }
   }
 
   /** The same with TLS everywhere, SCRAM logins, and clients that may only use the topic. */
   void runSecured(int seconds) throws Exception {
-    try (NodeCluster cluster = NodeCluster.startSecured(HTTP)) {
+    try (NodeCluster cluster = NodeCluster.startSecured(config())) {
       ResourcePattern topic = new ResourcePattern(ResourceType.TOPIC, TOPIC, PatternType.LITERAL);
       String user = "User:" + TestSecurity.USER;
       cluster
@@ -101,6 +101,11 @@ final class FaultRun {
       injectAndCheck(cluster, seconds);
       assertThat(cluster.logs()).as("%s", this).doesNotContain("is Denied", "SCRAM nonce");
     }
+  }
+
+  /** Any three consecutive seeds cover 1, 2 and 4 data shards. */
+  private String config() {
+    return HTTP + "\ntidemark.data.shards=" + (1 << Math.floorMod(seed, 3));
   }
 
   private void injectAndCheck(NodeCluster cluster, int seconds) throws Exception {

@@ -206,8 +206,8 @@ class BrokerMetricsTest {
             new SecureRandomness(),
             (name, failure) -> {});
     CountDownLatch release = new CountDownLatch(1);
-    ProcessProbe probe = new ProcessProbe(shard, Duration.ofMillis(50));
-    assertThat(new ProcessProbe(shard, Duration.ofMinutes(1)).whyDead().get()).isEmpty();
+    ProcessProbe probe = new ProcessProbe(List.of(shard), Duration.ofMillis(50));
+    assertThat(new ProcessProbe(List.of(shard), Duration.ofMinutes(1)).whyDead().get()).isEmpty();
     assertThat(probe.whyNotReady().get()).contains("the broker starts");
     shard.execute(
         () -> {

@@ -1,6 +1,7 @@
 package dev.tidemark.server;
 
 import dev.tidemark.env.Connection;
+import java.util.List;
 
 /** Creates listeners that treat every peer as a client. */
 public final class ClientListeners {
@@ -9,6 +10,9 @@ public final class ClientListeners {
   public static NettyListener create(
       ShardNetwork network, String name, Connection.Acceptor acceptor) {
     return new NettyListener(
-        new ConnectionAdmission(network, null, false), name, "PLAINTEXT", null, acceptor);
+        List.of(new NettyListener.OnShard(new ConnectionAdmission(network, null, false), acceptor)),
+        name,
+        "PLAINTEXT",
+        null);
   }
 }

@@ -89,7 +89,9 @@ abstract class ListenerFixture {
       throws IOException, InterruptedException {
     network = shared;
     ConnectionAdmission admission = new ConnectionAdmission(shared, null, false);
-    NettyListener listener = new NettyListener(admission, protocol, protocol, tls, acceptor);
+    NettyListener listener =
+        new NettyListener(
+            List.of(new NettyListener.OnShard(admission, acceptor)), protocol, protocol, tls);
     listeners.add(listener);
     port = listener.bind(loopback(0)).getPort();
     listener.accept();

@@ -16,6 +16,8 @@ import dev.tidemark.replica.fetch.FetcherSettings;
 import dev.tidemark.replica.fetch.QuotaWindow;
 import dev.tidemark.replica.fetch.ServingSettings;
 import dev.tidemark.replication.Replication;
+import dev.tidemark.replication.SharedThrottles;
+import dev.tidemark.shard.ShardPlacement.Share;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -66,6 +68,7 @@ public final class OutsideFollower implements AutoCloseable {
         new Replication(
             OUTSIDER,
             shard,
+            Share.ALL,
             view,
             dialer,
             (api, request, timeoutMs, answer) -> {
@@ -80,7 +83,8 @@ public final class OutsideFollower implements AutoCloseable {
                 LagRule.defaults(),
                 5_000,
                 1 << 20,
-                false));
+                false),
+            new SharedThrottles(QuotaWindow.defaults()));
     replica =
         new HostedReplica(
             log,

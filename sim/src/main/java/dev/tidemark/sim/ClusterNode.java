@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.tidemark.api.records.RecordAccess;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.controller.BrokerIncarnation;
+import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Directory;
 import dev.tidemark.logdir.InitialVoters;
 import dev.tidemark.logdir.LogDirectories;
@@ -23,6 +24,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntSupplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A node of a cluster, the one that is shipped, as the process of a simulated machine. */
@@ -50,6 +53,7 @@ public final class ClusterNode {
   private @Nullable Broker broker;
   private @Nullable NodeInsight insight;
   private @Nullable Shards shards;
+  private IntSupplier shardCounts = () -> 1;
   private boolean supervised;
   private int powerLosses;
   private int gaveUp;
@@ -58,7 +62,7 @@ public final class ClusterNode {
   private boolean stopped;
   private boolean running;
 
-  private record Shards(SimShard data, SimShard control) {}
+  private record Shards(List<SimShard> data, SimShard control) {}
 
   /**
    * @param roles process.roles
@@ -183,24 +187,29 @@ public final class ClusterNode {
     ready = false;
     stopped = false;
     running = true;
-    SimShard data = machine.newShard("shard-0");
-    data.forbidSyncs();
+    List<SimShard> data =
+        IntStream.range(0, isBroker() ? shardCounts.getAsInt() : 1)
+            .mapToObj(i -> machine.newShard("shard-" + i))
+            .toList();
+    data.forEach(SimShard::forbidSyncs);
     SimShard control = machine.newShard("control");
     BrokerConfig settings = BrokerConfig.parse(properties);
     Broker started =
         new Broker(
             settings,
-            data,
+            List.copyOf(data),
             control,
             logDirectories(),
             this::onGivingUp,
             "boot " + powerLosses,
             NodeControls.none(),
-            new NodeDialers(new VirtualDialer(data), new VirtualDialer(control)));
+            new NodeDialers(
+                data.stream().<Dialer>map(VirtualDialer::new).toList(),
+                new VirtualDialer(control)));
     broker = started;
     lookInto(started.insight(), data, control);
     if (settings.cluster().isBroker()) {
-      network.bind(data, PORT);
+      network.bind(data.get(0), PORT);
     }
     boolean hasControllerListener =
         settings.cluster().isController() && !settings.cluster().isAlone();
@@ -216,7 +225,8 @@ public final class ClusterNode {
         new Broker.Outcome() {
           @Override
           public void onDone() {
-            network.listen(data, PORT, "PLAINTEXT", started.acceptor());
+            network.listen(
+                data.subList(0, started.shardCount()), PORT, "PLAINTEXT", started::acceptor);
             ready = true;
           }
 
@@ -227,15 +237,16 @@ public final class ClusterNode {
         });
   }
 
-  private void lookInto(NodeInsight known, SimShard data, SimShard control) {
+  private void lookInto(NodeInsight known, List<SimShard> data, SimShard control) {
     insight = known;
     shards = new Shards(data, control);
     machine.holdsLeaseWhile(known::mayServe);
-    data.afterEach(
+    Runnable afterData =
         () -> {
           watch.afterData(this);
           afterEvents.run();
-        });
+        };
+    data.forEach(shard -> shard.afterEach(afterData));
     control.afterEach(
         () -> {
           watch.afterControl(this);
@@ -251,12 +262,22 @@ public final class ClusterNode {
   /** From now on what this process learns of metadata reaches its partitions so much later. */
   public void delayMetadata(long ms) {
     Shards both = requireNonNull(shards);
-    both.data.delayFrom(both.control, ms * NS_PER_MS);
+    both.data.get(0).delayFrom(both.control, ms * NS_PER_MS);
   }
 
-  /** Runs {@code event} on the shard of partitions, unless the process has ended by then. */
+  /** Runs {@code event} on shard 0, unless the process has ended by then. */
   public void onDataShard(Runnable event) {
-    requireNonNull(shards).data.execute(event);
+    dataShards().get(0).execute(event);
+  }
+
+  /** Those of its current or last process. */
+  public List<SimShard> dataShards() {
+    return requireNonNull(shards).data;
+  }
+
+  /** From now on each start takes its number of data shards from {@code counts}. */
+  public void drawShards(IntSupplier counts) {
+    shardCounts = counts;
   }
 
   /** What the HTTP API calls on the data shard of a ready broker. */

@@ -44,6 +44,8 @@ public final class Simulation {
   private static final int PERCENT_LOOSE = 25;
   static final int PERCENT_QUORUM = 35;
   private static final int PERCENT_BOUNDED = 20;
+  private static final int PERCENT_SHARDED = 50;
+  private static final int MAX_SHARDS = 4;
   private static final long MS_PER_S = 1_000;
   private static final long NS_PER_MS = 1_000_000;
   private static final long COMPARE_MS = 200;
@@ -193,7 +195,11 @@ public final class Simulation {
     cluster.formatted(plan.layout.roles(), settings);
     surroundings.place(cluster);
     cluster.network.tap(new ToldHighWatermarks(cluster.brokers(), violations));
+    SeededRandomness shards = cluster.randomness("shards");
+    int maxShards = shards.chance(PERCENT_SHARDED) ? MAX_SHARDS : 1;
     for (ClusterNode node : cluster.all()) {
+      SeededRandomness counts = shards.fork(node.host());
+      node.drawShards(() -> 1 + counts.nextInt(maxShards));
       node.watch(checks);
       node.supervise();
     }

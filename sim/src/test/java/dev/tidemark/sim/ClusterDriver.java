@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
@@ -52,6 +53,8 @@ import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.message.UpdateFeaturesRequestData;
+import org.apache.kafka.common.message.UpdateFeaturesResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -266,6 +269,22 @@ final class ClusterDriver {
     request.resources().mustAdd(resource);
     var answer = (IncrementalAlterConfigsResponseData) callController(request);
     return Errors.forCode(answer.responses().get(0).errorCode());
+  }
+
+  /** Raises or lowers the finalized level of a feature. */
+  Errors setFeature(String feature, int level) {
+    boolean lowers =
+        level < controller.insight().committed().features().finalizedVersions().get(feature);
+    UpdateFeaturesRequestData request = new UpdateFeaturesRequestData();
+    request
+        .featureUpdates()
+        .add(
+            new UpdateFeaturesRequestData.FeatureUpdateKey()
+                .setFeature(feature)
+                .setMaxVersionLevel((short) level)
+                .setUpgradeType(
+                    (lowers ? UpgradeType.SAFE_DOWNGRADE : UpgradeType.UPGRADE).code()));
+    return Errors.forCode(((UpdateFeaturesResponseData) callController(request)).errorCode());
   }
 
   private ApiMessage callController(ApiMessage request) {

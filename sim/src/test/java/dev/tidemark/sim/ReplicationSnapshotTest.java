@@ -27,7 +27,7 @@ class ReplicationSnapshotTest {
 
   private ReplicationSnapshot snapshot(int broker) {
     List<ReplicationSnapshot> taken = new ArrayList<>();
-    stage.node(broker).insight().metrics().replication().snapshot(SnapshotQuery.ALL, taken::add);
+    stage.node(broker).insight().replication().snapshot(SnapshotQuery.ALL, taken::add);
     return taken.get(0);
   }
 

@@ -109,7 +109,6 @@ class ScrubberTest {
     cluster
         .broker(broker)
         .insight()
-        .metrics()
         .replication()
         .snapshot(SnapshotQuery.ALL, one -> found.addAll(one.damage()));
     return found;

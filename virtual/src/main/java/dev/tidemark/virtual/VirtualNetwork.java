@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 
 /**
  * Connections between hosts, as TCP gives them: each direction keeps its order, and a cut link
@@ -50,7 +51,10 @@ public final class VirtualNetwork {
   private record Held(boolean isFrame, Runnable arrival) {}
 
   private record ListeningSocket(
-      SimShard shard, String name, String protocol, Connection.Acceptor acceptor) {}
+      List<SimShard> shards,
+      String name,
+      String protocol,
+      IntFunction<Connection.Acceptor> acceptors) {}
 
   public VirtualNetwork(Scheduler scheduler, long seed) {
     this.scheduler = scheduler;
@@ -86,8 +90,22 @@ public final class VirtualNetwork {
       String listenerName,
       String securityProtocol,
       Connection.Acceptor acceptor) {
-    String address = address(shard.node().host(), port);
-    listening.put(address, new ListeningSocket(shard, listenerName, securityProtocol, acceptor));
+    listen(
+        port, new ListeningSocket(List.of(shard), listenerName, securityProtocol, i -> acceptor));
+  }
+
+  /** Each connection goes to one of the shards, drawn, and to the acceptor of that index. */
+  public void listen(
+      List<SimShard> shards,
+      int port,
+      String listenerName,
+      IntFunction<Connection.Acceptor> acceptors) {
+    listen(port, new ListeningSocket(shards, listenerName, "PLAINTEXT", acceptors));
+  }
+
+  private void listen(int port, ListeningSocket socket) {
+    String address = address(socket.shards.get(0).node().host(), port);
+    listening.put(address, socket);
     unbind(address);
   }
 
@@ -124,19 +142,23 @@ public final class VirtualNetwork {
     }
     String source = from.node().host();
     ListeningSocket socket = listening.get(address(host, port));
-    if (socket == null || !socket.shard.isAlive() || refusing.contains(link(source, host))) {
+    if (socket == null
+        || !socket.shards.get(0).isAlive()
+        || refusing.contains(link(source, host))) {
       carry(host, source, () -> from.after(0, "refused", attempt::onRefused));
       return;
     }
     int number = opened++;
+    int index = socket.shards.size() == 1 ? 0 : randomness.nextInt(socket.shards.size());
+    SimShard shard = socket.shards.get(index);
     VirtualConnection near = new VirtualConnection(this, from, DIALED, number, host);
-    VirtualConnection far = new VirtualConnection(this, socket.shard, socket.name, number, source);
+    VirtualConnection far = new VirtualConnection(this, shard, socket.name, number, source);
     far.secure(socket.protocol, Optional.ofNullable(certificates.get(source)));
     near.pairWith(far);
     far.pairWith(near);
     connections.add(near);
     connections.add(far);
-    socket.shard.after(0, "accept", () -> far.open(socket.acceptor.onConnected(far)));
+    shard.after(0, "accept", () -> far.open(socket.acceptors.apply(index).onConnected(far)));
     carry(
         host, source, () -> from.after(0, "connected", () -> near.open(attempt.onConnected(near))));
   }

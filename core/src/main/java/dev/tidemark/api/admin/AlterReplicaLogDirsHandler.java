@@ -1,8 +1,10 @@
 package dev.tidemark.api.admin;
 
+import dev.tidemark.api.PendingResults;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
 import dev.tidemark.partition.LogDirMoveAccess;
+import dev.tidemark.shard.ShardCalls;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
@@ -14,32 +16,36 @@ import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData.AlterRepl
 
 /** AlterReplicaLogDirs: begins to move partitions to other data folders (KIP-113). */
 public final class AlterReplicaLogDirsHandler implements RequestHandler {
-  private final LogDirMoveAccess moves;
+  private final ShardCalls<LogDirMoveAccess> moves;
 
-  public AlterReplicaLogDirsHandler(LogDirMoveAccess moves) {
+  public AlterReplicaLogDirsHandler(ShardCalls<LogDirMoveAccess> moves) {
     this.moves = moves;
   }
 
   @Override
   public void handle(Request request) {
     Map<String, AlterReplicaLogDirTopicResult> results = new LinkedHashMap<>();
+    AlterReplicaLogDirsResponseData response = new AlterReplicaLogDirsResponseData();
+    PendingResults pending = new PendingResults(() -> request.answer(response));
     for (AlterReplicaLogDir dir : request.data(AlterReplicaLogDirsRequestData.class).dirs()) {
       for (AlterReplicaLogDirTopic topic : dir.topics()) {
         AlterReplicaLogDirTopicResult result =
             results.computeIfAbsent(
                 topic.name(), name -> new AlterReplicaLogDirTopicResult().setTopicName(name));
         for (int partition : topic.partitions()) {
-          result
-              .partitions()
-              .add(
-                  new AlterReplicaLogDirPartitionResult()
-                      .setPartitionIndex(partition)
-                      .setErrorCode(moves.move(topic.name(), partition, dir.path()).code()));
+          moves.call(
+              moves.placement().ownerOf(topic.name(), partition),
+              (owner, done) ->
+                  done.accept(
+                      new AlterReplicaLogDirPartitionResult()
+                          .setPartitionIndex(partition)
+                          .setErrorCode(owner.move(topic.name(), partition, dir.path()).code())),
+              pending.nextIn(result.partitions()),
+              request::onHandlerFailure);
         }
       }
     }
-    AlterReplicaLogDirsResponseData response = new AlterReplicaLogDirsResponseData();
     response.results().addAll(results.values());
-    request.answer(response);
+    pending.allRequested();
   }
 }

@@ -16,6 +16,9 @@ public final class DeleteRecordsHandler implements RequestHandler {
   @Override
   public void handle(Request request) {
     request.whenAbandoned(
-        router.deleteRecords(request.data(DeleteRecordsRequestData.class), request::answer));
+        router.deleteRecords(
+            request.data(DeleteRecordsRequestData.class),
+            request::answer,
+            request::onHandlerFailure));
   }
 }

@@ -6,8 +6,10 @@ import dev.tidemark.logdir.VolumeQueries;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
 import dev.tidemark.partition.LogDirMoveAccess;
+import dev.tidemark.partition.LogDirMoveAccess.FutureReplica;
 import dev.tidemark.partition.PartitionRouter;
 import dev.tidemark.partition.ReplicaSize;
+import dev.tidemark.shard.ShardCalls;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -30,13 +32,13 @@ import org.jspecify.annotations.Nullable;
 public final class DescribeLogDirsHandler implements RequestHandler {
   private final PartitionRouter router;
   private final Supplier<List<LogDirStatus>> dirs;
-  private final LogDirMoveAccess moves;
+  private final ShardCalls<LogDirMoveAccess> moves;
   private final Timers timers;
 
   public DescribeLogDirsHandler(
       PartitionRouter router,
       Supplier<List<LogDirStatus>> dirs,
-      LogDirMoveAccess moves,
+      ShardCalls<LogDirMoveAccess> moves,
       Timers timers) {
     this.moves = moves;
     this.router = router;
@@ -49,17 +51,26 @@ public final class DescribeLogDirsHandler implements RequestHandler {
     Set<TopicPartition> asked = asked(request.data(DescribeLogDirsRequestData.class));
     router.replicaSizes(
         id -> asked == null || asked.contains(new TopicPartition(id.topic(), id.partition())),
-        replicas -> respond(request, asked, replicas));
+        replicas ->
+            moves.<List<FutureReplica>>gather(
+                (owner, done) -> done.accept(owner.underWay()),
+                all ->
+                    respond(request, asked, replicas, all.stream().flatMap(List::stream).toList()),
+                request::onHandlerFailure),
+        request::onHandlerFailure);
   }
 
   private void respond(
-      Request request, @Nullable Set<TopicPartition> asked, List<ReplicaSize> replicas) {
+      Request request,
+      @Nullable Set<TopicPartition> asked,
+      List<ReplicaSize> replicas,
+      List<FutureReplica> futures) {
     List<LogDirStatus> all = dirs.get();
     DescribeLogDirsResponseData response = new DescribeLogDirsResponseData();
     for (LogDirStatus dir : all) {
       DescribeLogDirsResult result = new DescribeLogDirsResult().setLogDir(dir.directory().path());
       if (dir.online()) {
-        result.setTopics(topics(dir, asked, replicas));
+        result.setTopics(topics(dir, asked, replicas, futures));
       } else {
         result.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code());
       }
@@ -85,14 +96,17 @@ public final class DescribeLogDirsHandler implements RequestHandler {
   }
 
   private List<DescribeLogDirsTopic> topics(
-      LogDirStatus dir, @Nullable Set<TopicPartition> asked, List<ReplicaSize> replicas) {
+      LogDirStatus dir,
+      @Nullable Set<TopicPartition> asked,
+      List<ReplicaSize> replicas,
+      List<FutureReplica> futures) {
     List<DescribeLogDirsTopic> topics = new ArrayList<>();
     for (ReplicaSize replica : replicas) {
       if (dir.holds().test(replica.id())) {
         lastOf(topics, replica.id().topic()).partitions().add(describe(replica));
       }
     }
-    for (LogDirMoveAccess.FutureReplica future : moves.underWay()) {
+    for (FutureReplica future : futures) {
       TopicPartition key = new TopicPartition(future.topic(), future.partition());
       if (future.path().equals(dir.directory().path()) && (asked == null || asked.contains(key))) {
         lastOf(topics, future.topic()).partitions().add(describe(future));
@@ -101,7 +115,7 @@ public final class DescribeLogDirsHandler implements RequestHandler {
     return topics;
   }
 
-  private static DescribeLogDirsPartition describe(LogDirMoveAccess.FutureReplica future) {
+  private static DescribeLogDirsPartition describe(FutureReplica future) {
     return new DescribeLogDirsPartition()
         .setPartitionIndex(future.partition())
         .setPartitionSize(future.sizeInBytes())

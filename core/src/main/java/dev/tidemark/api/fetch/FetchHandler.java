@@ -2,8 +2,6 @@ package dev.tidemark.api.fetch;
 
 import dev.tidemark.acl.Permissions;
 import dev.tidemark.api.CurrentLeaders;
-import dev.tidemark.env.Clock;
-import dev.tidemark.env.Randomness;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
 import dev.tidemark.partition.ConsumerFetch;
@@ -41,17 +39,14 @@ public final class FetchHandler implements RequestHandler {
 
   /**
    * @param maxBytes no answer is larger, but for a first batch ({@code fetch.max.bytes})
-   * @param maxSessions {@code max.incremental.fetch.session.cache.slots}
    * @param servesFollowersOn whether a broker may fetch as a follower on a listener
    * @param leaders whom those who ask the wrong broker are told of
    * @param permissions gives null without an authorizer
    */
   public FetchHandler(
       PartitionRouter router,
-      Clock clock,
-      Randomness randomness,
+      FetchSessions sessions,
       int maxBytes,
-      int maxSessions,
       BiPredicate<Integer, String> servesFollowersOn,
       CurrentLeaders leaders,
       Function<Request, @Nullable Permissions> permissions) {
@@ -61,7 +56,7 @@ public final class FetchHandler implements RequestHandler {
     this.servesFollowersOn = servesFollowersOn;
     this.leaders = leaders;
     this.mayServe = router::holdsLease;
-    this.sessions = new FetchSessions(maxSessions, clock, randomness);
+    this.sessions = sessions;
   }
 
   @Override
@@ -70,7 +65,7 @@ public final class FetchHandler implements RequestHandler {
     if (isFromFollower(request, data)) {
       String connectionId = request.client().connectionId();
       request.whenConnectionEnds(() -> router.endFollowerSession(connectionId));
-      router.fetchForFollower(connectionId, data, request::answer);
+      router.fetchForFollower(connectionId, data, request::answer, request::onHandlerFailure);
       return;
     }
     FetchSessions.Lookup lookup = sessions.lookUp(data, request.version());

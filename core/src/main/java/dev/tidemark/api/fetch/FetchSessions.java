@@ -2,6 +2,7 @@ package dev.tidemark.api.fetch;
 
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Randomness;
+import dev.tidemark.shard.ShardPlacement.Share;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -11,12 +12,13 @@ import org.apache.kafka.common.requests.FetchMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fetch sessions of all clients, bounded in number and in the partitions they keep. When all
- * slots are taken, the session that was idle longest makes room if it was idle for two minutes, as
- * in Kafka; otherwise the client gets no session and names all its partitions each time.
+ * The fetch sessions of one shard's clients, bounded in number and in the partitions they keep.
+ * When all slots are taken, the session that was idle longest makes room if it was idle for two
+ * minutes, as in Kafka; otherwise the client gets no session and names all its partitions each
+ * time.
  */
-final class FetchSessions {
-  /** Of all sessions together; some 40 MB. */
+public final class FetchSessions {
+  /** Of a broker's sessions together; some 40 MB. */
   static final int MAX_PARTITIONS = 250_000;
 
   private static final long MIN_IDLE_BEFORE_EVICTION_MS = 120_000;
@@ -31,13 +33,21 @@ final class FetchSessions {
   record Lookup(Errors error, @Nullable FetchSession session, boolean incremental) {}
 
   private final int maxSessions;
+  private final int maxPartitions;
+  private final Share share;
   private final Clock clock;
   private final Randomness randomness;
   private int keptPartitions;
   private final Map<Integer, FetchSession> sessions = new LinkedHashMap<>(); // idle longest first
 
-  FetchSessions(int maxSessions, Clock clock, Randomness randomness) {
-    this.maxSessions = maxSessions;
+  /**
+   * {@code slots} is {@code max.incremental.fetch.session.cache.slots}, which the shards divide.
+   */
+  public FetchSessions(int slots, Share share, Clock clock, Randomness randomness) {
+    int shards = share.placement().count();
+    this.maxSessions = slots / shards + (share.index() < slots % shards ? 1 : 0);
+    this.maxPartitions = MAX_PARTITIONS / shards;
+    this.share = share;
     this.clock = clock;
     this.randomness = randomness;
   }
@@ -69,7 +79,7 @@ final class FetchSessions {
     if (session == null) {
       return new Lookup(Errors.FETCH_SESSION_ID_NOT_FOUND, null, false);
     }
-    if (keptPartitions + session.size() + partitionsOf(request) > MAX_PARTITIONS) {
+    if (keptPartitions + session.size() + partitionsOf(request) > maxPartitions) {
       return new Lookup(Errors.FETCH_SESSION_ID_NOT_FOUND, null, false); // it begins anew
     }
     keep(session);
@@ -110,7 +120,7 @@ final class FetchSessions {
   }
 
   private FetchSession newSession(boolean usesTopicIds, int partitions) {
-    if (keptPartitions + partitions > MAX_PARTITIONS) {
+    if (keptPartitions + partitions > maxPartitions) {
       return unkept(usesTopicIds);
     }
     long nowMs = clock.monotonicMs();
@@ -119,7 +129,9 @@ final class FetchSessions {
     }
     int id;
     do {
-      id = randomness.nextInt(Integer.MAX_VALUE);
+      // No two shards use the same id, so a client that reconnects to another one starts anew.
+      int shards = share.placement().count();
+      id = randomness.nextInt(Integer.MAX_VALUE / shards) * shards + share.index();
     } while (id == FetchMetadata.INVALID_SESSION_ID || sessions.containsKey(id));
     return new FetchSession(id, usesTopicIds, nowMs);
   }

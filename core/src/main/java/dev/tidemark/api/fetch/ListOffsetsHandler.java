@@ -122,7 +122,8 @@ public final class ListOffsetsHandler implements RequestHandler {
                 readCommitted,
                 data.replicaId(),
                 ReadPointField.isImpliedBy(request.header().clientId())),
-            pending.nextIn(topic.partitions()));
+            pending.nextIn(topic.partitions()),
+            request::onHandlerFailure);
       }
     }
   }

@@ -26,7 +26,8 @@ public final class OffsetForLeaderEpochHandler implements RequestHandler {
         request.data(OffsetForLeaderEpochRequestData.class).topics()) {
       OffsetForLeaderTopicResult result = new OffsetForLeaderTopicResult().setTopic(topic.topic());
       for (OffsetForLeaderPartition asked : topic.partitions()) {
-        router.endOffsetForEpoch(topic.topic(), asked, pending.nextIn(result.partitions()));
+        router.endOffsetForEpoch(
+            topic.topic(), asked, pending.nextIn(result.partitions()), request::onHandlerFailure);
       }
       response.topics().add(result);
     }

@@ -3,6 +3,7 @@ package dev.tidemark.api.produce;
 import dev.tidemark.api.CurrentLeaders;
 import dev.tidemark.env.Timers;
 import dev.tidemark.network.Request;
+import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
@@ -17,7 +18,6 @@ final class DelayedProduce {
   private final Request request;
   private final short acks;
   private final ProduceResponseData response = new ProduceResponseData();
-  private @Nullable TopicProduceResponse topic;
   private final Timers timers;
   private final CurrentLeaders leaders;
   private final int timeoutMs;
@@ -35,17 +35,15 @@ final class DelayedProduce {
     this.leaders = leaders;
   }
 
-  void nextTopic(String name, Uuid id) {
-    topic = new TopicProduceResponse().setName(name).setTopicId(id);
+  /** Adds a topic, and returns the list for the results of its partitions. */
+  List<PartitionProduceResponse> nextTopic(String name, Uuid id) {
+    TopicProduceResponse topic = new TopicProduceResponse().setName(name).setTopicId(id);
     response.responses().add(topic);
+    return topic.partitionResponses();
   }
 
-  /** Adds the result of a partition of the current topic. */
-  void add(PartitionProduceResponse partition, boolean awaitsAck) {
-    if (topic == null) {
-      throw new IllegalStateException("a partition without its topic");
-    }
-    topic.partitionResponses().add(partition);
+  /** Notes a result that was entered in its topic's list. */
+  void onResult(PartitionProduceResponse partition, boolean awaitsAck) {
     if (awaitsAck) {
       waitingPartitions++;
       partition.setErrorCode(Errors.REQUEST_TIMED_OUT.code()); // unless acknowledged before

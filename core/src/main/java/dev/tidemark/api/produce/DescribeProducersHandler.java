@@ -31,7 +31,11 @@ public final class DescribeProducersHandler implements RequestHandler {
       }
       TopicResponse result = new TopicResponse().setName(topic.name());
       for (int partition : new LinkedHashSet<>(topic.partitionIndexes())) {
-        router.describeProducers(topic.name(), partition, pending.nextIn(result.partitions()));
+        router.describeProducers(
+            topic.name(),
+            partition,
+            pending.nextIn(result.partitions()),
+            request::onHandlerFailure);
       }
       response.topics().add(result);
     }

@@ -5,19 +5,19 @@ import dev.tidemark.env.Timers;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
 import dev.tidemark.partition.PartitionRouter;
-import dev.tidemark.transaction.TransactionVerifier;
+import dev.tidemark.transaction.WriteVerifier;
 import org.apache.kafka.common.errors.InvalidRequiredAcksException;
 import org.apache.kafka.common.message.ProduceRequestData;
 
 /** Produce: appends each partition's batch and acknowledges as the client asked. */
 public final class ProduceHandler implements RequestHandler {
   private final PartitionRouter router;
-  private final TransactionVerifier verifier;
+  private final WriteVerifier verifier;
   private final Timers timers;
   private final CurrentLeaders leaders;
 
   public ProduceHandler(
-      PartitionRouter router, TransactionVerifier verifier, Timers timers, CurrentLeaders leaders) {
+      PartitionRouter router, WriteVerifier verifier, Timers timers, CurrentLeaders leaders) {
     this.router = router;
     this.verifier = verifier;
     this.timers = timers;

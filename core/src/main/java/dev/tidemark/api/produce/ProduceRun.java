@@ -1,6 +1,7 @@
 package dev.tidemark.api.produce;
 
 import dev.tidemark.network.Request;
+import dev.tidemark.partition.Append;
 import dev.tidemark.partition.AppendListener;
 import dev.tidemark.partition.PartitionRouter;
 import dev.tidemark.partition.ProduceBatch;
@@ -8,13 +9,16 @@ import dev.tidemark.partition.ProduceOptions;
 import dev.tidemark.partition.TransactionalWrite;
 import dev.tidemark.protocol.InflationBudget;
 import dev.tidemark.protocol.ReceivedRequest;
-import dev.tidemark.transaction.TransactionVerifier;
+import dev.tidemark.transaction.WriteVerifier;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.Iterator;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
@@ -23,9 +27,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The batches of one Produce request on their way into the logs, one after the other. Where one
- * takes long to check, because it inflates far or changes its codec, that is done in the background
- * and the others of this request, and of this connection, wait for it; nobody else does.
+ * The batches of one Produce request on their way into the logs. Those of other shards are handed
+ * over first; those of this shard are appended one after the other. Where one takes long to check,
+ * because it inflates far or changes its codec, that is done in the background and the connection's
+ * later batches wait for it; nobody else does.
  */
 final class ProduceRun {
   private static final short FIRST_VERSION_WITH_ZSTD = 7;
@@ -41,20 +46,16 @@ final class ProduceRun {
   private final DelayedProduce response;
   private final PartitionRouter router;
   private final ProduceOptions options;
-  private final Iterator<TopicProduceData> topics;
-
+  private final ArrayDeque<Outcome> local = new ArrayDeque<>();
   private @Nullable ProduceVerification verification;
-  private TopicProduceData topic = new TopicProduceData();
-  private @Nullable String topicName;
-  private int next; // of the topic's partitions
-  private Set<Integer> seen = Set.of();
+  private int missingRemoteResults;
+  private boolean localDone;
 
   ProduceRun(Request request, DelayedProduce response, PartitionRouter router) {
     this.request = request;
     this.response = response;
     this.router = router;
     ProduceRequestData data = request.data(ProduceRequestData.class);
-    this.topics = data.topicData().iterator();
     long shardBytes = Math.max(SHARD_AT_LEAST_BYTES, (long) request.sizeInBytes() * SHARD_GROWTH);
     // A commit must not outlive its records, so a transaction's writes always wait for the ISR.
     short acks = data.transactionalId() != null && data.acks() == 1 ? -1 : data.acks();
@@ -68,7 +69,7 @@ final class ProduceRun {
   }
 
   /** The connection's later requests wait for a verification too, so batches keep their order. */
-  void start(TransactionVerifier verifier) {
+  void start(WriteVerifier verifier) {
     ProduceRequestData data = request.data(ProduceRequestData.class);
     if (data.transactionalId() != null) {
       verification = new ProduceVerification(data.transactionalId(), request.version(), router);
@@ -80,16 +81,16 @@ final class ProduceRun {
               new TopicPartition(name, partition.index()), ReceivedRequest.recordsOf(partition));
         }
       }
-      if (verification.start(verifier, this::resume)) {
+      if (verification.start(verifier, () -> resume(this::appendAll), request::onHandlerFailure)) {
         request.takesLonger();
         return;
       }
     }
-    proceed();
+    appendAll();
   }
 
-  private void resume() {
-    request.goOn(request.isAbandoned() ? request::tookIn : this::proceed);
+  private void resume(Runnable step) {
+    request.goOn(request.isAbandoned() ? request::tookIn : step);
   }
 
   private @Nullable String nameOf(TopicProduceData data) {
@@ -98,62 +99,96 @@ final class ProduceRun {
         : data.name();
   }
 
-  /** Appends the remaining batches, or suspends at the first whose result is not immediate. */
-  private void proceed() {
-    while (next < topic.partitionData().size() || nextTopic()) {
-      if (next < topic.partitionData().size() && !append(topic.partitionData().get(next++))) {
+  private void appendAll() {
+    List<Append> remote = new ArrayList<>(0);
+    for (TopicProduceData topic : request.data(ProduceRequestData.class).topicData()) {
+      String name = nameOf(topic);
+      List<PartitionProduceResponse> results = response.nextTopic(topic.name(), topic.topicId());
+      Set<Integer> seen = topic.partitionData().size() > 1 ? new HashSet<>() : null;
+      for (PartitionProduceData data : topic.partitionData()) {
+        boolean repeated = seen != null && !seen.add(data.index());
+        Outcome outcome = new Outcome(batch(name, topic.topicId(), data, repeated), results);
+        if (outcome.isLocal) {
+          local.add(outcome);
+        } else {
+          remote.add(new Append(outcome.batch, outcome));
+        }
+      }
+    }
+    missingRemoteResults = remote.size();
+    if (!remote.isEmpty()) {
+      request.retainFrame();
+      router.appendRemotely(request.client().connectionId(), remote);
+    }
+    appendLocal();
+  }
+
+  private ProduceBatch batch(
+      @Nullable String topic, Uuid topicId, PartitionProduceData data, boolean repeated) {
+    TransactionalWrite transaction =
+        verification == null || topic == null
+            ? null
+            : verification.resultFor(new TopicPartition(topic, data.index()));
+    ByteBuffer records = ReceivedRequest.recordsOf(data);
+    return new ProduceBatch(topic, topicId, data.index(), records, repeated, options, transaction);
+  }
+
+  /** Appends this shard's batches, or suspends at the first whose result is not immediate. */
+  private void appendLocal() {
+    for (Outcome next = local.poll(); next != null; next = local.poll()) {
+      router.append(next.batch, next);
+      if (next.result == null) {
+        next.suspended = true;
         request.takesLonger();
         return;
       }
     }
-    response.allAppended();
+    localDone = true;
+    if (missingRemoteResults == 0) {
+      response.allAppended();
+    }
     if (request.isTakingLonger()) {
       request.tookIn();
     }
   }
 
-  private boolean nextTopic() {
-    if (!topics.hasNext()) {
-      return false;
+  private void onRemoteResult() {
+    if (--missingRemoteResults == 0) {
+      request.releaseFrame();
+      if (localDone) {
+        request.goOn(response::allAppended);
+      }
     }
-    topic = topics.next();
-    next = 0;
-    seen = topic.partitionData().size() > 1 ? new HashSet<>() : Set.of();
-    topicName = nameOf(topic);
-    response.nextTopic(topic.name(), topic.topicId());
-    return true;
-  }
-
-  /** Returns false if the result comes later and resumes this run. */
-  private boolean append(PartitionProduceData data) {
-    boolean repeated = topic.partitionData().size() > 1 && !seen.add(data.index());
-    ByteBuffer records = ReceivedRequest.recordsOf(data);
-    TransactionalWrite transaction =
-        verification == null || topicName == null
-            ? null
-            : verification.resultFor(new TopicPartition(topicName, data.index()));
-    Outcome outcome = new Outcome();
-    router.append(
-        new ProduceBatch(
-            topicName, topic.topicId(), data.index(), records, repeated, options, transaction),
-        outcome);
-    outcome.suspended = outcome.result == null;
-    return !outcome.suspended;
   }
 
   /** Enters the outcome of one append in the response. */
   private final class Outcome implements AppendListener {
+    private final ProduceBatch batch;
+    private final boolean isLocal;
+    private final List<PartitionProduceResponse> results;
+    private final int position;
     private @Nullable PartitionProduceResponse result;
     private short codeIfAcknowledged;
     private boolean suspended;
+
+    Outcome(ProduceBatch batch, List<PartitionProduceResponse> results) {
+      this.batch = batch;
+      this.isLocal = router.isLocal(batch);
+      this.results = results;
+      this.position = results.size();
+      results.add(null);
+    }
 
     @Override
     public void onResult(PartitionProduceResponse appended, boolean awaitsAck) {
       result = appended;
       codeIfAcknowledged = appended.errorCode();
-      response.add(appended, awaitsAck);
-      if (suspended) {
-        resume();
+      results.set(position, appended);
+      response.onResult(appended, awaitsAck);
+      if (!isLocal) {
+        onRemoteResult();
+      } else if (suspended) {
+        resume(ProduceRun.this::appendLocal);
       }
     }
 

@@ -5,11 +5,14 @@ import dev.tidemark.log.TransactionGuard;
 import dev.tidemark.partition.PartitionRouter;
 import dev.tidemark.partition.TransactionalWrite;
 import dev.tidemark.protocol.BatchHeader;
-import dev.tidemark.transaction.TransactionVerifier;
 import dev.tidemark.transaction.TransactionVerifier.Mode;
+import dev.tidemark.transaction.WriteVerifier;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
@@ -24,6 +27,8 @@ final class ProduceVerification {
   private final Mode mode;
   private final PartitionRouter router;
   private final Map<TopicPartition, TransactionGuard> guards = new LinkedHashMap<>();
+  private final List<TopicPartition> transactional = new ArrayList<>();
+  private int missingGuards;
   private Function<TopicPartition, Errors> verdicts = partition -> Errors.NONE;
   private long producerId = -1;
   private short producerEpoch;
@@ -52,14 +57,31 @@ final class ProduceVerification {
     }
     producerId = batch.producerId();
     producerEpoch = batch.producerEpoch();
-    TransactionGuard guard = router.guardTransaction(partition, producerId, producerEpoch);
-    if (guard != null) {
-      guards.put(partition, guard);
-    }
+    transactional.add(partition);
   }
 
-  /** Returns false if there is nothing to verify; otherwise {@code done} runs in a later event. */
-  boolean start(TransactionVerifier verifier, Runnable done) {
+  /**
+   * Returns false if there is nothing to wait for; otherwise {@code done} runs in a later event.
+   */
+  boolean start(WriteVerifier verifier, Runnable done, Consumer<RuntimeException> onFailure) {
+    missingGuards = transactional.size() + 1; // the last one is the end of the loop
+    for (TopicPartition partition : transactional) {
+      router.guardTransaction(
+          partition,
+          producerId,
+          producerEpoch,
+          guard -> {
+            guard.ifPresent(present -> guards.put(partition, present));
+            if (--missingGuards == 0 && !verify(verifier, done)) {
+              done.run();
+            }
+          },
+          onFailure);
+    }
+    return --missingGuards > 0 || verify(verifier, done);
+  }
+
+  private boolean verify(WriteVerifier verifier, Runnable done) {
     if (guards.isEmpty()) {
       return false;
     }

@@ -11,6 +11,7 @@ import dev.tidemark.partition.PartitionRouter;
 import dev.tidemark.partition.ProduceBatch;
 import dev.tidemark.partition.ProduceOptions;
 import dev.tidemark.protocol.InflationBudget;
+import dev.tidemark.shard.ShardCalls;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
@@ -19,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads and writes that the Kafka protocol has no fields for. Call it on the data shard. Each
+ * Reads and writes that the Kafka protocol has no fields for. Call it on its data shard. Each
  * callback runs once on that shard, possibly within the call, and must not start another operation.
  */
 public final class RecordAccess {
@@ -28,13 +29,14 @@ public final class RecordAccess {
   private final int nodeId;
   private final PartitionRouter router;
   private final MetadataView view;
-  private final Timers timers;
+  private final ShardCalls<RecordAccess> shards;
 
-  public RecordAccess(int nodeId, PartitionRouter router, MetadataView view, Timers timers) {
+  public RecordAccess(
+      int nodeId, PartitionRouter router, MetadataView view, ShardCalls<RecordAccess> shards) {
     this.nodeId = nodeId;
     this.router = router;
     this.view = view;
-    this.timers = timers;
+    this.shards = shards;
   }
 
   /** Starts a read, and returns an action that cancels it. */
@@ -76,7 +78,16 @@ public final class RecordAccess {
         new ProduceOptions(acks, false, true, InflationBudget.of(batch.remaining()), budget);
     ProduceBatch produce =
         new ProduceBatch(topic, Uuid.ZERO_UUID, partition, batch, false, options, null);
-    new PendingWrite(nodeId, router, view, timers, produce, done).start(timeoutMs);
+    shards.call(
+        shards.placement().ownerOf(topic, partition),
+        (owner, result) -> owner.writeLocally(produce, timeoutMs, result),
+        done,
+        failure -> done.accept(unexpected(failure)));
+  }
+
+  private void writeLocally(ProduceBatch batch, long timeoutMs, Consumer<RecordResult> done) {
+    Timers timers = shards.shard(shards.here()).timers();
+    new PendingWrite(nodeId, router, view, timers, batch, done).start(timeoutMs);
   }
 
   static Rejected unexpected(Exception failure) {

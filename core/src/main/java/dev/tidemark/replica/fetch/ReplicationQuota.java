@@ -6,7 +6,7 @@ import java.util.ArrayDeque;
  * An upper bound for bytes per second, measured as Kafka measures it (KIP-73): all bytes of the
  * window over the time since its oldest span began, but at least the time of one span. It is used
  * up when the bytes are more than that time allows. Bytes are counted after they were let through,
- * so it may be exceeded for a while; the average holds. Owned by the shard, told the time.
+ * so it may be exceeded for a while; the average holds. Shared by the data shards, told the time.
  */
 final class ReplicationQuota {
   /** No bound. */
@@ -23,7 +23,7 @@ final class ReplicationQuota {
 
   private final QuotaWindow window;
   private final ArrayDeque<Span> spans = new ArrayDeque<>();
-  private long bytesPerSecond = UNBOUNDED;
+  private volatile long bytesPerSecond = UNBOUNDED;
   private long totalBytes;
 
   ReplicationQuota(QuotaWindow window) {
@@ -36,7 +36,7 @@ final class ReplicationQuota {
   }
 
   /** Counts bytes that were let through. */
-  void record(long nowMs, long bytes) {
+  synchronized void record(long nowMs, long bytes) {
     expire(nowMs);
     Span newest = spans.peekLast();
     if (newest == null || nowMs - newest.startMs >= window.spanMs()) {
@@ -62,7 +62,7 @@ final class ReplicationQuota {
   }
 
   /** How long it is used up if nothing more is counted: 0 when it is not. */
-  long freeInMs(long nowMs) {
+  synchronized long freeInMs(long nowMs) {
     if (bytesPerSecond == UNBOUNDED) {
       return 0;
     }

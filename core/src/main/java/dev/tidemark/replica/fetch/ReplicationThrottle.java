@@ -16,7 +16,16 @@ public final class ReplicationThrottle {
 
   /** Without a bound. */
   public ReplicationThrottle(QuotaWindow window) {
-    this.quota = new ReplicationQuota(window);
+    this(new ReplicationQuota(window));
+  }
+
+  private ReplicationThrottle(ReplicationQuota quota) {
+    this.quota = quota;
+  }
+
+  /** A throttle for one more shard, which counts against the same quota. Callable on any shard. */
+  public ReplicationThrottle forShard() {
+    return new ReplicationThrottle(quota);
   }
 
   /** Sets the bound, 0 or more; {@code Long.MAX_VALUE} is none. */

@@ -3,8 +3,10 @@ package dev.tidemark.replica.fetch;
 import dev.tidemark.env.Timers;
 import dev.tidemark.log.Prefetch;
 import dev.tidemark.protocol.FetchedPartitionData;
+import dev.tidemark.protocol.ShardRouteField;
 import dev.tidemark.replica.FollowerFetch;
 import dev.tidemark.replica.ReplicaContext;
+import dev.tidemark.shard.ShardPlacement.Share;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -97,7 +99,10 @@ public final class ServedSession implements ServedPartition.Owner {
       to.send(new FetchResponseData().setErrorCode(refused.code()));
       return;
     }
-    context.contacts().note(request.replicaState().replicaId(), context.clock().monotonicMs());
+    Share fetcher = ShardRouteField.of(request).follower();
+    context
+        .contacts()
+        .note(request.replicaState().replicaId(), fetcher, context.clock().monotonicMs());
     // The next request of a session proves that the previous response has arrived.
     sentFinalEnd.forEach(ServedPartition::onFinalEndReceived);
     sentFinalEnd.clear();
@@ -118,7 +123,10 @@ public final class ServedSession implements ServedPartition.Owner {
       context
           .contacts()
           .whenUpdateExpected(
-              request.replicaState().replicaId(), context.clock().monotonicMs(), this::shortenWait);
+              request.replicaState().replicaId(),
+              fetcher,
+              context.clock().monotonicMs(),
+              this::shortenWait);
     }
   }
 

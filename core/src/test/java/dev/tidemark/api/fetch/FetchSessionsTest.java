@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Randomness;
+import dev.tidemark.shard.ShardPlacement.Share;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -18,7 +19,8 @@ class FetchSessionsTest {
   private static final Uuid TOPIC = new Uuid(1, 2);
 
   private long nowMs;
-  private final FetchSessions sessions = new FetchSessions(2, new TestClock(), new Counting());
+  private final FetchSessions sessions =
+      new FetchSessions(2, Share.ALL, new TestClock(), new Counting());
 
   private final class TestClock implements Clock {
     @Override

@@ -10,6 +10,7 @@ import dev.tidemark.partition.PartitionFetch;
 import dev.tidemark.partition.PartitionRouter;
 import dev.tidemark.replica.CommittedPartition;
 import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.shard.ShardPlacement.Share;
 import dev.tidemark.virtual.SeededRandomness;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ class IncrementalFetchTest {
   private final LocalPartitions local = new LocalPartitions();
   private final PartitionRouter router = local.router((of, offset, rack) -> BETTER_REPLICA);
   private final FetchSessions sessions =
-      new FetchSessions(10, local.shard.clock(), new SeededRandomness(1));
+      new FetchSessions(10, Share.ALL, local.shard.clock(), new SeededRandomness(1));
   private PartitionLeader leader;
 
   @BeforeEach

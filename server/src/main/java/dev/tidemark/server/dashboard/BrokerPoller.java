@@ -78,8 +78,7 @@ final class BrokerPoller {
       return local.call(
           TIMEOUT_MS,
           (self, result) ->
-              self.metrics()
-                  .replication()
+              self.replication()
                   .snapshotAllPages(query, snapshot -> result.complete(Polled.of(snapshot))));
     }
     if (broker.fenced() || address == null) {

@@ -1,5 +1,7 @@
 package dev.tidemark.server.tls;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.tidemark.config.InvalidConfigException;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -7,6 +9,7 @@ import io.netty.channel.Channel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * TLS for one listener: for the connections that it accepts, all on one event loop, and for those
- * to the same listener of other nodes. Each listener has its own handshake thread, so that a flood
- * at one delays neither established connections nor other listeners.
+ * TLS for one listener: for the connections that it accepts, and for those to the same listener of
+ * other nodes. Each listener has its own handshake thread, so that a flood at one delays neither
+ * established connections nor other listeners.
  */
 public final class ListenerTls {
   private static final Logger LOG = LoggerFactory.getLogger(ListenerTls.class);
@@ -47,7 +50,8 @@ public final class ListenerTls {
   private final Map<String, Object> configs;
   private final SslPrincipalMapper principals;
   private final ThreadPoolExecutor executor;
-  private final Map<Channel, TlsHandshake> handshakes = new LinkedHashMap<>(); // oldest first
+  private final Map<Channel, TlsHandshake> handshakes =
+      Collections.synchronizedMap(new LinkedHashMap<>()); // oldest first
   private volatile TlsCredentials credentials;
   private List<String> fileVersions;
 
@@ -97,11 +101,7 @@ public final class ListenerTls {
    */
   public void accept(
       Channel channel, Consumer<Optional<String>> onSecured, Consumer<String> onFailure) {
-    if (handshakes.size() >= MAX_HANDSHAKES) {
-      Channel oldest = handshakes.keySet().iterator().next();
-      Optional.ofNullable(handshakes.remove(oldest))
-          .ifPresent(one -> one.fail(MAX_HANDSHAKES + " newer handshakes are waiting."));
-    }
+    evictIfFull();
     TlsHandshake handshake =
         new TlsHandshake(
             channel,
@@ -113,6 +113,18 @@ public final class ListenerTls {
     var unused = channel.closeFuture().addListener(closed -> handshakes.remove(channel));
     channel.config().setAllocator(BUFFERS);
     handshake.start(HANDSHAKE_TIMEOUT_MS);
+  }
+
+  private void evictIfFull() {
+    synchronized (handshakes) {
+      if (handshakes.size() >= MAX_HANDSHAKES) {
+        Channel oldest = handshakes.keySet().iterator().next();
+        TlsHandshake evicted = requireNonNull(handshakes.remove(oldest));
+        oldest
+            .eventLoop()
+            .execute(() -> evicted.fail(MAX_HANDSHAKES + " newer handshakes are waiting."));
+      }
+    }
   }
 
   private void onAccepted(Channel channel, SSLSession session, Consumer<Optional<String>> next) {

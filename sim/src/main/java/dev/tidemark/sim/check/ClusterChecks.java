@@ -136,7 +136,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
     NodeInsight insight = Objects.requireNonNull(nodes.get(nodeId)).node.insight();
     if (leaderEpoch > 0
         && insight != null
-        && CommitConfig.of(insight.applied(), id.topic()).isQuorum()) {
+        && CommitConfig.of(insight.applied(id), id.topic()).isQuorum()) {
       truth(id).markers.add(new EpochStart(leaderEpoch, startOffset));
     }
     PartitionHistory history = histories.get(id.folderName());

@@ -70,6 +70,8 @@ public enum FaultKind {
   REPEATED_METADATA(Lane.METADATA),
   /** Controllers get old registrations, heartbeats and proposals of ISRs again. */
   REPEATED_REQUESTS(Lane.METADATA),
+  /** One of a broker's several data shards stands still while the others go on. */
+  STALL_SHARD(Lane.SHARDS),
   /** The wall clock of a node jumps forward or back. */
   CLOCK_JUMP(Lane.MACHINES),
   /**
@@ -94,7 +96,8 @@ public enum FaultKind {
     LINKS(1_001),
     REQUESTS(2_001),
     METADATA(3_001),
-    LAST(4_001);
+    LAST(4_001),
+    SHARDS(5_001);
 
     /** Faults are numbered in the order in which they come, those of a lane from here on. */
     final int firstNumber;

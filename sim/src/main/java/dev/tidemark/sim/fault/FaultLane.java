@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.sim.check.TransactionHistory;
+import dev.tidemark.virtual.SimShard;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -79,6 +80,9 @@ final class FaultLane {
     }
     if (kinds.contains(FaultKind.REPEATED_REQUESTS)) {
       metadata.recordRequests();
+    }
+    if (stage.cluster.all().stream().allMatch(node -> node.dataShards().size() == 1)) {
+      kinds.removeIf(kind -> kind == FaultKind.STALL_SHARD);
     }
     if (!kinds.isEmpty()) {
       pause();
@@ -172,6 +176,7 @@ final class FaultLane {
       case HALF_OPEN -> links.halfOpen(one, other);
       case SLOW_LINK -> links.slow(one, other, durationMs);
       case LATE_FRAMES -> links.late(one, other);
+      case STALL_SHARD -> stallShard(one.dataShards(), durationMs);
       case STALE_METADATA -> metadata.stall(one, durationMs);
       case LATE_METADATA -> metadata.delay(one, durationMs);
       case REPEATED_METADATA -> metadata.repeatStates(one, durationMs);
@@ -182,6 +187,18 @@ final class FaultLane {
       case COMMIT_RULE -> ask(administration::switchCommitRule);
       case TOPICS -> ask(administration::changeTopics);
     }
+  }
+
+  private void stallShard(List<SimShard> shards, int durationMs) {
+    SimShard shard = shards.get(stage.randomness.nextInt(shards.size()));
+    shard.stall(true);
+    stage.after(
+        durationMs,
+        "the shard goes on",
+        () -> {
+          shard.stall(false);
+          pause();
+        });
   }
 
   private DiskLosses losingDisk() {

@@ -11,9 +11,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Faults drawn from a seed, in four lanes beside each other: what befalls machines, what befalls
- * links, how metadata misbehave, and what administrators ask for. In each lane one comes after the
- * other, lasts a while, is undone, and the cluster has a moment before the next one.
+ * Faults drawn from a seed, in five lanes beside each other: what befalls machines, what befalls
+ * links, how metadata misbehave, which shards stall, and what administrators ask for. In each lane
+ * one comes after the other, lasts a while, is undone, and the cluster has a moment before the next
+ * one.
  *
  * <p>A topic that does not sync survives a loss of power by its replicas: the next machine loses
  * power, or its disk, only when all replicas are in sync again.
@@ -130,7 +131,8 @@ public final class FaultMix {
       case EMPTY_DISK, RESTORED_DISK, OUTAGE_AND_DISK_LOSS ->
           committed.isWhole()
               && isResting(FaultKind.Lane.LINKS)
-              && isResting(FaultKind.Lane.METADATA);
+              && isResting(FaultKind.Lane.METADATA)
+              && isResting(FaultKind.Lane.SHARDS);
       case AMBUSH -> !begins;
       default -> !begins || kind.lane() == FaultKind.Lane.REQUESTS;
     };

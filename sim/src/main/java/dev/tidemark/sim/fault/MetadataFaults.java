@@ -8,6 +8,7 @@ import dev.tidemark.protocol.ReceivedRequest;
 import dev.tidemark.replica.CommittedPartition;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.sim.ClusterNode;
+import dev.tidemark.virtual.SimShard;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -66,12 +67,16 @@ final class MetadataFaults {
   void repeatStates(ClusterNode node, int durationMs) {
     repeat(
         durationMs,
-        () ->
-            node.onDataShard(
-                () -> {
-                  NodeInsight insight = requireNonNull(node.insight());
-                  insight.forEachReplica(replica -> tellPast(replica, insight.applied()));
-                }));
+        () -> {
+          for (SimShard shard : node.dataShards()) {
+            shard.execute(() -> tellPast(requireNonNull(node.insight())));
+          }
+        });
+  }
+
+  private void tellPast(NodeInsight insight) {
+    insight.forEachReplicaOfCurrentShard(
+        replica -> tellPast(replica, insight.applied(replica.log().id())));
   }
 
   private void tellPast(HostedReplica replica, MetadataImage applied) {

@@ -1,4 +1,4 @@
-package dev.tidemark.metadata;
+package dev.tidemark.shard;
 
 import org.apache.kafka.common.internals.Topic;
 

@@ -1,0 +1,124 @@
+package dev.tidemark.monitor;
+
+import dev.tidemark.env.Shard;
+import dev.tidemark.log.LogId;
+import dev.tidemark.log.PartitionLog;
+import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.metrics.Latency;
+import dev.tidemark.metrics.MetricVisitor;
+import dev.tidemark.partition.Partitions;
+import dev.tidemark.replica.FetchHold;
+import dev.tidemark.replica.PartitionFollower;
+import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.replica.PartitionReplica;
+import dev.tidemark.scrub.DamagedRange;
+import dev.tidemark.scrub.Scrubber;
+import dev.tidemark.shard.ShardPlacement.Share;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/** One data shard's part of the {@link ReplicationMonitor}. */
+public final class ShardMonitor {
+  /** Bounds a response, and the time for which it occupies the shard. */
+  static final int PAGE_SIZE = 1_000;
+
+  static final Comparator<TopicPartition> ORDER =
+      Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
+
+  private final int brokerId;
+  private final Partitions partitions;
+  private final ReplicationHistory history;
+  private @Nullable Scrubber scrubber;
+
+  /** The shard's part of a {@link ReplicationSnapshot}. */
+  record Page(
+      boolean serving,
+      LeaderSummary.Builder leaders,
+      Latency.Sample commits,
+      List<ReplicaStatus> replicas,
+      boolean hasMore,
+      List<ReplicationEvent> events,
+      List<DamagedRange> damage) {}
+
+  public ShardMonitor(int brokerId, Shard shard, Share share, Partitions partitions) {
+    this.brokerId = brokerId;
+    this.partitions = partitions;
+    this.history = new ReplicationHistory(brokerId, shard, share);
+    partitions.traffic().reportTo(history);
+  }
+
+  /**
+   * Records elections and ISR changes from now on; call it after old metadata has been replayed.
+   */
+  public void watch(MetadataView view, Scrubber newScrubber) {
+    scrubber = newScrubber;
+    view.addListener(history);
+  }
+
+  /** Reports the shard's counters and commit latency. */
+  public void visit(MetricVisitor visitor) {
+    history.visit(visitor);
+    if (scrubber != null) {
+      scrubber.visit(visitor);
+    }
+  }
+
+  Page page(SnapshotQuery query) {
+    LeaderSummary.Builder summary = new LeaderSummary.Builder();
+    if (query.after() == null) {
+      partitions.forEachLeader(summary::add);
+    }
+    List<PartitionReplica> selected = select(query);
+    return new Page(
+        partitions.mayServe(),
+        summary,
+        history.commits(),
+        selected.stream().limit(PAGE_SIZE).map(this::status).toList(),
+        selected.size() > PAGE_SIZE,
+        history.eventsSince(query.eventsSinceMs()),
+        scrubber == null || query.after() != null ? List.of() : scrubber.damage());
+  }
+
+  private List<PartitionReplica> select(SnapshotQuery query) {
+    List<PartitionReplica> selected = new ArrayList<>();
+    if (query.partitions() == null) {
+      partitions.forEach(selected::add);
+    } else {
+      query.partitions().stream()
+          .filter(one -> partitions.role(one.topic(), one.partition()) != null)
+          .distinct()
+          .sorted(ORDER)
+          .forEach(one -> selected.add(partitions.role(one.topic(), one.partition())));
+    }
+    TopicPartition after = query.after();
+    if (after != null) {
+      selected.removeIf(
+          replica -> {
+            LogId id = replica.log().id();
+            return ORDER.compare(new TopicPartition(id.topic(), id.partition()), after) <= 0;
+          });
+    }
+    return selected;
+  }
+
+  private ReplicaStatus status(PartitionReplica replica) {
+    PartitionLog log = replica.log();
+    return new ReplicaStatus(
+        log.id().topic(),
+        log.id().partition(),
+        replica instanceof PartitionFollower follower ? follower.leaderId() : brokerId,
+        replica.leaderEpoch(),
+        log.logStartOffset(),
+        replica.lastStableOffset(),
+        replica.highWatermark(),
+        log.logEndOffset(),
+        log.sizeInBytes(),
+        history.recentElections(log.id()),
+        replica instanceof PartitionFollower follower && follower.hold() != FetchHold.NONE,
+        replica instanceof PartitionLeader leader ? leader.status() : null,
+        LeaderlessLog.of(replica));
+  }
+}

@@ -1,0 +1,118 @@
+package dev.tidemark.network;
+
+import dev.tidemark.env.Shard;
+import java.util.function.Consumer;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.network.ClientInformation;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A request that is handled on another shard than its connection's. The handler gets a request of
+ * its own, and the response returns to the connection's shard to be throttled and encoded.
+ *
+ * <p>The request must not refer to its frame, as Produce requests do.
+ */
+final class ShardHandoff implements RequestOwner {
+  private static final Logger LOG = LoggerFactory.getLogger(ShardHandoff.class);
+  private static final long NOT_WORKING = Long.MIN_VALUE;
+
+  private final Request original;
+  private final ClientContext client;
+  private final Shard origin;
+  private final Shard target;
+  private long workingSinceNs = NOT_WORKING;
+  private long workedNs;
+
+  private ShardHandoff(Request original, Shard origin, Shard target) {
+    this.original = original;
+    this.client = original.client();
+    this.origin = origin;
+    this.target = target;
+  }
+
+  /** To be called on {@code origin}; {@code handler} runs on {@code target}. */
+  static void start(Request original, Shard origin, Shard target, RequestHandler handler) {
+    Request copy = original.copyFor(new ShardHandoff(original, origin, target));
+    original.whenAbandoned(() -> target.execute(copy::abandon));
+    target.execute(() -> copy.goOn(() -> handler.handle(copy)));
+  }
+
+  @Override
+  public ClientContext client() {
+    return client;
+  }
+
+  @Override
+  public void goOn(Request request, Runnable step) {
+    target.requireCurrent();
+    boolean outermost = workingSinceNs == NOT_WORKING;
+    if (outermost) {
+      workingSinceNs = target.clock().monotonicNs();
+    }
+    try {
+      step.run();
+    } catch (RuntimeException e) {
+      if (!(e instanceof ApiException)) {
+        LOG.error("{} from {} failed", request.header(), client.connectionId(), e);
+      }
+      if (!request.isAnswered()) {
+        request.fail(e);
+      }
+    } finally {
+      if (outermost) {
+        workedNs = workedSoFarNs();
+        workingSinceNs = NOT_WORKING;
+      }
+    }
+  }
+
+  private long workedSoFarNs() {
+    return workingSinceNs == NOT_WORKING
+        ? workedNs
+        : workedNs + target.clock().monotonicNs() - workingSinceNs;
+  }
+
+  @Override
+  public boolean takesResponse(Request request, ApiMessage response) {
+    long tookNs = workedSoFarNs();
+    var condition = request.sendCondition();
+    onOrigin(
+        asked -> {
+          asked.leavesOnlyWhile(condition);
+          asked.chargeTime(tookNs);
+          asked.answer(response);
+        });
+    return true;
+  }
+
+  @Override
+  public void onAnswered(Request request) {
+    onOrigin(Request::answerNothing);
+  }
+
+  @Override
+  public void closeFor(String why) {
+    onOrigin(asked -> asked.closeConnection(why));
+  }
+
+  @Override
+  public void clientSoftware(ClientInformation told) {
+    onOrigin(asked -> asked.clientSoftware(told));
+  }
+
+  @Override
+  public void whenEnded(Runnable action) {
+    throw new IllegalStateException(original.api() + " must be handled on its connection's shard");
+  }
+
+  @Override
+  public void onTookIn() {
+    // It holds no frame, and the connection waits for the response anyway.
+  }
+
+  private void onOrigin(Consumer<Request> step) {
+    origin.execute(() -> step.accept(original));
+  }
+}

@@ -1,0 +1,218 @@
+package dev.tidemark.node;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.config.SupportedConfigs;
+import dev.tidemark.env.Shard;
+import dev.tidemark.logdir.LogDirectory;
+import dev.tidemark.membership.ShardStatus;
+import dev.tidemark.metadata.ClusterFeatures;
+import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.network.HandlerRegistry;
+import dev.tidemark.quota.ClientQuotas;
+import dev.tidemark.replication.SharedThrottles;
+import dev.tidemark.shard.ShardCalls;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataImage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts and stops a broker's data shards, and passes metadata on to them. Owned by shard 0, except
+ * where a method says otherwise.
+ *
+ * <p>Shard 0 passes each change on before it acts on it. So whatever it sends to another shard
+ * arrives there behind all metadata that it has seen.
+ */
+final class DataShards {
+  private static final Logger LOG = LoggerFactory.getLogger(DataShards.class);
+
+  private final BrokerConfig config;
+  private final List<Shard> available;
+  private final NodeDialers dialers;
+  private final NodeControls controls;
+  private final Consumer<String> fatalErrorHandler;
+  private final MetadataView view = new MetadataView();
+  private volatile List<DataShard> all = List.of();
+  private int count;
+  private @Nullable Running running;
+
+  private record Running(ShardCalls<DataShard> shards, NodeStorage storage, Handlers services) {}
+
+  DataShards(
+      BrokerConfig config,
+      List<Shard> available,
+      NodeDialers dialers,
+      NodeControls controls,
+      Consumer<String> fatalErrorHandler) {
+    this.config = config;
+    this.available = List.copyOf(available);
+    this.dialers = dialers;
+    this.controls = controls;
+    this.fatalErrorHandler = fatalErrorHandler;
+    view.addListener(this::passOn);
+  }
+
+  Shard first() {
+    return available.get(0);
+  }
+
+  /** The view of shard 0, which no other shard is ahead of. */
+  MetadataView view() {
+    return view;
+  }
+
+  /** Empty until the broker is registered. Callable on any thread. */
+  List<DataShard> all() {
+    return all;
+  }
+
+  /** What exists once per node: the coordinators and the admin handlers. */
+  Handlers services() {
+    return requireNonNull(running, "the broker has not started").services;
+  }
+
+  /** How many shards this incarnation uses; the first call decides. */
+  int count() {
+    if (count == 0) {
+      // A follower of an earlier release has one fetch session for all partitions.
+      boolean supported = config.cluster().isAlone() || ClusterFeatures.hasDataShards(view.image());
+      count = supported ? available.size() : 1;
+      if (count < available.size()) {
+        LOG.info(
+            "The broker uses 1 data shard instead of {}. Upgrade all nodes, raise tidemark.version to 2, and restart it.",
+            available.size());
+      } else if (count > 1) {
+        LOG.info("The broker uses {} data shards", count);
+      }
+    }
+    return count;
+  }
+
+  private void passOn(MetadataDelta delta, MetadataImage image) {
+    for (int i = 1; running != null && i < count; i++) {
+      running.shards.run(i, shard -> shard.view().publish(delta, image));
+    }
+  }
+
+  /** Runs {@code action} once every shard has applied the metadata that shard 0 has now. */
+  void whenApplied(Runnable action) {
+    if (running == null || count == 1) {
+      action.run();
+    } else {
+      running.shards.afterEarlierCalls(action);
+    }
+  }
+
+  /**
+   * Opens the logs of a registered broker in the background. Then registers the handlers and
+   * reports to the broker's lifecycle.
+   */
+  void start(Membership membership, List<LogDirectory> directories, Consumer<Throwable> onFailure) {
+    List<Shard> used = available.subList(0, count());
+    DataShard.Shared shared =
+        new DataShard.Shared(
+            config,
+            membership,
+            new NodeStorage(config, used, directories, membership::brokerEpoch),
+            new ClientQuotas(
+                () -> view.image().clientQuotas(),
+                first().clock(),
+                config.get(SupportedConfigs.QUOTA_WINDOW_SIZE_SECONDS),
+                config.get(SupportedConfigs.QUOTA_WINDOW_NUM)),
+            new SharedThrottles(
+                config.replication(config.cluster().interBrokerListener()).throttling()),
+            this::services,
+            fatalErrorHandler);
+    all =
+        IntStream.range(0, count)
+            .mapToObj(
+                i ->
+                    new DataShard(
+                        shared,
+                        new ShardCalls<>(used, i, index -> all.get(index)),
+                        i == 0 ? view : new MetadataView(view.image()),
+                        dialers.brokers().get(i)))
+            .toList();
+    ShardCalls<DataShard> shards = all.get(0).shards();
+    running =
+        new Running(shards, shared.storage(), new Handlers(config, all, controls.logLevels()));
+    for (int i = 0; i < count; i++) {
+      shards.run(i, DataShard::wire);
+    }
+    connect(membership, running);
+    Runnable onOpened = () -> register(membership, shards, onFailure::accept);
+    shared.storage().prepare(view, () -> open(shards, onOpened, onFailure), onFailure);
+  }
+
+  private void connect(Membership membership, Running node) {
+    membership
+        .controller()
+        .here()
+        .onStorageFailure(node.shards.local().storage().logs()::suspectMetadataFolder);
+    membership
+        .life()
+        .shardStatus(
+            done ->
+                node.shards.<ShardStatus>gather(
+                    (shard, status) -> status.accept(shard.status()), done, ShardCalls::rethrow));
+    if (!config.cluster().isAlone()) { // otherwise no other replica could be elected
+      membership.life().offlineFolders(node.storage::offlineDirectoryIds);
+    }
+    DynamicBrokerConfig dynamic = new DynamicBrokerConfig(config, controls.connectionBounds());
+    dynamic.onCleanerSettings(
+        cleaner -> {
+          for (int i = 0; i < count; i++) {
+            node.shards.run(i, shard -> shard.storage().onCleanerConfig(cleaner));
+          }
+        });
+    dynamic.apply(view.image());
+    view.addListener(dynamic);
+  }
+
+  private void open(ShardCalls<DataShard> shards, Runnable done, Consumer<Throwable> onFailure) {
+    Consumer<Throwable> onFirst = failure -> first().execute(() -> onFailure.accept(failure));
+    shards.<Boolean>gather(
+        (shard, opened) -> shard.storage().open(() -> opened.accept(true), onFirst),
+        opened -> done.run(),
+        onFailure::accept);
+  }
+
+  /** Shard 0 comes first, since the others hand it the APIs that it has registered. */
+  private void register(
+      Membership membership, ShardCalls<DataShard> shards, Consumer<RuntimeException> onFailure) {
+    shards.local().register();
+    services().register(membership);
+    HandlerRegistry first = shards.local().registry();
+    shards.<Boolean>gather(
+        (shard, registered) -> {
+          if (shard.registry() != first) {
+            shard.registerBeside(first);
+          }
+          registered.accept(true);
+        },
+        registered -> membership.life().onLoaded(),
+        onFailure);
+  }
+
+  /** Stops the replicas, syncs and closes their logs, and writes the clean shutdown markers. */
+  void stop(long brokerEpoch, Runnable whenClosed) {
+    Running node = running;
+    if (node == null) {
+      whenClosed.run();
+      return;
+    }
+    // What the shards have sent each other is served before their logs close.
+    whenApplied(
+        () ->
+            node.shards.<Boolean>gather(
+                (shard, stopped) -> shard.stop(() -> stopped.accept(true)),
+                stopped -> node.storage.markClean(brokerEpoch, whenClosed),
+                ShardCalls::rethrow));
+  }
+}

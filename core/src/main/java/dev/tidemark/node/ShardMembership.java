@@ -1,0 +1,87 @@
+package dev.tidemark.node;
+
+import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.env.Shard;
+import dev.tidemark.freshness.LeadershipProof;
+import dev.tidemark.membership.ControllerChannel;
+import dev.tidemark.membership.PlannedHandovers;
+import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.protocol.PeerConnection;
+import dev.tidemark.shard.ShardCalls;
+import java.util.function.Consumer;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/** The broker's {@link Membership}, which is on shard 0, as any data shard reaches it. */
+final class ShardMembership implements ControllerChannel, LeadershipProof {
+  private final ShardCalls<Membership> membership;
+  private final Shard shard;
+  private final LeadershipProof proof;
+  private final MetadataView view;
+  private final PlannedHandovers handovers;
+
+  /** Adds a listener to {@code view}, which must come before the one that applies roles. */
+  ShardMembership(BrokerConfig config, Membership node, ShardCalls<?> shards, MetadataView view) {
+    this.membership = shards.with(any -> node);
+    this.shard = shards.shard(shards.here());
+    this.proof = node.life().leadershipProof();
+    this.view = view;
+    this.handovers =
+        new PlannedHandovers(
+            config.nodeId(),
+            view,
+            shard.timers(),
+            config.cluster().maxSessionTimeoutMs(),
+            this::beatNow);
+    view.addListener(handovers);
+  }
+
+  PlannedHandovers handovers() {
+    return handovers;
+  }
+
+  /** The highest metadata offset that a heartbeat may acknowledge for this shard. */
+  long appliedOffset() {
+    return Math.min(view.image().offset(), handovers.maxAcknowledgedOffset());
+  }
+
+  void beatNow() {
+    membership.run(0, node -> node.life().beatNow());
+  }
+
+  @Override
+  public void send(ApiKeys api, ApiMessage request, long timeoutMs, PeerConnection.Answer answer) {
+    PeerConnection.Answer onCaller = membership.here() == 0 ? answer : new OnShard(shard, answer);
+    membership.run(0, node -> node.controller().requests().send(api, request, timeoutMs, onCaller));
+  }
+
+  private record OnShard(Shard shard, PeerConnection.Answer answer)
+      implements PeerConnection.Answer {
+    @Override
+    public void onResponse(ApiMessage response) {
+      shard.execute(() -> answer.onResponse(response));
+    }
+
+    @Override
+    public void onFailed(PeerConnection.Failure failure) {
+      shard.execute(() -> answer.onFailed(failure));
+    }
+  }
+
+  @Override
+  public boolean holdsLease() {
+    return proof.holdsLease();
+  }
+
+  @Override
+  public boolean needsRound(boolean asked) {
+    return proof.needsRound(asked);
+  }
+
+  /** Shard 0 has passed on the round's metadata before, so they arrive ahead of the callback. */
+  @Override
+  public void startRound(Object owner, Consumer<Boolean> done) {
+    membership.call(
+        0, (node, result) -> proof.startRound(owner, result), done, ShardCalls::rethrow);
+  }
+}

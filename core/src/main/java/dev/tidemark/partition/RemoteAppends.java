@@ -1,0 +1,124 @@
+package dev.tidemark.partition;
+
+import dev.tidemark.env.Shard;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Appends the batches of connections that are on other shards. Those connections go on sending, so
+ * a batch that is validated in the background holds back its connection's later batches here.
+ */
+final class RemoteAppends {
+  private static final Logger LOG = LoggerFactory.getLogger(RemoteAppends.class);
+
+  private final BiConsumer<ProduceBatch, AppendListener> appender;
+  private final Map<String, Lane> blocked = new HashMap<>();
+
+  RemoteAppends(BiConsumer<ProduceBatch, AppendListener> appender) {
+    this.appender = appender;
+  }
+
+  /** The listeners are called on {@code caller}. */
+  void append(String connectionId, List<Append> appends, Shard caller) {
+    Lane lane = blocked.get(connectionId);
+    if (lane == null) {
+      lane = new Lane(connectionId, caller);
+    }
+    lane.queue.addAll(appends);
+    lane.drain();
+  }
+
+  /** The batches of one connection, in their order. */
+  private final class Lane {
+    private final String connectionId;
+    private final Shard caller;
+    private final ArrayDeque<Append> queue = new ArrayDeque<>();
+    private List<Runnable> outbox = new ArrayList<>();
+    private boolean draining;
+    private boolean awaitsResult;
+
+    Lane(String connectionId, Shard caller) {
+      this.connectionId = connectionId;
+      this.caller = caller;
+    }
+
+    void drain() {
+      draining = true;
+      while (!awaitsResult && !queue.isEmpty()) {
+        awaitsResult = true;
+        Relay relay = new Relay(queue.remove());
+        try {
+          appender.accept(relay.append.batch(), relay);
+        } catch (RuntimeException e) {
+          relay.onFailure(e);
+        }
+      }
+      draining = false;
+      if (awaitsResult) {
+        blocked.put(connectionId, this);
+      } else {
+        blocked.remove(connectionId);
+      }
+      if (!outbox.isEmpty()) {
+        // One event for all results wakes the caller once.
+        List<Runnable> results = outbox;
+        outbox = new ArrayList<>();
+        caller.execute(() -> results.forEach(Runnable::run));
+      }
+    }
+
+    private final class Relay implements AppendListener {
+      private final Append append;
+
+      Relay(Append append) {
+        this.append = append;
+      }
+
+      @Override
+      public void onResult(PartitionProduceResponse result, boolean awaitsAck) {
+        outbox.add(() -> append.listener().onResult(result, awaitsAck));
+        awaitsResult = false;
+        if (!draining) {
+          drain();
+        }
+      }
+
+      @Override
+      public void onAcknowledged(Errors error) {
+        Runnable acknowledge = () -> append.listener().onAcknowledged(error);
+        if (draining) {
+          outbox.add(acknowledge); // behind its result
+        } else {
+          caller.execute(acknowledge);
+        }
+      }
+
+      /** Only this partition fails, since the request's other batches may still use its frame. */
+      @Override
+      public void onFailure(RuntimeException cause) {
+        ProduceBatch batch = append.batch();
+        LOG.error("An append to {}-{} failed", batch.topic(), batch.partition(), cause);
+        onResult(
+            new PartitionProduceResponse()
+                .setIndex(batch.partition())
+                .setErrorCode(Errors.forException(cause).code())
+                .setBaseOffset(-1),
+            false);
+      }
+
+      /** Dropping one batch would let the connection's next one overtake its retry. */
+      @Override
+      public boolean isCancelled() {
+        return false;
+      }
+    }
+  }
+}

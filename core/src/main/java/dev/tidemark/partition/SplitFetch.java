@@ -1,0 +1,210 @@
+package dev.tidemark.partition;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.env.Clock;
+import dev.tidemark.protocol.FileRecords;
+import dev.tidemark.protocol.ReceivedRequest;
+import dev.tidemark.shard.ShardCalls;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A consumer's fetch whose partitions belong to several shards. Runs on the connection's shard.
+ *
+ * <p>In each round every owner waits for its share of the missing bytes; the total cannot be
+ * reached before one of them has its share. The first result ends the others' waits. Then the fetch
+ * completes, or the records are released and the next round begins.
+ */
+final class SplitFetch {
+  private final ShardCalls<ShardPartitions> shards;
+  private final Clock clock;
+  private final ConsumerFetch fetch;
+  private final Consumer<FetchResult> done;
+  private final Consumer<RuntimeException> onFailure;
+  private final Map<Integer, Part> parts = new TreeMap<>();
+  private final List<Part> partOfPartition = new ArrayList<>();
+  private final long deadlineMs;
+  private int missingResults;
+  private boolean ended;
+
+  /** The partitions of one owner. */
+  private static final class Part {
+    final int owner;
+    final List<PartitionFetch> partitions = new ArrayList<>();
+    @Nullable PartialFetch running;
+    @Nullable FetchResult result;
+    int bytes;
+    int merged;
+
+    Part(int owner) {
+      this.owner = owner;
+    }
+  }
+
+  /** {@code owners} has the shard index of each partition of the fetch. */
+  SplitFetch(
+      ShardCalls<ShardPartitions> shards,
+      ConsumerFetch fetch,
+      int[] owners,
+      Consumer<FetchResult> done,
+      Consumer<RuntimeException> onFailure) {
+    this.shards = shards;
+    this.clock = shards.shard(shards.here()).clock();
+    this.fetch = fetch;
+    this.done = done;
+    this.onFailure = onFailure;
+    this.deadlineMs = clock.monotonicMs() + fetch.maxWaitMs();
+    for (int i = 0; i < owners.length; i++) {
+      Part part = parts.computeIfAbsent(owners[i], Part::new);
+      part.partitions.add(fetch.partitions().get(i));
+      partOfPartition.add(part);
+    }
+  }
+
+  void start() {
+    startRound(fetch.minBytes());
+  }
+
+  private void startRound(long missingBytes) {
+    long share = (missingBytes + parts.size() - 1) / parts.size();
+    int waitMs = (int) Math.max(0, deadlineMs - clock.monotonicMs());
+    missingResults = parts.size();
+    for (Part part : parts.values()) {
+      int minBytes = (int) Math.min(Integer.MAX_VALUE, part.bytes + share);
+      PartialFetch partial = new PartialFetch(fetch.part(part.partitions, minBytes, waitMs));
+      part.running = partial;
+      try {
+        shards.<FetchResult>await(
+            part.owner,
+            partial::start,
+            result -> afterEvent(part, () -> onResult(part, result)),
+            this::fail);
+      } catch (RuntimeException e) {
+        fail(e);
+        return;
+      }
+    }
+  }
+
+  /** This shard's own result may come within a leader's notification, or within the loop above. */
+  private void afterEvent(Part part, Runnable step) {
+    if (part.owner != shards.here()) {
+      step.run();
+      return;
+    }
+    shards
+        .shard(part.owner)
+        .execute(
+            () -> {
+              try {
+                step.run();
+              } catch (RuntimeException e) {
+                fail(e);
+              }
+            });
+  }
+
+  private void onResult(Part part, FetchResult result) {
+    part.running = null;
+    part.result = result;
+    if (ended) {
+      release(part);
+    } else if (--missingResults == 0) {
+      endRound();
+    } else if (missingResults == parts.size() - 1) {
+      forEachRunning(PartialFetch::hurry);
+    }
+  }
+
+  private void endRound() {
+    long bytes = 0;
+    boolean urgent = clock.monotonicMs() >= deadlineMs;
+    for (Part part : parts.values()) {
+      FetchResult result = requireNonNull(part.result);
+      part.bytes = result.partitions().stream().mapToInt(FetchResponse::recordsSize).sum();
+      bytes += part.bytes;
+      urgent |= result.urgent();
+    }
+    if (urgent || bytes >= Math.min(fetch.minBytes(), fetch.maxBytes())) {
+      complete();
+    } else {
+      parts.values().forEach(SplitFetch::release);
+      startRound(Math.min(fetch.minBytes(), fetch.maxBytes()) - bytes);
+    }
+  }
+
+  /** Each owner has read as if it were the only one, so the limits are applied again here. */
+  private void complete() {
+    List<PartitionData> all = new ArrayList<>(partOfPartition.size());
+    long bytes = 0;
+    for (Part part : partOfPartition) {
+      int limit = part.partitions.get(part.merged).maxBytes();
+      PartitionData data = requireNonNull(part.result).partitions().get(part.merged++);
+      int size = FetchResponse.recordsSize(data);
+      if (size > 0 && bytes > 0 && size > Math.min(limit, fetch.maxBytes() - bytes)) {
+        dropRecords(data);
+      } else {
+        bytes += size;
+      }
+      all.add(data);
+    }
+    boolean needsLease = false;
+    for (Part part : parts.values()) {
+      FetchResult result = requireNonNull(part.result);
+      part.result = null;
+      needsLease |= result.needsLease();
+      int[] sent =
+          result.partitions().stream()
+              .mapToInt(data -> data.errorCode() == 0 ? FetchResponse.recordsSize(data) : -1)
+              .toArray();
+      shards.run(part.owner, owner -> owner.countFetched(part.partitions, sent));
+    }
+    done.accept(new FetchResult(all, needsLease));
+  }
+
+  void cancel() {
+    ended = true;
+    forEachRunning(PartialFetch::cancel);
+    parts.values().forEach(SplitFetch::release);
+  }
+
+  private void fail(RuntimeException cause) {
+    if (!ended) {
+      cancel();
+      onFailure.accept(cause);
+    }
+  }
+
+  private void forEachRunning(Consumer<PartialFetch> action) {
+    for (Part part : parts.values()) {
+      PartialFetch running = part.running;
+      if (running != null) {
+        shards.run(part.owner, owner -> action.accept(running));
+      }
+    }
+  }
+
+  private static void release(Part part) {
+    if (part.result != null) {
+      part.result.partitions().forEach(SplitFetch::dropRecords);
+      part.result = null;
+    }
+  }
+
+  private static void dropRecords(PartitionData data) {
+    if (data.records() instanceof FileRecords records) {
+      records.release();
+      data.setRecords(ReceivedRequest.NO_RECORDS);
+      if (data.abortedTransactions() != null) {
+        data.setAbortedTransactions(List.of());
+      }
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package dev.tidemark.protocol;
+
+import dev.tidemark.shard.ShardPlacement;
+import dev.tidemark.shard.ShardPlacement.Share;
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+
+/**
+ * The tagged field of a follower's Fetch request that names the data shards at both ends of its
+ * session. It is left out between brokers with one shard each.
+ */
+public record ShardRouteField(Share follower, Share leader) {
+  private static final ShardRouteField ABSENT = new ShardRouteField(Share.ALL, Share.ALL);
+  private static final int TAG = 10_110;
+  private static final int BYTES = 4 * Short.BYTES;
+
+  public void addTo(FetchRequestData request) {
+    if (!equals(ABSENT)) {
+      ByteBuffer bytes = ByteBuffer.allocate(BYTES);
+      put(bytes, follower);
+      put(bytes, leader);
+      request.unknownTaggedFields().add(new RawTaggedField(TAG, bytes.array()));
+    }
+  }
+
+  /** Throws {@link InvalidRequestException} if the field is malformed. */
+  public static ShardRouteField of(FetchRequestData request) {
+    for (RawTaggedField field : request.unknownTaggedFields()) {
+      if (field.tag() == TAG && field.size() >= BYTES) {
+        ByteBuffer bytes = ByteBuffer.wrap(field.data());
+        return new ShardRouteField(share(bytes), share(bytes));
+      }
+    }
+    return ABSENT;
+  }
+
+  private static void put(ByteBuffer bytes, Share share) {
+    bytes.putShort((short) share.placement().count()).putShort((short) share.index());
+  }
+
+  private static Share share(ByteBuffer bytes) {
+    int count = bytes.getShort();
+    int index = bytes.getShort();
+    if (index < 0 || index >= count || count > ShardPlacement.MAX_SHARDS) {
+      throw new InvalidRequestException("There is no data shard " + index + " of " + count + ".");
+    }
+    return new ShardPlacement(count).share(index);
+  }
+}

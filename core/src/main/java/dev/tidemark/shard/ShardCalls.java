@@ -1,0 +1,171 @@
+package dev.tidemark.shard;
+
+import dev.tidemark.env.Shard;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Calls from one data shard to an object of which each shard has its own instance.
+ *
+ * <p>A call to the caller's own shard is a plain method call. Any other runs as an event of the
+ * target shard, and its callbacks as events of the caller's. Calls from one shard to another start
+ * in the order in which they were made, and so do the callbacks.
+ */
+public final class ShardCalls<T> {
+  private final List<Shard> shards;
+  private final int here;
+  private final IntFunction<T> instances;
+  private final ShardPlacement placement;
+
+  /** An operation that calls {@code done} once, at once or later. */
+  @FunctionalInterface
+  public interface Call<T, R> {
+    void start(T target, Consumer<R> done);
+  }
+
+  /** A call that may wait for long. It returns the action that cancels it. */
+  @FunctionalInterface
+  public interface Wait<T, R> {
+    Runnable start(T target, Consumer<R> done, Consumer<RuntimeException> onFailure);
+  }
+
+  /**
+   * @param here the index of the calling shard
+   * @param instances by shard index; each is asked for on its own shard only
+   */
+  public ShardCalls(List<Shard> shards, int here, IntFunction<T> instances) {
+    this.shards = List.copyOf(shards);
+    this.here = here;
+    this.instances = instances;
+    this.placement = new ShardPlacement(shards.size());
+  }
+
+  /** The same calls to a part of each instance. */
+  public <U> ShardCalls<U> map(Function<T, U> part) {
+    return new ShardCalls<>(shards, here, index -> part.apply(instances.apply(index)));
+  }
+
+  /** Calls between the same shards to other objects. */
+  public <U> ShardCalls<U> with(IntFunction<U> others) {
+    return new ShardCalls<>(shards, here, others);
+  }
+
+  public ShardPlacement placement() {
+    return placement;
+  }
+
+  public int here() {
+    return here;
+  }
+
+  public Shard shard(int index) {
+    return shards.get(index);
+  }
+
+  public void requireCurrent() {
+    shards.get(here).requireCurrent();
+  }
+
+  /** The calling shard's instance. */
+  public T local() {
+    requireCurrent();
+    return instances.apply(here);
+  }
+
+  /** Runs an operation that has no result. */
+  public void run(int index, Consumer<T> operation) {
+    if (index == here) {
+      operation.accept(local());
+    } else {
+      requireCurrent();
+      shards.get(index).execute(() -> operation.accept(instances.apply(index)));
+    }
+  }
+
+  /**
+   * Calls one shard.
+   *
+   * @param onFailure receives what the call or {@code done} throws outside the caller's event
+   */
+  public <R> void call(
+      int index, Call<T, R> call, Consumer<R> done, Consumer<RuntimeException> onFailure) {
+    if (index == here) {
+      call.start(local(), done);
+      return;
+    }
+    run(
+        index,
+        target -> {
+          try {
+            call.start(target, back(done, onFailure));
+          } catch (RuntimeException e) {
+            shards.get(here).execute(() -> onFailure.accept(e));
+          }
+        });
+  }
+
+  /**
+   * Like {@link #call}. A result that was already on its way still arrives after a cancellation.
+   */
+  public <R> Runnable await(
+      int index, Wait<T, R> wait, Consumer<R> done, Consumer<RuntimeException> onFailure) {
+    Runnable[] cancel = {() -> {}}; // used on the target shard only
+    Consumer<RuntimeException> failed =
+        index == here ? onFailure : e -> shards.get(here).execute(() -> onFailure.accept(e));
+    this.<R>call(
+        index, (target, result) -> cancel[0] = wait.start(target, result, failed), done, onFailure);
+    return () -> run(index, target -> cancel[0].run());
+  }
+
+  /** Calls every shard; {@code done} gets the results in the order of the shards. */
+  public <R> void gather(
+      Call<T, R> call, Consumer<List<R>> done, Consumer<RuntimeException> onFailure) {
+    List<R> results = new ArrayList<>(Collections.<@Nullable R>nCopies(shards.size(), null));
+    int[] missing = {shards.size()};
+    // The caller's own shard comes last, so that the others work meanwhile.
+    for (int i = 1; i <= shards.size(); i++) {
+      int index = (here + i) % shards.size();
+      call(
+          index,
+          call,
+          result -> {
+            results.set(index, result);
+            if (--missing[0] == 0) {
+              done.accept(results);
+            }
+          },
+          onFailure);
+    }
+  }
+
+  /** Runs {@code action} once every shard has started all calls that were made from here before. */
+  public void afterEarlierCalls(Runnable action) {
+    with(index -> true)
+        .<Boolean>gather(
+            (target, done) -> done.accept(target), all -> action.run(), ShardCalls::rethrow);
+  }
+
+  /** For calls whose failure is a failure of the caller's shard. */
+  public static void rethrow(RuntimeException failure) {
+    throw failure;
+  }
+
+  private <R> Consumer<R> back(Consumer<R> done, Consumer<RuntimeException> onFailure) {
+    return result ->
+        shards
+            .get(here)
+            .execute(
+                () -> {
+                  try {
+                    done.accept(result);
+                  } catch (RuntimeException e) {
+                    onFailure.accept(e);
+                  }
+                });
+  }
+}
