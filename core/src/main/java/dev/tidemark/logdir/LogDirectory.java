@@ -213,7 +213,7 @@ public final class LogDirectory {
 
   /** True when a move of the partition to this folder had begun when the broker last ran. */
   boolean hasCopyOf(LogId id) {
-    return copies.contains(futureName(id));
+    return !copies.isEmpty() && copies.contains(futureName(id));
   }
 
   /** The future logs that interrupted moves have left, by name. */

@@ -66,6 +66,7 @@ public final class HostedLogs implements MetadataListener {
   private final NewLogs newLogs;
   private final DamagedReplicas damaged;
   private final ReplicaWithdrawals withdrawals;
+  private final ReplicaDeletion replicaDeletion;
   private final ReplicaUpdates updates;
   private boolean open;
   private boolean stopped;
@@ -96,8 +97,7 @@ public final class HostedLogs implements MetadataListener {
     this.newLogs = new NewLogs(shard, this.folders, partitions, corrections, new Creation());
     this.withdrawals = new ReplicaWithdrawals(nodeId, shard.timers(), roles, epochs);
     this.damaged = new DamagedReplicas(shard.timers(), this, partitions, withdrawals);
-    ReplicaDeletion replicaDeletion =
-        new ReplicaDeletion(this, partitions, view, withdrawals, damaged);
+    this.replicaDeletion = new ReplicaDeletion(shard, this, partitions, view, withdrawals, damaged);
     this.updates =
         new ReplicaUpdates(shard, partitions, topicConfigs, roles, withdrawals, replicaDeletion);
     FailedPartitions.Port port =
@@ -126,6 +126,7 @@ public final class HostedLogs implements MetadataListener {
     stopped = true;
     List<PartitionLog> unclean = new ArrayList<>();
     updates.stop();
+    replicaDeletion.deleteStopped(Integer.MAX_VALUE);
     moves.stop();
     corrections.stop();
     withdrawals.stop();
@@ -417,7 +418,8 @@ public final class HostedLogs implements MetadataListener {
 
     @Override
     public boolean isOccupied(LogId id) {
-      return moves.occupies(id)
+      return replicaDeletion.occupies(id)
+          || moves.occupies(id)
           || damaged.occupies(id)
           || deletions.values().stream().anyMatch(one -> one.occupies(id))
           || failed.values().stream().anyMatch(one -> one.occupies(id));

@@ -30,7 +30,7 @@ final class NewLogs {
   private static final Logger LOG = LoggerFactory.getLogger(NewLogs.class);
 
   /** Logs per event, and directories per background task. */
-  private static final int SLICE = 32;
+  private static final int SLICE = 16;
 
   /** How long a response waits for directories, since a disk may hang. */
   private static final long MAX_WAIT_MS = 2_000;

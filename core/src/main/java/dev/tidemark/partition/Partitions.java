@@ -249,6 +249,10 @@ public final class Partitions implements LedPartitions {
     return !offline.isEmpty() && offline.containsKey(topic + "-" + partition);
   }
 
+  boolean hasOffline() {
+    return !offline.isEmpty();
+  }
+
   void addOffline(LogId id, String why) {
     offline.put(id.folderName(), new Offline(id, why));
     noteChanged(id);
@@ -295,7 +299,7 @@ public final class Partitions implements LedPartitions {
   }
 
   public boolean isOffline(LogId id) {
-    Offline one = offline.get(id.folderName());
+    Offline one = offline.isEmpty() ? null : offline.get(id.folderName());
     return one != null && one.id().equals(id);
   }
 

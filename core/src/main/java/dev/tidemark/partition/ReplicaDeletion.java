@@ -1,5 +1,6 @@
 package dev.tidemark.partition;
 
+import dev.tidemark.env.Shard;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogSettings;
 import dev.tidemark.logdir.DirectoryDeletion;
@@ -7,7 +8,10 @@ import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.replica.HostedReplica;
 import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.TopicImage;
@@ -19,6 +23,10 @@ import org.slf4j.LoggerFactory;
 final class ReplicaDeletion {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaDeletion.class);
 
+  /** Logs of deleted topics that are closed per event. */
+  private static final int SLICE = 64;
+
+  private final Shard shard;
   private final HostedLogs logs;
   private final Partitions partitions;
   private final MetadataView view;
@@ -26,12 +34,17 @@ final class ReplicaDeletion {
   private final ReplicaWithdrawals withdrawals;
   private final DamagedReplicas damaged;
 
+  /** By topic name, replicas that have stopped serving and are yet to be closed. */
+  private final Map<String, ArrayDeque<HostedReplica>> stopped = new LinkedHashMap<>();
+
   ReplicaDeletion(
+      Shard shard,
       HostedLogs logs,
       Partitions partitions,
       MetadataView view,
       ReplicaWithdrawals withdrawals,
       DamagedReplicas damaged) {
+    this.shard = shard;
     this.logs = logs;
     this.partitions = partitions;
     this.view = view;
@@ -54,13 +67,46 @@ final class ReplicaDeletion {
   void deleteTopic(Uuid topicId, @Nullable TopicImage before) {
     HostedTopic topic = partitions.removeTopic(topicId);
     if (topic != null) {
-      topic.hosted().forEach(this::deletePartition);
+      topic.lookAtEach(this::deleteSoon);
     }
-    if (before != null) {
+    if (before != null && partitions.hasOffline()) {
       for (int index : new TreeMap<>(before.partitions()).keySet()) {
         deleteOffline(new LogId(before.name(), index, topicId));
       }
     }
+  }
+
+  private void deleteSoon(HostedReplica replica) {
+    if (replica.log().failure() != null) {
+      deletePartition(replica); // or it would be reopened
+      return;
+    }
+    replica.stop();
+    if (stopped.isEmpty()) {
+      shard.execute(() -> deleteStopped(SLICE));
+    }
+    stopped.computeIfAbsent(replica.log().id().topic(), topic -> new ArrayDeque<>()).add(replica);
+  }
+
+  /** Deletes up to {@code limit} stopped replicas now, and the others in later events. */
+  void deleteStopped(int limit) {
+    for (int i = 0; i < limit && !stopped.isEmpty(); i++) {
+      Map.Entry<String, ArrayDeque<HostedReplica>> first = stopped.entrySet().iterator().next();
+      HostedReplica replica = first.getValue().remove();
+      deletePartition(replica);
+      if (first.getValue().isEmpty()) {
+        stopped.remove(first.getKey());
+        logs.onNamesFreed();
+      }
+    }
+    if (!stopped.isEmpty()) {
+      shard.execute(() -> deleteStopped(SLICE));
+    }
+  }
+
+  /** True while a deleted topic of the same name has logs that are not closed. */
+  boolean occupies(LogId id) {
+    return stopped.containsKey(id.topic());
   }
 
   void deleteLostTails(List<Uuid> topicIds) {
