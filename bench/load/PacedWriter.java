@@ -4,20 +4,31 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Sends one record of 100 bytes per request to partition 0, on a fixed schedule. Latency counts
- * from when a record was due, so a stall counts for every record that it delays.
+ * Writes records of 100 bytes to partition 0 on a fixed schedule. Latency counts from when a record
+ * was due, so a stall counts for every record that it delays. As in Kafka's producer, records that
+ * fall due while five requests are in flight go out together; otherwise a broker that takes one
+ * request at a time would be charged for a backlog that no real client builds.
  */
 final class PacedWriter {
   private static final int MAX_RECORDS = 1 << 20;
+  private static final int MAX_IN_FLIGHT = 5;
+  private static final int MAX_BATCH_LOG2 = 10;
 
   /** Shared by successive writers, so that none causes a garbage collection. */
   private static final long[] LATENCIES_NS = new long[MAX_RECORDS];
 
   private final Wire wire;
-  private final ByteBuffer frame;
+
+  /** Frame i has 2^i records. */
+  private final ByteBuffer[] frames = new ByteBuffer[MAX_BATCH_LOG2 + 1];
+
+  private final Semaphore window = new Semaphore(MAX_IN_FLIGHT);
+  private final AtomicIntegerArray recordsInFlight = new AtomicIntegerArray(MAX_IN_FLIGHT);
   private final long intervalNs;
   private final long startNs;
   private final FutureTask<Void> sender = new FutureTask<>(this::sendAll);
@@ -29,8 +40,8 @@ final class PacedWriter {
 
   PacedWriter(String leader, String topic, int recordsPerSecond) throws IOException {
     wire = new Wire(leader);
-    frame = Batch.of(1, 100, "none").frame(topic, 0);
-    wire.send(frame); // the connection's first request is not measured
+    Arrays.setAll(frames, log2 -> Batch.of(1 << log2, 100, "none").frame(topic, 0));
+    wire.send(frames[0]); // the connection's first request is not measured
     Batch.requireAcknowledged(wire.receive());
     intervalNs = 1_000_000_000L / recordsPerSecond;
     startNs = System.nanoTime() + 20_000_000;
@@ -38,25 +49,34 @@ final class PacedWriter {
     new Thread(sender).start();
   }
 
-  private Void sendAll() throws IOException {
-    for (int i = 0; i < total; i++) {
-      long dueNs = startNs + i * intervalNs;
+  private Void sendAll() throws IOException, InterruptedException {
+    for (int sent = 0, request = 0; sent < total; request++) {
+      long dueNs = startNs + sent * intervalNs;
       for (long nowNs = System.nanoTime(); nowNs < dueNs; nowNs = System.nanoTime()) {
         LockSupport.parkNanos(dueNs - nowNs);
       }
-      if (stopping || i == MAX_RECORDS - 1) {
-        total = i + 1;
+      window.acquire();
+      long due = 1 + (System.nanoTime() - dueNs) / intervalNs;
+      int log2 = Math.min(MAX_BATCH_LOG2, 63 - Long.numberOfLeadingZeros(due));
+      sent += 1 << log2;
+      if ((stopping && due == 1 << log2) || sent >= MAX_RECORDS - (1 << MAX_BATCH_LOG2)) {
+        total = sent;
       }
-      wire.send(frame);
+      recordsInFlight.set(request % MAX_IN_FLIGHT, 1 << log2);
+      wire.send(frames[log2]);
     }
     return null;
   }
 
   private int receiveAll() throws IOException {
     int count = 0;
-    for (; count < total; count++) {
+    for (int request = 0; count < total; request++) {
       Batch.requireAcknowledged(wire.receive());
-      LATENCIES_NS[count] = System.nanoTime() - startNs - count * intervalNs;
+      long elapsedNs = System.nanoTime() - startNs;
+      for (int left = recordsInFlight.get(request % MAX_IN_FLIGHT); left > 0; left--, count++) {
+        LATENCIES_NS[count] = elapsedNs - count * intervalNs;
+      }
+      window.release();
     }
     return count;
   }

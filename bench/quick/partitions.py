@@ -55,19 +55,21 @@ def measure(cluster: Cluster, load: Generator, partitions: int) -> bool:
             timeout_s,
         )
 
-    def create() -> None:
+    def fill() -> None:
         for first in range(0, partitions, TOPIC_PARTITIONS):
             count = min(TOPIC_PARTITIONS, partitions - first)
-            load("create", cluster.brokers[0], f"many-{first}", count, 3)
-        for broker in cluster.brokers:
-            await_full_isr(broker, 30)
+            fill_topic(f"many-{first:09}", count)
+
+    def fill_topic(topic: str, count: int) -> None:
+        broker = cluster.brokers[0]
+        load("create", broker, topic, count, 3)
+        wait_for(topic, lambda: load("select", broker, topic, -1)["count"] == count, 20)
+        write_selected(broker, 40)
 
     print(f"| {partitions:,} partitions, 3 replicas | Time | Target |\n|---|--:|--:|")
-    timed("Create, until every broker lists all leaders", create)
-    load("select", cluster.brokers[0], "many-", -1)
-    timed("Write a record to each", lambda: write_selected(cluster.brokers[0], 60))
+    timed(f"Create and write a record to each, {TOPIC_PARTITIONS:,} at a time", fill)
     os.sync()
-    time.sleep(min(10, partitions / 1000))  # lets the compilers and checkpoints finish
+    time.sleep(min(5, partitions / 1000))  # lets the compilers and checkpoints finish
     await_full_isr(cluster.brokers[0], 20)
 
     controller = load("controller", cluster.brokers[0])["id"]
