@@ -25,7 +25,7 @@ from rig import (
 )
 from workloads import BATCHED, BATCHED_8, GZIP, UNBATCHED, UNBATCHED_8, Load, Workloads
 
-PARTS = ("tidemark-3", "kafka-3", "tidemark-1", "kafka-1", "shards")
+PARTS = ("kafka-3", "tidemark-3", "shards", "kafka-1", "tidemark-1")
 
 # Past this, warm-ups are cut short and failed steps are not repeated.
 HURRY_AFTER_S = 12.5 * 60
@@ -102,8 +102,8 @@ class Comparison:
                 )
                 for n in (1, 2, 4)
             )
-            self.throughput([one, four], UNBATCHED_8, 9, 3)
-            self.throughput([one, two, four], GZIP, 4, 3)
+            self.throughput([one, two, four], UNBATCHED_8, 9, 3)
+            self.throughput([one, two, four], GZIP, 7, 3)
             self.throughput([one, four], BATCHED_8, 4, 3)
 
     def run(self, part: str) -> None:
