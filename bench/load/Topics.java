@@ -119,7 +119,9 @@ record Topics(String broker) {
                 var topics =
                     requests.computeIfAbsent(state.address(), at -> Batch.emptyRequest()).topicData();
                 TopicProduceData topic = new TopicProduceData().setName(partition.topic());
-                topics.add(topic); // without effect if it is there
+                if (topics.find(topic) == null) {
+                  topics.add(topic);
+                }
                 topics.find(topic).partitionData().add(batch.to(partition.partition()));
               }
             });
