@@ -272,14 +272,15 @@ public final class OpenLosses implements MetadataListener {
     }
     changed = false;
     writing = true;
-    String file = file();
+    List<Line> lines = lines();
     Share own = share;
     queues.run(
         QUEUE,
         () -> {
-          to.writeAtomically(
-              FILE, (linesOfOthers(to, own) + file).getBytes(StandardCharsets.UTF_8));
-          return file;
+          StringBuilder file = new StringBuilder(linesOfOthers(to, own));
+          lines.forEach(line -> line.appendTo(file));
+          to.writeAtomically(FILE, file.toString().getBytes(StandardCharsets.UTF_8));
+          return lines;
         },
         (done, failure) -> written(failure));
   }
@@ -304,20 +305,20 @@ public final class OpenLosses implements MetadataListener {
     return kept.toString();
   }
 
-  private String file() {
-    StringBuilder lines = new StringBuilder();
+  /** Formatted in the background, since a failover leaves thousands. */
+  private record Line(Uuid topicId, Uuid folder, LostTailEntry entry) {
+    void appendTo(StringBuilder file) {
+      file.append(topicId).append(':').append(folder).append(' ');
+      file.append(entry.toLine()).append('\n');
+    }
+  }
+
+  private List<Line> lines() {
+    List<Line> lines = new ArrayList<>();
     byPartition.forEach(
         (id, losses) ->
-            losses.forEach(
-                loss ->
-                    lines
-                        .append(id.topicId())
-                        .append(':')
-                        .append(loss.folder)
-                        .append(' ')
-                        .append(loss.entry(id).toLine())
-                        .append('\n')));
-    return lines.toString();
+            losses.forEach(loss -> lines.add(new Line(id.topicId(), loss.folder, loss.entry(id)))));
+    return lines;
   }
 
   private void written(@Nullable Throwable failure) {
