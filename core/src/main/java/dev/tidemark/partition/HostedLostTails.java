@@ -58,6 +58,18 @@ public final class HostedLostTails {
   }
 
   void find(@Nullable String topic, Consumer<Found> done) {
+    whenLoaded(() -> findNow(topic, done));
+  }
+
+  private void whenLoaded(Runnable action) {
+    if (losses == null) {
+      action.run();
+    } else {
+      losses.whenLoaded(action);
+    }
+  }
+
+  private void findNow(@Nullable String topic, Consumer<Found> done) {
     Found all = new Found();
     if (losses != null) {
       losses.all().stream()
@@ -147,6 +159,10 @@ public final class HostedLostTails {
   }
 
   void drop(Place place, Answer answer) {
+    whenLoaded(() -> dropNow(place, answer));
+  }
+
+  private void dropNow(Place place, Answer answer) {
     if (losses != null && losses.drop(place.topic(), place.partition(), place.name())) {
       answer.onDone(new byte[0], null);
       return;

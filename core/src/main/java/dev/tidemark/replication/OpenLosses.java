@@ -61,6 +61,7 @@ public final class OpenLosses implements MetadataListener {
   private @Nullable Directory folder;
   private Share share = Share.ALL;
   private Background queues;
+  private final List<Runnable> awaitingFile = new ArrayList<>(0);
   private boolean changed;
   private boolean writing;
   private boolean failing;
@@ -121,8 +122,19 @@ public final class OpenLosses implements MetadataListener {
             LOG.warn("{}/{} cannot be read: {}", directory.path(), FILE, text(failure));
           }
           writeChanges();
+          awaitingFile.forEach(Runnable::run);
+          awaitingFile.clear();
         });
     shard.timers().schedule(intervalMs, this::tick);
+  }
+
+  /** Runs {@code action} once the file has been read, which may be after the broker has started. */
+  public void whenLoaded(Runnable action) {
+    if (folder == null && writing) {
+      awaitingFile.add(action);
+    } else {
+      action.run();
+    }
   }
 
   private static String text(@Nullable Throwable failure) {
