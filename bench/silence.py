@@ -108,8 +108,8 @@ class Cluster:
     def ask(self, line: str) -> str:
         return self.run(*line.split(), "-b", f"127.0.0.1:{self.ports[1]}")
 
-    def log(self) -> str:
-        return "".join((self.folder / f"{node}.log").read_text() for node in NODES)
+    def log(self, *nodes: int) -> str:
+        return "".join((self.folder / f"{node}.log").read_text() for node in nodes)
 
     def start(self, configs: list[str]) -> None:
         cluster_id = self.run("random-uuid").strip()
@@ -129,9 +129,9 @@ class Cluster:
             command = (self.launcher, "server", f"--config={file}")
             self.pids[node] = self.spawn(f"{node}.log", *command).pid
         try:
-            until("three nodes", lambda: self.log().count("is ready") == len(NODES))
+            until("three nodes", lambda: all("is ready" in self.log(n) for n in NODES))
         except SystemExit:
-            print(self.log(), file=sys.stderr)
+            print(self.log(*NODES), file=sys.stderr)
             raise
         self.ask(f"topic create {TOPIC} --partitions 3 --replication-factor 3")
         self.settle()
@@ -167,7 +167,7 @@ def watch(cluster: Cluster, seconds: int, busy: int) -> None:
         process.kill()
     print(
         f"{seconds} s at a load average of {statistics.mean(loads):.1f} (peak {max(loads):.1f}):",
-        f"{cluster.log().count('were silent')} fencings,",
+        f"{cluster.log(*NODES).count('were silent')} fencings,",
         f"{cluster.quorum()['epoch'] - epoch} controller elections,",
         f"{results.count(False)} of {len(results)} writes failed",
         flush=True,
