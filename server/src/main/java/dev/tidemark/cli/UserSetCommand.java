@@ -66,6 +66,9 @@ final class UserSetCommand extends AdminCommand {
       throw CommandFailure.usage(
           "the password is empty; type it, pipe it to standard input, or give --password-file");
     }
+    if (!read.equals(read.strip())) {
+      System.err.println("The password begins or ends with white space, which is part of it.");
+    }
     password = read;
   }
 

@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -16,6 +17,7 @@ import org.apache.kafka.clients.ClientUtils;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ByteBufferSend;
@@ -24,6 +26,7 @@ import org.apache.kafka.common.network.ChannelState;
 import org.apache.kafka.common.network.NetworkSend;
 import org.apache.kafka.common.network.Selectable;
 import org.apache.kafka.common.network.Selector;
+import org.apache.kafka.common.security.JaasContext;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.jspecify.annotations.Nullable;
@@ -100,7 +103,10 @@ final class SecuredCaller implements Caller {
       ChannelBuilder channels;
       try {
         AbstractConfig parsed = new AbstractConfig(AdminClientConfig.configDef(), configs, false);
+        checkJaas(parsed);
         channels = ClientUtils.createChannelBuilder(parsed, Time.SYSTEM, log);
+      } catch (ConfigException e) {
+        throw new AuthenticationException("the client configs cannot be used: " + e.getMessage());
       } catch (KafkaException | IllegalArgumentException | SecurityException e) {
         throw new AuthenticationException(
             "the client configs cannot be used: " + TlsErrors.ofLoading(e));
@@ -117,6 +123,18 @@ final class SecuredCaller implements Caller {
               false,
               channels,
               log);
+    }
+
+    /** The parser's own message quotes the text at fault, which may be part of a password. */
+    private static void checkJaas(AbstractConfig parsed) throws AuthenticationException {
+      if (parsed.getString("security.protocol").toUpperCase(Locale.ROOT).startsWith("SASL_")) {
+        try {
+          JaasContext unused = JaasContext.loadClientContext(parsed.values());
+        } catch (KafkaException | IllegalArgumentException | SecurityException e) {
+          throw new AuthenticationException(
+              "sasl.jaas.config is missing or malformed. Its form is: LOGIN_MODULE required username=\"...\" password=\"...\"; with the semicolon, and with \\ at the end of each continued line");
+        }
+      }
     }
 
     void connect(InetSocketAddress address, int timeoutMs) throws IOException {

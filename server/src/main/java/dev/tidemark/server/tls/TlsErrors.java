@@ -80,13 +80,16 @@ public final class TlsErrors {
   public static String ofLoading(Throwable failure) {
     StringBuilder text = new StringBuilder();
     String remedy =
-        "Check ssl.keystore.type and ssl.truststore.type (PEM, PKCS12 or JKS; the default is JKS); a PEM key store holds a PKCS#8 key and its certificate chain";
+        "Check ssl.keystore.type and ssl.truststore.type (PEM, PKCS12 or JKS, in capitals; the default is JKS); a PEM key store holds a PKCS#8 key and its certificate chain";
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       String message = oneLine(cause);
       if (text.indexOf(message) < 0) {
         text.append(text.isEmpty() ? "" : ": ").append(message);
       }
-      if (cause instanceof UnrecoverableKeyException || message.contains("password")) {
+      if (message.contains("key store password is not specified")) {
+        remedy =
+            "For a PEM file set ssl.keystore.type=PEM, in capitals; PKCS12 and JKS need ssl.keystore.password";
+      } else if (cause instanceof UnrecoverableKeyException || message.contains("password")) {
         remedy = "Check ssl.keystore.password, ssl.key.password and ssl.truststore.password";
       } else if (cause instanceof IllegalArgumentException) {
         remedy = "Check ssl.enabled.protocols and ssl.cipher.suites";
