@@ -57,9 +57,13 @@ final class HeartbeatSchedule {
     dueMs = NONE;
   }
 
-  /** Others were answered now: true if the heartbeat that is due waits for theirs. */
+  /**
+   * Others were answered now: true if the heartbeat that is due waits for theirs. It waits only for
+   * those that follow it closely; otherwise many brokers can keep postponing for each other without
+   * ever meeting.
+   */
   boolean isPostponed(long nowMs) {
-    return dueMs != NONE && joinMs(nowMs) > dueMs;
+    return dueMs != NONE && joinMs(nowMs) > dueMs && nowMs - sentMs <= 2 * intervalMs / 3;
   }
 
   /**

@@ -27,4 +27,11 @@ class HeartbeatScheduleTest {
     long thawedMs = 5 * INTERVAL_MS;
     assertThat(rhythm.joinMs(thawedMs)).isEqualTo(thawedMs);
   }
+
+  @Test
+  void aBrokerDoesNotWaitForOthersThatAreFarBehindIt() {
+    rhythm.onSent(0);
+    rhythm.rest(INTERVAL_MS);
+    assertThat(rhythm.isPostponed(INTERVAL_MS - 100)).isFalse();
+  }
 }
