@@ -40,6 +40,9 @@ public final class ReplicaStage {
   /** Longer than a follower's fetch waits at its leader. */
   private static final long HOLD_MS = 2_000;
 
+  /** Longer than the drawn delays of a start. */
+  private static final long TIE_BREAK_MS = 10;
+
   private static final long AWAIT_MS = 60_000;
 
   public final SimulatedCluster cluster;
@@ -145,9 +148,11 @@ public final class ReplicaStage {
     if (ids.contains(controller())) {
       lastOfKilledController = partition();
     }
+    delayLaterNodes(ids, TIE_BREAK_MS);
     ids.forEach(id -> node(id).kill());
     ids.forEach(this::loseHeld);
     settle();
+    delayLaterNodes(ids, 0);
   }
 
   /** The machines lose power at once. */
@@ -166,9 +171,21 @@ public final class ReplicaStage {
 
   /** Starts processes, and waits until they serve. */
   public void start(List<Integer> ids) {
+    delayLaterNodes(ids, TIE_BREAK_MS);
     ids.forEach(id -> node(id).start());
     await("broker " + ids + " to serve", () -> ids.stream().allMatch(id -> node(id).isReady()));
+    delayLaterNodes(ids, 0);
     settle();
+  }
+
+  /**
+   * Lets the controller hear of the nodes in the order in which they are named. Otherwise the drawn
+   * delays decide who leads, and any change to the broker could change a scenario's pictures.
+   */
+  private void delayLaterNodes(List<Integer> ids, long stepMs) {
+    for (int i = 1; i < ids.size(); i++) {
+      cluster.network.distance(host(ids.get(i)), host(controller()), i * stepMs);
+    }
   }
 
   /** Lets processes stop in order, and waits until they have. */
