@@ -2,6 +2,7 @@ package dev.tidemark.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.monitor.ReplicationSnapshot;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.protocol.PeerConnection;
 import dev.tidemark.replica.PartitionFollower;
@@ -130,6 +131,10 @@ final class ClusterDriver {
 
   ClusterNode broker(int id) {
     return cluster.node(id);
+  }
+
+  ReplicationSnapshot snapshot(int id) {
+    return Snapshots.of(cluster, id);
   }
 
   DiskFaults faults(int id) {

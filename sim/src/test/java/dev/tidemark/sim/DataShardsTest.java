@@ -44,6 +44,17 @@ class DataShardsTest {
   }
 
   @Test
+  void aSnapshotJoinsTheShards() {
+    restart(1, 3);
+    TOPICS.forEach(topic -> cluster.create(topic, List.of(1, 2)));
+    TOPICS.forEach(topic -> cluster.produceAll(1, topic, "x"));
+    var snapshot = cluster.snapshot(1);
+    assertThat(snapshot.replicas()).extracting(one -> one.topic()).isEqualTo(TOPICS);
+    assertThat(snapshot.summary().commitLatency().count()).isEqualTo(TOPICS.size());
+    assertThat(snapshot.summary().followers()).hasSize(1);
+  }
+
+  @Test
   void aHandoverWaitsForTheShardThatLeads() {
     restart(1, 2);
     cluster.create("a", List.of(1, 2));

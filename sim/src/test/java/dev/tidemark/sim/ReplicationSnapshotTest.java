@@ -7,13 +7,11 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 import dev.tidemark.monitor.ReplicationEvent;
 import dev.tidemark.monitor.ReplicationEvent.Kind;
 import dev.tidemark.monitor.ReplicationSnapshot;
-import dev.tidemark.monitor.SnapshotQuery;
 import dev.tidemark.replica.FollowerStatus;
 import dev.tidemark.replica.LeaderStatus;
 import dev.tidemark.sim.stage.ReplicaStage;
 import dev.tidemark.sim.stage.StagePlan;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -26,9 +24,7 @@ class ReplicationSnapshotTest {
   ReplicationSnapshotTest() throws IOException {}
 
   private ReplicationSnapshot snapshot(int broker) {
-    List<ReplicationSnapshot> taken = new ArrayList<>();
-    stage.node(broker).insight().replication().snapshot(SnapshotQuery.ALL, taken::add);
-    return taken.get(0);
+    return Snapshots.of(stage.cluster, broker);
   }
 
   private LeaderStatus leader(int broker) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
-import dev.tidemark.monitor.SnapshotQuery;
 import dev.tidemark.scrub.DamagedRange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -105,13 +104,7 @@ class ScrubberTest {
   }
 
   private List<DamagedRange> damage(int broker) {
-    List<DamagedRange> found = new ArrayList<>();
-    cluster
-        .broker(broker)
-        .insight()
-        .replication()
-        .snapshot(SnapshotQuery.ALL, one -> found.addAll(one.damage()));
-    return found;
+    return cluster.snapshot(broker).damage();
   }
 
   private boolean wasCopied(int broker) throws IOException {
