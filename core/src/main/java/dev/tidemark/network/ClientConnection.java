@@ -224,7 +224,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
       request.takesLonger();
       var unused = shard.timers().schedule(holdMs, () -> request.resume(handling));
     } else {
-      quota.timed(request, request.startedNs(), handling);
+      quota.timed(request, request.startedNs() - connection.takeWriteTimeNs(), handling);
     }
   }
 

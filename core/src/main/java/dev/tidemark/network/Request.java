@@ -265,7 +265,8 @@ public final class Request {
     return mayLeave;
   }
 
-  void chargeTime(long ns) {
+  /** Charges work on another shard to the client's request quota. */
+  public void chargeTime(long ns) {
     connection.chargeTime(this, ns);
   }
 

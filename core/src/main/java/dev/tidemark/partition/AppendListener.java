@@ -21,6 +21,9 @@ public interface AppendListener {
   /** Replaces {@link #onResult} if the append throws after the router's method has returned. */
   void onFailure(RuntimeException cause);
 
+  /** Another shard has worked so long on the batch; comes before {@link #onResult}. */
+  default void onRemoteWork(long ns) {}
+
   /** True once the client is gone. A batch in background validation is then dropped. */
   boolean isCancelled();
 }

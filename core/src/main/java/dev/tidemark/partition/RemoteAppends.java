@@ -1,5 +1,6 @@
 package dev.tidemark.partition;
 
+import dev.tidemark.env.Clock;
 import dev.tidemark.env.Shard;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -20,9 +21,11 @@ final class RemoteAppends {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteAppends.class);
 
   private final BiConsumer<ProduceBatch, AppendListener> appender;
+  private final Clock clock;
   private final Map<String, Lane> blocked = new HashMap<>();
 
-  RemoteAppends(BiConsumer<ProduceBatch, AppendListener> appender) {
+  RemoteAppends(BiConsumer<ProduceBatch, AppendListener> appender, Clock clock) {
+    this.clock = clock;
     this.appender = appender;
   }
 
@@ -77,6 +80,7 @@ final class RemoteAppends {
 
     private final class Relay implements AppendListener {
       private final Append append;
+      private final long startedNs = clock.monotonicNs();
 
       Relay(Append append) {
         this.append = append;
@@ -84,7 +88,12 @@ final class RemoteAppends {
 
       @Override
       public void onResult(PartitionProduceResponse result, boolean awaitsAck) {
-        outbox.add(() -> append.listener().onResult(result, awaitsAck));
+        long workedNs = draining ? clock.monotonicNs() - startedNs : 0; // else in the background
+        outbox.add(
+            () -> {
+              append.listener().onRemoteWork(workedNs);
+              append.listener().onResult(result, awaitsAck);
+            });
         awaitsResult = false;
         if (!draining) {
           drain();

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class ShardPartitions {
   private final Shard shard;
   private final Partitions partitions;
-  private final RemoteAppends remoteAppends = new RemoteAppends(this::append);
+  private final RemoteAppends remoteAppends;
   private final RejectedSequences sequences = new RejectedSequences();
   private final ConsumerReads reads;
   private final FollowerSessions followers;
@@ -56,6 +56,7 @@ public final class ShardPartitions {
       Supplier<ServedSession> newFollowerSession) {
     this.shard = shard;
     this.partitions = partitions;
+    this.remoteAppends = new RemoteAppends(this::append, shard.clock());
     this.reads = new ConsumerReads(shard, partitions, selector, gates);
     this.followers = new FollowerSessions(newFollowerSession);
     this.offsets = new OffsetLookups(partitions, gates);

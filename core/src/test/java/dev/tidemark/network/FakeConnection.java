@@ -15,6 +15,7 @@ import org.apache.kafka.common.requests.RequestHeader;
 public final class FakeConnection implements Connection {
   public final List<OutboundFrame> sent = new ArrayList<>();
   boolean paused;
+  long writeTimeNs;
   public boolean closed;
   public int framesInUse;
   String protocol = "PLAINTEXT";
@@ -96,6 +97,11 @@ public final class FakeConnection implements Connection {
   @Override
   public void send(OutboundFrame frame) {
     sent.add(frame);
+  }
+
+  @Override
+  public long takeWriteTimeNs() {
+    return writeTimeNs;
   }
 
   @Override

@@ -102,15 +102,18 @@ class ThrottleTest {
 
   private final class Client {
     final FakeConnection peer = new FakeConnection();
-    final ClientConnection connection =
-        new ClientConnection(
-            peer,
-            shard,
-            handlers,
-            new RequestMetrics(clock),
-            new ClientErrorLogLimiter(clock, shard.timers()),
-            null,
-            quotas);
+    final ClientConnection connection;
+
+    Client() {
+      this(handlers, quotas);
+    }
+
+    Client(HandlerRegistry registry, ClientQuotas limits) {
+      var errors = new ClientErrorLogLimiter(clock, shard.timers());
+      connection =
+          new ClientConnection(
+              peer, shard, registry, new RequestMetrics(clock), errors, null, limits);
+    }
 
     void send(AbstractRequest request, String clientId) {
       connection.onFrame(peer, peer.frame(request.serializeWithHeader(header(request, clientId))));
@@ -160,6 +163,37 @@ class ThrottleTest {
     limit("request_percentage", percent);
     flood(metadata(), connections);
     assertThat(used).isCloseTo(percent * 10L * SECONDS, withinPercentage(10));
+  }
+
+  @Test
+  void writingResponsesCountsAsRequestTime() {
+    limit("request_percentage", 10);
+    Client client = new Client();
+    client.peer.writeTimeNs = 148_000_000;
+    client.send(metadata(), "app");
+    assertThat(client.throttleTimeMs(metadata())).as("150 ms, less a burst of 100").isEqualTo(500);
+  }
+
+  @Test
+  void workOnAnotherShardCountsAsRequestTime() {
+    limit("request_percentage", 0.1);
+    FakeShard first = new FakeShard(clock, 2);
+    HandlerRegistry other = new HandlerRegistry(null);
+    other.handOffOthers(handlers, shard, first);
+    Client client = new Client(other, quotas);
+    client.send(metadata(), "app");
+    first.runAll();
+    shard.runAll();
+    assertThat(client.throttleTimeMs(metadata())).isEqualTo(1000);
+  }
+
+  @Test
+  void connectionsOnSeveralShardsShareOneQuota() {
+    limit("producer_byte_rate", RATE);
+    new Client().send(produce(0, RATE / 2), "app");
+    Client elsewhere = new Client(handlers, quotas.forShard(() -> image));
+    elsewhere.send(produce(0, RATE * 3 / 4), "app");
+    assertThat(elsewhere.peer.paused).isTrue();
   }
 
   @Test

@@ -43,6 +43,11 @@ public interface Connection {
    */
   void send(OutboundFrame frame);
 
+  /** The shard's time for writing to this peer since the previous call; 0 at the first. */
+  default long takeWriteTimeNs() {
+    return 0;
+  }
+
   /** Stops (true) or resumes (false) reading from the peer; for back-pressure. */
   void pauseReading(boolean pause);
 

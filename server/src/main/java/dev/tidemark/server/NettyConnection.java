@@ -60,6 +60,8 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
   private boolean inBurst;
   private boolean needsFlush;
   private boolean flushScheduled;
+  private boolean timesWrites;
+  private long writeTimeNs;
   private boolean awaitsDrain;
   private boolean inputEnded;
   private boolean closing;
@@ -170,7 +172,9 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
 
   private void flush() {
     needsFlush = false;
+    long startNs = timesWrites ? System.nanoTime() : 0;
     writer.flush();
+    writeTimeNs += timesWrites ? System.nanoTime() - startNs : 0;
     if (isClosed()) {
       return;
     }
@@ -183,6 +187,14 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
     }
     awaitDrain();
     network.unsent().update(this, unsentBytesInMemory()); // last: it may close this connection
+  }
+
+  @Override
+  public long takeWriteTimeNs() {
+    long taken = writeTimeNs;
+    timesWrites = true;
+    writeTimeNs = 0;
+    return taken;
   }
 
   private boolean isClosed() {

@@ -203,6 +203,11 @@ final class ProduceRun {
     }
 
     @Override
+    public void onRemoteWork(long ns) {
+      request.chargeTime(ns);
+    }
+
+    @Override
     public boolean isCancelled() {
       return request.isAbandoned();
     }
