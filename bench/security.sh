@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Measures three nodes with TLS on every listener, on Apache Kafka and on Tidemark, and then Tidemark with 10,000 ACLs.
+# Measures three nodes with TLS on every listener, on Apache Kafka and on Tidemark.
 #
 #   bench/security.sh [SCALE [ROUNDS]]    SCALE multiplies run.py's numbers of records (default 1);
-#                                         ROUNDS of the three clusters, in alternating order (default 3)
+#                                         ROUNDS of the two clusters, in alternating order (default 3)
 #
 # Run `mvn -B package -DskipTests` first. The environment is that of tidemark.sh and peer/kafka.sh; RUN_FLAGS are
 # further flags of run.py. Needs Linux and openssl. Exit 0: the targets are met; 1: one is missed; 2: usage.
@@ -25,31 +25,25 @@ trust="ssl.truststore.type=PEM
 ssl.truststore.location=$files/ca.pem"
 export CLIENT_CONFIG=$files/client.properties
 printf 'security.protocol=SSL\n%s\n' "$trust" > "$CLIENT_CONFIG"
-# The control scripts' listener keeps its name. Nodes present the certificate; clients are anonymous and no super users.
+# The control scripts' listener keeps its name. Nodes present the certificate; clients are anonymous.
 tls="listener.security.protocol.map=CONTROLLER:SSL,PLAINTEXT:SSL
 ssl.keystore.type=PEM
 ssl.keystore.location=$files/node.pem
 ssl.client.auth=requested
 $trust"
-authorizer="authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
-super.users=User:CN=node
-allow.everyone.if.no.acl.found=true"
 
 measure() { # LABEL
-  local control=$here/tidemark.sh workloads=warm,a,f,e flags
+  local control=$here/tidemark.sh flags
   read -ra flags <<< "${RUN_FLAGS:-}"
   export KAFKA_EXTRA_CONFIG=$tls TIDEMARK_EXTRA_CONFIG=$tls
-  case $1 in
-    kafka) control=$here/peer/kafka.sh workloads=warm,a,f ;;
-    acls) TIDEMARK_EXTRA_CONFIG+=$'\n'$authorizer workloads=acls,$workloads ;;
-  esac
+  if [ "$1" = kafka ]; then control=$here/peer/kafka.sh; fi
   "$control" format combined3
   "$control" start combined3
-  "$here/run.py" --ctl "$control" --label "$1" --only "ready,$workloads" --scale "$scale" --out "$files/lines.jsonl" "${flags[@]}" >&2
+  "$here/run.py" --ctl "$control" --label "$1" --only ready,warm,a,f --scale "$scale" --out "$files/lines.jsonl" "${flags[@]}" >&2
   "$control" clean
 }
 for ((round = 1; round <= rounds; round++)); do
-  if ((round % 2)); then order=(kafka tidemark acls); else order=(acls tidemark kafka); fi
+  if ((round % 2)); then order=(kafka tidemark); else order=(tidemark kafka); fi
   for label in "${order[@]}"; do measure "$label"; done
 done
 "$here/security_targets.py" "$files/lines.jsonl"

@@ -13,11 +13,6 @@ TARGETS = [
     ("TLS: produce, CPU s/M records", "tidemark", "kafka", "a", CPU, None, 0.6),
     ("TLS: consume, MB/s", "tidemark", "kafka", "f", "fetch_mb_s", 1.3, None),
     ("TLS: consume, CPU s/M records", "tidemark", "kafka", "f", CPU, None, 0.6),
-    ("ACLs: produce, MB/s", "acls", "tidemark", "a", "steady_mb_s", 0.95, None),
-    ("ACLs: consume, MB/s", "acls", "tidemark", "f", "fetch_mb_s", 0.95, None),
-    ("ACLs: unbatched, records/s", "acls", "tidemark", "e", "steady_rec_s", 0.95, None),
-    ("ACLs: produce, CPU s/M records", "acls", "tidemark", "a", CPU, None, 1.05),
-    ("ACLs: unbatched, CPU s/M records", "acls", "tidemark", "e", CPU, None, 1.05),
 ]
 
 

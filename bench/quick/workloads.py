@@ -72,7 +72,7 @@ class Workloads:
 
     def topic(self, cluster: Cluster, partitions: int) -> tuple[str, str]:
         """Creates a topic that takes writes; returns its leaders and its name."""
-        name = f"load-{next(self.numbers)}"
+        name = f"bench-{next(self.numbers)}"  # the prefix that run.py's ACLs allow
         self.neighbour("create", cluster.brokers[0], name, partitions, cluster.nodes)
         leaders: list[str] = []
 
