@@ -352,7 +352,7 @@ public final class FailedPartitions {
     List<PartitionLog> open = new ArrayList<>();
     for (Failed one : failed.values()) {
       open.addAll(takeOffline(one.id()));
-      withdrawals.onOffline(one.id());
+      withdrawOffline(one);
       partitions.addOffline(
           one.id(), "data folder %s failed: %s".formatted(folder.directory().path(), why));
     }
@@ -465,11 +465,19 @@ public final class FailedPartitions {
         });
   }
 
+  private void withdrawOffline(Failed one) {
+    if (one.served()) {
+      withdrawals.onOfflineAfterServing(one.id());
+    } else {
+      withdrawals.onOffline(one.id());
+    }
+  }
+
   private void openFailed(Failed one, String why) {
     LOG.debug("{} could not be opened again: {}", one.id(), why);
     if (failed.containsValue(one)) {
       partitions.addOffline(one.id(), why);
-      withdrawals.onOffline(one.id());
+      withdrawOffline(one);
     }
   }
 

@@ -450,6 +450,7 @@ public final class HostedLogs implements MetadataListener {
       HostedReplica replica = partitions.remove(id);
       HostedLogs.this.wentOffline(id, why);
       if (replica != null) {
+        withdrawals.onOfflineAfterServing(id);
         replica.stop();
         LogCloser.closeUnneeded(replica.log());
         owner.wentOffline(id);

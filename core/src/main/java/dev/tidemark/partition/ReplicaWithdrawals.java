@@ -61,6 +61,19 @@ final class ReplicaWithdrawals {
     add(id).isOffline = true;
   }
 
+  /**
+   * The same for a replica that has served in this incarnation. Its last Fetch request stays in the
+   * leader's session, and would bring it back into the ISR until the leader epoch changes.
+   */
+  void onOfflineAfterServing(LogId id) {
+    Withdrawal withdrawal = add(id);
+    PartitionRegistration state = roles.state(id);
+    withdrawal.isOffline = true;
+    if (withdrawal.fetchedEpoch < 0 && state != null) {
+      withdrawal.fetchedEpoch = state.leaderEpoch;
+    }
+  }
+
   private Withdrawal add(LogId id) {
     schedule(0);
     return pending.computeIfAbsent(id, any -> new Withdrawal());

@@ -159,6 +159,15 @@ final class ClusterDriver {
    * Makes a broker's next access to a partition's directory slow; the result tells if it has begun.
    */
   BooleanSupplier delayNextAccess(int id, String topic, long delayMs) {
+    return delayNextAccess(id, topic, delayMs, false);
+  }
+
+  /** The same, and that access and all later ones fail. */
+  void failAfterDelay(int id, String topic, long delayMs) {
+    var unused = delayNextAccess(id, topic, delayMs, true);
+  }
+
+  private BooleanSupplier delayNextAccess(int id, String topic, long delayMs, boolean fails) {
     AtomicBoolean begun = new AtomicBoolean();
     broker(id)
         .machine()
@@ -167,7 +176,7 @@ final class ClusterDriver {
               if (path.endsWith("/" + topic + "-0") && !begun.getAndSet(true)) {
                 cluster.scheduler.spend(delayMs * 1_000_000);
               }
-              return false;
+              return fails && path.contains("/" + topic + "-0");
             });
     return begun::get;
   }

@@ -42,6 +42,16 @@ class ReplicaPlacementTest {
   }
 
   @Test
+  void aFollowerThatHasFetchedAndThenCannotCreateItsDirectoryStaysOutOfTheIsr() throws IOException {
+    ClusterDriver cluster = new ClusterDriver(3, 3);
+    cluster.failAfterDelay(3, "t", 500);
+    cluster.create("t", ALL);
+    cluster.runForMs(3_000);
+    assertThat(cluster.isr("t")).containsExactly(1, 2);
+    assertThat(cluster.state("t").partitionEpoch).as("changes of the partition").isLessThan(5);
+  }
+
+  @Test
   void aFollowerWhoseDiskFailedForAMomentCatchesUpAgain() throws IOException {
     ClusterDriver cluster = new ClusterDriver(3, 3);
     cluster.create("t", ALL, "min.insync.replicas", "2");
