@@ -107,6 +107,8 @@ final class ChunkedFrameWriter implements FrameWriter {
   private void onSent(@Nullable Throwable failure) {
     if (failure != null) {
       channel.pipeline().fireExceptionCaught(failure); // the chunk stays in flight: nothing follows
+      // A connection that closes after sending ignores exceptions, and would wait for this chunk.
+      var unused = channel.close();
       return;
     }
     inFlightBytes = 0;

@@ -13,6 +13,11 @@ import dev.tidemark.env.OutboundFrame;
 import dev.tidemark.process.Await;
 import dev.tidemark.server.tls.NodeTls;
 import dev.tidemark.server.tls.TestCertificates;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.util.ReferenceCountUtil;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -22,6 +27,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -127,6 +133,26 @@ class TlsFramingTest extends ListenerFixture {
 
     Await.until("the release", () -> file.releases.get() == 1);
     Await.until("no unsent bytes", () -> onShard(() -> network().unsent().bytes()) == 0);
+  }
+
+  @Test
+  void aFailedWriteClosesTheChannelAlsoIfItsExceptionIsIgnored() {
+    EmbeddedChannel channel =
+        new EmbeddedChannel(
+            new ChannelDuplexHandler() {
+              @Override
+              public void write(ChannelHandlerContext context, Object chunk, ChannelPromise sent) {
+                ReferenceCountUtil.release(chunk);
+                sent.setFailure(new SSLException("the peer has sent close_notify"));
+              }
+
+              @Override
+              public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {}
+            });
+    FrameWriter writer = new ChunkedFrameWriter(channel, cause -> {});
+    writer.write(OutboundFrame.of(List.of(new OutboundFrame.Bytes(ByteBuffer.allocate(4)))));
+    writer.flush();
+    assertThat(channel.isOpen()).isFalse();
   }
 
   @Test
