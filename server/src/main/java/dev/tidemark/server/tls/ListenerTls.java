@@ -120,9 +120,12 @@ public final class ListenerTls {
       if (handshakes.size() >= MAX_HANDSHAKES) {
         Channel oldest = handshakes.keySet().iterator().next();
         TlsHandshake evicted = requireNonNull(handshakes.remove(oldest));
-        oldest
-            .eventLoop()
-            .execute(() -> evicted.fail(MAX_HANDSHAKES + " newer handshakes are waiting."));
+        Runnable fail = () -> evicted.fail(MAX_HANDSHAKES + " newer handshakes are waiting.");
+        if (oldest.eventLoop().inEventLoop()) {
+          fail.run();
+        } else {
+          oldest.eventLoop().execute(fail);
+        }
       }
     }
   }
