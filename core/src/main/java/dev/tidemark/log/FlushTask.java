@@ -43,7 +43,8 @@ public final class FlushTask implements Background.Work<Boolean>, Background.Com
     }
     try {
       if (!flushes.finish(flush, failure) && failure != null) {
-        status.fail("a sync failed, " + failure.getMessage());
+        status.fail(
+            (flush.cuts() ? "truncation failed, " : "a sync failed, ") + failure.getMessage());
       }
     } catch (IOException e) {
       status.fail("closing a file failed, " + e.getMessage());

@@ -74,7 +74,7 @@ final class RecoveredLogs {
               log.syncedEndOffset(),
               replica.safeEndOffset(),
               String.valueOf(log.failure()).startsWith("truncation failed")
-                  ? log.logEndOffset()
+                  ? replica.endBeforeTruncation
                   : -1,
               losesPower));
     }

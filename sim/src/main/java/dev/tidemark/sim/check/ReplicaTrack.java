@@ -27,6 +27,10 @@ final class ReplicaTrack {
   private int partitionEpoch = -1;
   private long highWatermark = -1;
   private long endOffset = -1;
+
+  /** The log end offset, or the one before if the last change was a truncation. */
+  long endBeforeTruncation = -1;
+
   private boolean serving;
   private List<EpochStart> epochs = List.of();
   private int latestEpoch = -1;
@@ -67,6 +71,9 @@ final class ReplicaTrack {
         && (end != endOffset || replica.highWatermark() != modelledHighWatermark)) {
       modelledHighWatermark = replica.highWatermark();
       model.onReplica(nodeId, log, modelledHighWatermark);
+    }
+    if (end != endOffset) {
+      endBeforeTruncation = Math.max(end, endOffset);
     }
     if (end < endOffset || endOffset < 0) {
       checks.onShorter(this);
