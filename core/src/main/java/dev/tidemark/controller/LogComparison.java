@@ -128,7 +128,7 @@ final class LogComparison {
       return "has not reported";
     }
     return switch (report.status()) {
-      case ONLINE, DRAINED ->
+      case ONLINE, DRAINED, READ_ONLY ->
           "has epoch %d, LEO %d, HW %d"
               .formatted(report.lastEpoch(), report.logEndOffset(), report.highWatermark());
       case LOST -> "has a damaged or missing log that had HW " + report.highWatermark();

@@ -145,7 +145,10 @@ final class QuorumElection {
         .filter(partition::isActive)
         .filter(id -> isHighest.test(log(id)) && log(id).logEndOffset() >= minEndOffset)
         // Of equal logs the one that has seen the last deletion, so that it is not undone.
-        .max(Comparator.comparingLong(id -> log(id).logStartOffset()))
+        // Then one that can write: a failed one would withdraw and be elected again without end.
+        .max(
+            Comparator.<Integer>comparingLong(id -> log(id).logStartOffset())
+                .thenComparing(id -> log(id).status() != ReplicaReport.Status.READ_ONLY))
         .map(id -> new LeaderChoice(id, true))
         .orElse(LeaderChoice.NOBODY);
   }

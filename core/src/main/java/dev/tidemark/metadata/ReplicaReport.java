@@ -35,7 +35,9 @@ public record ReplicaReport(
      * The replica leads a topic that is leaving quorum commit, and its whole ISR has all committed
      * records. The offsets are not final.
      */
-    DRAINED
+    DRAINED,
+    /** The log is open, but takes no appends since its disk failed. */
+    READ_ONLY
   }
 
   public ReplicaReport {
@@ -48,7 +50,7 @@ public record ReplicaReport(
   }
 
   public boolean isOnline() {
-    return status == Status.ONLINE || status == Status.DRAINED;
+    return status == Status.ONLINE || status == Status.DRAINED || status == Status.READ_ONLY;
   }
 
   /** The leader epoch of the last batch; -1 without one. */

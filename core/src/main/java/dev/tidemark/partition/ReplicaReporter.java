@@ -106,6 +106,10 @@ public final class ReplicaReporter implements MetadataListener {
           id.topicId(), id.partition(), leaderEpoch, status, 0, 0, highWatermark, List.of());
     }
     boolean isDrained = replica instanceof PartitionLeader leader && leader.isReadyForIsrRule();
+    ReplicaReport.Status open =
+        replica.log().failure() == null
+            ? ReplicaReport.Status.ONLINE
+            : ReplicaReport.Status.READ_ONLY;
     long endOffset = replica.log().logEndOffset();
     return new ReplicaReport(
         id.topicId(),
@@ -113,7 +117,7 @@ public final class ReplicaReporter implements MetadataListener {
         // During a planned handover the role is an epoch behind the metadata, and its log still
         // grows.
         replica.leaderEpoch(),
-        isDrained ? ReplicaReport.Status.DRAINED : ReplicaReport.Status.ONLINE,
+        isDrained ? ReplicaReport.Status.DRAINED : open,
         replica.log().logStartOffset(),
         endOffset,
         replica.highWatermark(),

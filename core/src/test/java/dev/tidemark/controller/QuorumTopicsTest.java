@@ -159,6 +159,18 @@ class QuorumTopicsTest {
     assertThat(cluster.partition("t").leader).isEqualTo(2);
   }
 
+  @Test
+  void of_equal_logs_the_last_resort_takes_one_that_can_write() {
+    create(1, 2, 3);
+    List.of(1, 2, 3).forEach(id -> cluster.register(cluster.registration(id)));
+    List.of(1, 2, 3).forEach(cluster::beat);
+    int epoch = cluster.partition("t").leaderEpoch;
+    report(1, epoch, ReplicaReport.Status.READ_ONLY);
+    report(2, epoch, ReplicaReport.Status.ONLINE);
+    report(3, epoch, ReplicaReport.Status.ONLINE);
+    assertThat(cluster.partition("t").leader).isEqualTo(2);
+  }
+
   private Errors reassign(@Nullable List<Integer> replicas) {
     var partition =
         new AlterPartitionReassignmentsRequestData.ReassignablePartition().setReplicas(replicas);
