@@ -136,7 +136,7 @@ class TlsFramingTest extends ListenerFixture {
   }
 
   @Test
-  void aFailedWriteClosesTheChannelAlsoIfItsExceptionIsIgnored() {
+  void aFailedWriteClosesTheChannelAlsoIfItsExceptionIsIgnored() throws IOException {
     EmbeddedChannel channel =
         new EmbeddedChannel(
             new ChannelDuplexHandler() {
