@@ -55,7 +55,9 @@ class TlsFramingTest extends ListenerFixture {
 
   @AfterEach
   void closeTls() throws InterruptedException {
-    tls.close();
+    if (tls != null) {
+      tls.close();
+    }
   }
 
   private SSLSocket connectWithTls() throws IOException {
