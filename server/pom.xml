@@ -201,7 +201,7 @@
           <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>
             <tidemark.test.tar>${project.build.directory}/tidemark-${project.version}.tar.gz</tidemark.test.tar>
-            <!-- Only for the tests of a class with @Execution(CONCURRENT); classes still run one at a time. -->
+            <!-- For methods with @Execution(CONCURRENT). On a class, that would also overlap it with tests of clusters. -->
             <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
             <junit.jupiter.execution.parallel.config.dynamic.max-pool-size-factor>1</junit.jupiter.execution.parallel.config.dynamic.max-pool-size-factor>
             <tidemark.test.version>${project.version}</tidemark.test.version>

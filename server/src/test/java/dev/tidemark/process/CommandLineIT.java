@@ -14,11 +14,11 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @Tag("slow")
-@Execution(ExecutionMode.CONCURRENT) // each test has its own processes, and no cluster
 class CommandLineIT {
   private final Installation installation = Installation.get();
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void theReleaseHoldsWhatItNeeds() throws Exception {
     Path home = installation.home();
     assertThat(home.resolve("LICENSE")).content().contains("Apache License");
@@ -32,6 +32,7 @@ class CommandLineIT {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aReadyBrokerSuggestsCommandsThatWork() throws Exception {
     try (BrokerUnderTest broker = BrokerUnderTest.start(installation.newFolder("data"))) {
       assertThat(broker.announcement()).hasSize(6);
@@ -48,6 +49,7 @@ class CommandLineIT {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void topicsAreCreatedListedDescribedAndDeleted() throws Exception {
     try (BrokerUnderTest broker = BrokerUnderTest.start(installation.newFolder("data"))) {
       broker
@@ -64,6 +66,7 @@ class CommandLineIT {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void whatWasDoneBeforeAMistakeIsTold() throws Exception {
     try (BrokerUnderTest broker = BrokerUnderTest.start(installation.newFolder("data"))) {
       broker.tidemark("", "topic", "create", "a").requireSuccess();
@@ -81,6 +84,7 @@ class CommandLineIT {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void theClassArchiveIsMadeOnceAndTheJvmTakesIt() throws Exception {
     Path cache = installation.newFolder("cache");
     Path data = installation.newFolder("data");
@@ -104,6 +108,7 @@ class CommandLineIT {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aTransactionalIdIsRefusedAtOnce() throws Exception {
     failsWith(
         1,
@@ -112,12 +117,14 @@ class CommandLineIT {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void anUnusableJavaHomeIsNamed() throws Exception {
     Ran ran = Ran.of(installation.command(Map.of("JAVA_HOME", "/none"), "--version"), "");
     assertThat(ran.requireSuccess().err()).contains("JAVA_HOME=/none", "using /");
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aServerRunsFromItsFormattedFolderOnly() throws Exception {
     Path data = installation.newFolder("data");
     String config = installation.home().resolve("config/server.properties").toString();
@@ -153,6 +160,7 @@ class CommandLineIT {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aPortInUseIsNamed() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String port = String.valueOf(taken.getLocalPort());
@@ -161,6 +169,7 @@ class CommandLineIT {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aPortThatTakesRightsIsNamed() throws Exception {
     Path first = Path.of("/proc/sys/net/ipv4/ip_unprivileged_port_start");
     try (var lines = Files.newBufferedReader(first)) { // asked for less, such a file tells less
@@ -170,6 +179,7 @@ class CommandLineIT {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void anEphemeralBrokerLeavesNothing() throws Exception {
     try (BrokerUnderTest broker = BrokerUnderTest.startEphemeral()) {
       broker.tidemark("v\n", "produce", "t").requireSuccess();
@@ -180,6 +190,7 @@ class CommandLineIT {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void controlCStopsInOrder() throws Exception {
     Path data = installation.newFolder("data");
     try (BrokerUnderTest broker = BrokerUnderTest.start(data)) {
@@ -191,6 +202,7 @@ class CommandLineIT {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aFolderInUseIsNamed() throws Exception {
     Path data = installation.newFolder("data");
     try (BrokerUnderTest broker = BrokerUnderTest.start(data)) {
@@ -205,6 +217,7 @@ class CommandLineIT {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aFolderWithoutPermissionIsNamed() throws Exception {
     Path data = installation.home().resolve("data");
     failsWith(
@@ -216,6 +229,7 @@ class CommandLineIT {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void mistakesInArgumentsAreTwo() throws Exception {
     failsWith(2, tidemark("dev", "--prot", "1"), "--prot", "--help");
     failsWith(2, tidemark("fly"), "fly", "--help");
@@ -234,6 +248,7 @@ class CommandLineIT {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void mistakesInSettingsAreNamed() throws Exception {
     Path config = Files.createTempFile("server", ".properties");
     assertThat(config.toFile().setReadable(true, false)).isTrue();
@@ -243,6 +258,7 @@ class CommandLineIT {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aMissingBrokerIsNamed() throws Exception {
     failsWith(
         1,
@@ -252,6 +268,7 @@ class CommandLineIT {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void versionAndHelpSucceed() throws Exception {
     assertThat(tidemark("--version").requireSuccess().out())
         .isEqualTo("tidemark " + Installation.property("tidemark.test.version") + "\n");

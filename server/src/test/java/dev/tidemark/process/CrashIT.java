@@ -17,11 +17,11 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** What was acknowledged is there after the process was killed. */
-@Execution(ExecutionMode.CONCURRENT) // each test has its own processes, and no cluster
 class CrashIT {
   private static final int LINES = 100_000;
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void everyAcknowledgedLineIsReadBackInOrderAfterAKill() throws Exception {
     Path data = Installation.get().newFolder("data");
     StringBuilder lines = new StringBuilder();
@@ -54,6 +54,7 @@ class CrashIT {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aKillInTheMiddleLosesNothingAcknowledged() throws Exception {
     Path data = Installation.get().newFolder("data");
     BrokerUnderTest broker = BrokerUnderTest.start(data);

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The commands that look after groups, settings and folders, as an operator types them. */
 @Tag("slow")
-@Execution(ExecutionMode.CONCURRENT) // each test has its own processes, and no cluster
 class OperatorCommandsIT {
   private final Installation installation = Installation.get();
   private BrokerUnderTest broker;
@@ -54,6 +53,7 @@ class OperatorCommandsIT {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aGroupIsFollowedMovedAndDeleted() throws Exception {
     produce(100);
     String read =
@@ -90,6 +90,7 @@ class OperatorCommandsIT {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aConsumerThatIsStoppedLeavesItsGroupAtOnce() throws Exception {
     produce(1);
     Process consumer =
@@ -115,6 +116,7 @@ class OperatorCommandsIT {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void settingsAreMadeShownAndRemoved() throws Exception {
     run("topic", "create", "tides");
     run("config", "set", "--topic", "tides", "retention.ms=1000", "segment.bytes=2000000");
@@ -135,6 +137,7 @@ class OperatorCommandsIT {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void foldersAreShownWithTheirRoomAndWhatLiesInThem() throws Exception {
     produce(10);
     run("topic", "create", "other");
@@ -150,6 +153,7 @@ class OperatorCommandsIT {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void topicsAreAlsoPrintedForPrograms() throws Exception {
     run("topic", "create", "tides", "--partitions", "2", "--config", "retention.ms=7");
     assertThat(json("topic", "list")).hasSize(1);
