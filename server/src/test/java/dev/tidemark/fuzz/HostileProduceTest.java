@@ -49,6 +49,8 @@ class HostileProduceTest {
         BrokerProcess.start(
             Map.of(
                 "node.id", "1",
+                // Shards that validate side by side may each exceed the budget by one batch.
+                "tidemark.data.shards", "1",
                 "listeners", "PLAINTEXT://127.0.0.1:0",
                 "log.dirs", folder.resolve("data").toString()),
             true);

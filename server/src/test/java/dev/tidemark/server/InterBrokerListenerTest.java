@@ -67,6 +67,7 @@ class InterBrokerListenerTest {
   private BrokerProcess start(int id, Map<String, String> own) throws Exception {
     Map<String, String> config = new HashMap<>(own);
     config.put("node.id", "" + id);
+    config.put("tidemark.data.shards", "1"); // the Fetch requests here name no shard
     config.put("controller.listener.names", "CONTROLLER");
     config.put("controller.quorum.bootstrap.servers", "127.0.0.1:" + ports.get(0));
     config.put("log.dirs", directory.resolve("node" + id).toString());
