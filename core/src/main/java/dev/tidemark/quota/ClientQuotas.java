@@ -28,6 +28,9 @@ public final class ClientQuotas {
   /** Ids can have 32,767 bytes; those that agree in this many characters share a bucket. */
   private static final int MAX_ID_CHARS = 255;
 
+  /** A pause costs the shard wake-ups that nobody is charged for, so small debts add up first. */
+  private static final double MIN_REQUEST_WAIT_S = 0.1;
+
   private static final double NS_PER_SECOND = 1e9;
 
   private enum Match {
@@ -130,7 +133,7 @@ public final class ClientQuotas {
     if (quota.group().type() == QuotaType.REQUEST) {
       // As in Kafka: one pause of the JVM must not silence a client for minutes.
       bucket.tokens = Math.max(bucket.tokens, -capacity * windows);
-      waitSeconds = Math.min(waitSeconds, windowSeconds);
+      waitSeconds = waitSeconds < MIN_REQUEST_WAIT_S ? 0 : Math.min(waitSeconds, windowSeconds);
     }
     return (int) Math.round(Math.min(waitSeconds * 1000, Integer.MAX_VALUE));
   }

@@ -166,6 +166,15 @@ class ThrottleTest {
   }
 
   @Test
+  void aSmallDebtOfRequestTimeDoesNotPauseTheConnection() {
+    limit("request_percentage", 10);
+    Client client = new Client();
+    client.peer.writeTimeNs = 103_000_000;
+    client.send(metadata(), "app");
+    assertThat(client.peer.paused).isFalse();
+  }
+
+  @Test
   void writingResponsesCountsAsRequestTime() {
     limit("request_percentage", 10);
     Client client = new Client();
