@@ -40,17 +40,6 @@ public final class MetricTotals implements MetricVisitor {
         (one, other) -> new Summary(quantiles, one.sample.plus(other.sample), unitMs));
   }
 
-  @Override
-  public void summary(
-      String name,
-      List<String> labels,
-      double[] quantiles,
-      double[] values,
-      long count,
-      double sum) {
-    throw new UnsupportedOperationException("The quantiles of " + name + " cannot be joined");
-  }
-
   public void visit(MetricVisitor visitor) {
     gauges.forEach((series, value) -> visitor.gauge(series.name, series.labels, value));
     counters.forEach((series, value) -> visitor.counter(series.name, series.labels, value));

@@ -1,6 +1,5 @@
 package dev.tidemark.metrics;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongBinaryOperator;
 
@@ -17,27 +16,15 @@ public interface MetricVisitor {
     gauge(name, labels, value);
   }
 
-  /** A distribution of durations, in units of {@code unitMs}. */
-  default void latency(
-      String name, List<String> labels, double[] quantiles, Latency.Sample sample, double unitMs) {
-    double[] values = Arrays.stream(sample.quantilesMs(quantiles)).map(ms -> ms / unitMs).toArray();
-    summary(name, labels, quantiles, values, sample.count(), sample.sumMs() / unitMs);
-  }
-
   /** A number that only grows; it begins at zero with the process. */
   void counter(String name, List<String> labels, long value);
 
   /**
-   * A distribution.
+   * A distribution of durations.
    *
    * @param quantiles in ascending order, from 0 to 1
-   * @param values the value of each quantile
+   * @param unitMs the unit to report in; 1000 for seconds
    */
-  void summary(
-      String name,
-      List<String> labels,
-      double[] quantiles,
-      double[] values,
-      long count,
-      double sum);
+  void latency(
+      String name, List<String> labels, double[] quantiles, Latency.Sample sample, double unitMs);
 }

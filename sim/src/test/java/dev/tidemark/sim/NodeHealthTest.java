@@ -2,6 +2,7 @@ package dev.tidemark.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.metrics.Latency;
 import dev.tidemark.metrics.MetricVisitor;
 import dev.tidemark.node.NodeMetrics;
 import java.io.IOException;
@@ -42,13 +43,12 @@ class NodeHealthTest {
     }
 
     @Override
-    public void summary(
+    public void latency(
         String name,
         List<String> labels,
         double[] quantiles,
-        double[] values,
-        long count,
-        double sum) {}
+        Latency.Sample sample,
+        double unitMs) {}
   }
 
   @Test

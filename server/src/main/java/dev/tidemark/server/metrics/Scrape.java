@@ -1,5 +1,6 @@
 package dev.tidemark.server.metrics;
 
+import dev.tidemark.metrics.Latency;
 import dev.tidemark.metrics.MetricVisitor;
 import io.prometheus.metrics.config.EscapingScheme;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
@@ -14,6 +15,7 @@ import io.prometheus.metrics.model.snapshots.SummarySnapshot;
 import io.prometheus.metrics.model.snapshots.SummarySnapshot.SummaryDataPointSnapshot;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +72,13 @@ public final class Scrape implements MetricVisitor {
   }
 
   @Override
-  public void summary(
+  public void latency(
+      String name, List<String> labels, double[] quantiles, Latency.Sample sample, double unitMs) {
+    double[] values = Arrays.stream(sample.quantilesMs(quantiles)).map(ms -> ms / unitMs).toArray();
+    summary(name, labels, quantiles, values, sample.count(), sample.sumMs() / unitMs);
+  }
+
+  void summary(
       String name,
       List<String> labels,
       double[] quantiles,
