@@ -2,11 +2,8 @@ package dev.tidemark.network;
 
 import dev.tidemark.env.Shard;
 import java.util.function.Consumer;
-import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A request that is handled on another shard than its connection's. The handler gets a request of
@@ -15,7 +12,6 @@ import org.slf4j.LoggerFactory;
  * <p>The request must not refer to its frame, as Produce requests do.
  */
 final class ShardHandoff implements RequestOwner {
-  private static final Logger LOG = LoggerFactory.getLogger(ShardHandoff.class);
   private static final long NOT_WORKING = Long.MIN_VALUE;
 
   private final Request original;
@@ -54,12 +50,10 @@ final class ShardHandoff implements RequestOwner {
     try {
       step.run();
     } catch (RuntimeException e) {
-      if (!(e instanceof ApiException)) {
-        LOG.error("{} from {} failed", request.header(), client.connectionId(), e);
-      }
       if (!request.isAnswered()) {
         request.fail(e);
       }
+      onOrigin(asked -> asked.onHandlerFailure(e)); // the connection limits what is logged
     } finally {
       if (outermost) {
         workedNs = workedSoFarNs();
