@@ -10,6 +10,7 @@ import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;
 import java.io.IOException;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.CreateTopicsResponse;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -80,7 +81,8 @@ class FailingDiskTest {
     client().delete(TOPIC);
     SimExchange creation = client().sendCreate(TOPIC, 1);
     broker.release();
-    assertThat(creation.isAnswered()).isTrue();
+    assertThat(creation.answer(CreateTopicsResponse.class).errorCounts())
+        .containsOnlyKeys(Errors.NONE);
     broker.advanceMs(LONGEST_PAUSE_MS);
     assertThat(client().produce(TOPIC, 2)).isEqualTo(Errors.NONE);
     assertThat(client().latest(TOPIC)).isEqualTo(2);

@@ -101,6 +101,28 @@ class SaslClientsIT {
     return Ran.of(new ProcessBuilder(command.split(" ")), "record\n");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER"})
+  void kafkaTopicsLogsIn(String mechanism) throws Exception {
+    String file =
+        commandConfig(
+            mechanism.equals("OAUTHBEARER")
+                ? SaslNode.client(node.port(), provider, "alice")
+                : SaslNode.client(node.port(), mechanism, "alice", PASSWORD));
+    String topic = "by-" + mechanism;
+    Ran ran =
+        ToolRun.of(
+            "TopicCommand",
+            "--bootstrap-server",
+            servers(),
+            "--command-config",
+            file,
+            "--create",
+            "--topic",
+            topic);
+    assertThat(ran.requireSuccess().out()).contains("Created topic " + topic);
+  }
+
   @Test
   void kafkaConfigsManagesUsersAndQuotas() throws Exception {
     configs("--alter", "--add-config", "SCRAM-SHA-256=[password=bob-secret]");
@@ -114,15 +136,20 @@ class SaslClientsIT {
     }
   }
 
-  private static String configs(String... action) throws Exception {
+  private static String commandConfig(Map<String, Object> configs) throws Exception {
     Path file = directory.resolve("client.properties");
     Properties properties = new Properties();
-    properties.putAll(SaslNode.client(node.port(), "SCRAM-SHA-512", "alice", PASSWORD));
+    properties.putAll(configs);
     try (Writer out = Files.newBufferedWriter(file)) {
       properties.store(out, null);
     }
+    return file.toString();
+  }
+
+  private static String configs(String... action) throws Exception {
+    String file = commandConfig(SaslNode.client(node.port(), "SCRAM-SHA-512", "alice", PASSWORD));
     List<String> arguments = new ArrayList<>(List.of(action));
-    arguments.addAll(List.of("--bootstrap-server", servers(), "--command-config", file.toString()));
+    arguments.addAll(List.of("--bootstrap-server", servers(), "--command-config", file));
     arguments.addAll(List.of("--entity-type", "users", "--entity-name", "bob"));
     return KafkaTool.run("", "ConfigCommand", arguments.toArray(String[]::new)).out();
   }

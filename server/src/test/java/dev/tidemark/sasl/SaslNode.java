@@ -51,7 +51,7 @@ public final class SaslNode {
   }
 
   /** For a Java client that gets its token from the provider. */
-  static Map<String, Object> client(int port, IdentityProvider provider, String user) {
+  public static Map<String, Object> client(int port, IdentityProvider provider, String user) {
     Map<String, Object> configs = client(port, "OAUTHBEARER", jaas("OAUTHBEARER", user, "unused"));
     configs.put(
         "sasl.login.callback.handler.class", OAuthBearerLoginCallbackHandler.class.getName());
