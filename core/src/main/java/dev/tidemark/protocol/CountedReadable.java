@@ -12,23 +12,35 @@ import org.apache.kafka.common.protocol.Readable;
  */
 final class CountedReadable implements Readable {
   /** Smaller requests cannot hold enough fields to matter. */
-  static final int FROM_BYTES = 256 << 10;
+  static final int FROM_BYTES = 2 * RepeatedKeys.MAX_EQUAL;
+
+  /** Fewer fields cannot hold too many equal keys, so most requests are read only once. */
+  private static final int UNCHECKED_FIELDS = 2 * RepeatedKeys.MAX_EQUAL;
 
   /** A fetch of 100,000 partitions has 900,000. */
   static final int MAX_FIELDS = 1_500_000;
 
   private final ByteBufferAccessor bytes;
+  private final Runnable checkKeys;
   private int left = MAX_FIELDS;
 
-  CountedReadable(ByteBuffer buffer) {
+  CountedReadable(ByteBuffer buffer, Runnable checkKeys) {
+    this.checkKeys = checkKeys;
     this.bytes = new ByteBufferAccessor(buffer);
   }
 
   private void count() {
     if (--left < 0) {
-      throw new InvalidRequestException(
-          "the request has more than " + MAX_FIELDS + " fields; send several requests");
+      throw tooManyFields();
     }
+    if (left == MAX_FIELDS - UNCHECKED_FIELDS) {
+      checkKeys.run();
+    }
+  }
+
+  static InvalidRequestException tooManyFields() {
+    return new InvalidRequestException(
+        "the request has more than " + MAX_FIELDS + " fields; send several requests");
   }
 
   @Override

@@ -58,7 +58,7 @@ public record ReceivedRequest(
       Readable fields =
           sizeInBytes < CountedReadable.FROM_BYTES
               ? new ByteBufferAccessor(frame)
-              : new CountedReadable(frame);
+              : counted(api, version, frame);
       // Like Kafka, ignore bytes after the body: librdkafka pads its Metadata request.
       AbstractRequest body = AbstractRequest.parseRequest(api, version, fields).request;
       return new ReceivedRequest(header, body, false, sizeInBytes);
@@ -69,6 +69,12 @@ public record ReceivedRequest(
       throw new InvalidRequestException(
           "the body of %s version %d cannot be read: %s".formatted(api.name, version, e), e);
     }
+  }
+
+  private static Readable counted(ApiKeys api, short version, ByteBuffer frame) {
+    int start = frame.position();
+    return new CountedReadable(
+        frame, () -> RepeatedKeys.check(api, version, frame.duplicate().position(start)));
   }
 
   private static RequestHeader parseHeader(ByteBuffer frame) {
