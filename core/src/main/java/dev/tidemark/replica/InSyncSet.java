@@ -101,8 +101,31 @@ final class InSyncSet {
       // A rejection raises the partition epoch, and that may arrive before the response.
       refusedUntilMs = nowMs + REFUSED_PAUSE_MS;
     }
+    noteRemovedByController(state.isr());
     transitionToCommitted(state, nowMs);
     return true;
+  }
+
+  /**
+   * The controller fences a broker after it has removed it from all ISRs, which can take several
+   * metadata batches. Proposing it again meanwhile would make the high watermark wait for it.
+   */
+  private void noteRemovedByController(List<Integer> isr) {
+    for (ReplicaProgress follower : followers) {
+      int broker = follower.brokerId();
+      if (committed.contains(broker)
+          && !isr.contains(broker)
+          && (proposed == null || proposed.contains(broker))) {
+        follower.setAwaitsFencing(true);
+      }
+    }
+  }
+
+  /** The registrations of brokers are up to date, as far as can be known. */
+  void stopAwaitingFencing() {
+    for (ReplicaProgress follower : followers) {
+      follower.setAwaitsFencing(false);
+    }
   }
 
   /** A response that completes a reassignment does not say so; only the metadata do. */
@@ -350,7 +373,7 @@ final class InSyncSet {
       if (proposalNumber != before) {
         return; // the answer may have come already, and moved the high watermark
       }
-      if (follower.isCaughtUp(leaderEndOffset, context.lag(), nowMs)) {
+      if (!follower.awaitsFencing() && follower.isCaughtUp(leaderEndOffset, context.lag(), nowMs)) {
         maybeAdd(follower, highWatermark, epochStartOffset, leaderEndOffset, nowMs);
       }
     }

@@ -127,6 +127,7 @@ public final class PartitionLeader extends PartitionReplica {
   public void checkInSync() {
     if (!isStopped() && !inSync.isAlone() && !keepsLaggards) {
       inSync.maybeRemoveLaggards(log().logEndOffset(), context().clock().monotonicMs());
+      inSync.stopAwaitingFencing();
       advanceHighWatermark(); // who is outside the ISR may hold it back no longer
       checkJoins();
     }
@@ -135,6 +136,7 @@ public final class PartitionLeader extends PartitionReplica {
   /** The registrations of brokers have changed: who was not eligible may be now. */
   public void onBrokersChanged() {
     if (!isStopped()) {
+      inSync.stopAwaitingFencing();
       advanceHighWatermark();
       checkJoins();
       observers.onLowWatermark(this);

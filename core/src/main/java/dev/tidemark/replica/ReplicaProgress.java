@@ -19,6 +19,7 @@ final class ReplicaProgress {
   private long lastFetchMs = NEVER;
   private long leaderEndAtLastFetch = Long.MAX_VALUE;
   private boolean inMaximalIsr;
+  private boolean awaitsFencing;
 
   /** The lag clock of an in-sync follower starts with the leader, or there would be no time. */
   ReplicaProgress(int brokerId, boolean inSync, long nowMs) {
@@ -80,6 +81,7 @@ final class ReplicaProgress {
    * of then: otherwise steady writes would leave nobody in sync.
    */
   void onFetch(FollowerFetch fetch, long leaderEndOffset, long nowMs) {
+    awaitsFencing = false;
     if (fetch.fetchOffset() >= leaderEndOffset) {
       lastCaughtUpMs = Math.max(lastCaughtUpMs, nowMs);
     } else if (fetch.fetchOffset() >= leaderEndAtLastFetch) {
@@ -112,6 +114,15 @@ final class ReplicaProgress {
     }
     boolean near = endOffset == UNKNOWN || leaderEndOffset - endOffset <= lag.offsetsMax();
     return near && lastCaughtUpMs != NEVER && nowMs - lastCaughtUpMs <= lag.timeMaxMs();
+  }
+
+  /** Whether its broker is probably fenced, by a record that has not arrived yet. */
+  boolean awaitsFencing() {
+    return awaitsFencing;
+  }
+
+  void setAwaitsFencing(boolean value) {
+    awaitsFencing = value;
   }
 
   boolean wasCaughtUpSince(long sinceMs) {

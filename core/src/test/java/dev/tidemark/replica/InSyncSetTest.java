@@ -414,4 +414,16 @@ class InSyncSetTest {
 
     assertThat(isr.isAtMinimum(3)).isTrue();
   }
+
+  @Test
+  void aFollowerThatTheControllerRemovedIsNotProposedBeforeItsFencingCanHaveArrived() {
+    fetch(2, 10, 10);
+    isr.onMetadata(state(8, List.of(1, 2, 3), List.of(1)), now());
+    isr.maybeAddAny(10, 0, 10, now());
+    assertThat(proposals).isEmpty();
+
+    isr.stopAwaitingFencing();
+    isr.maybeAddAny(10, 0, 10, now());
+    assertThat(isr.proposed()).containsExactly(1, 2);
+  }
 }
