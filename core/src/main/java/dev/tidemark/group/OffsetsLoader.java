@@ -114,6 +114,15 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
     }
 
     void step() {
+      if (closed) {
+        replayNext();
+      } else {
+        long start = Math.max(offset, partitions.logStartOffset(partition));
+        partitions.prefetch(partition, start, STEP_BYTES, this::replayNext);
+      }
+    }
+
+    private void replayNext() {
       if (leadership == null || !leadership.equals(listener.leadership(partition.partition()))) {
         // The future stays open: the runtime would take its result for that of a later load.
         count.end(records);

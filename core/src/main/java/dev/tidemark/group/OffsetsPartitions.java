@@ -45,6 +45,9 @@ public interface OffsetsPartitions {
   @Nullable ByteBuffer read(TopicPartition partition, long startOffset, int maxBytes)
       throws IOException;
 
+  /** Runs {@code action} once such a {@link #read} would not wait for the disk; often at once. */
+  void prefetch(TopicPartition partition, long startOffset, int maxBytes, Runnable action);
+
   /** First offset in the log, or -1 if the partition is not led here. */
   long logStartOffset(TopicPartition partition);
 

@@ -246,6 +246,10 @@ public final class PartitionLog implements AutoCloseable {
     return state;
   }
 
+  LogView view() {
+    return new LogView(state);
+  }
+
   /** Bytes of the batches between two batch bounds, without those that were deleted. */
   public long bytesBetween(long startOffset, long endOffsetExclusive) throws IOException {
     requireOpen();
@@ -446,7 +450,7 @@ public final class PartitionLog implements AutoCloseable {
    */
   public void truncateTo(long offset) throws IOException {
     boolean removesRecords = offset < state.logEndOffset;
-    shorten(() -> truncation.truncateTo(offset));
+    shorten(() -> truncation.truncateTo(offset, null));
     if (removesRecords) {
       flushAndWait();
     }
@@ -461,8 +465,9 @@ public final class PartitionLog implements AutoCloseable {
    * As {@link #truncateTo}, without a sync. The log is shorter at once, but takes appends only
    * after the returned task has completed.
    */
-  public FlushTask beginTruncateTo(long offset) throws IOException {
-    shorten(() -> truncation.truncateTo(offset));
+  public FlushTask beginTruncateTo(long offset, @Nullable PreparedTruncation prepared)
+      throws IOException {
+    shorten(() -> truncation.truncateTo(offset, prepared));
     return flush();
   }
 
@@ -507,9 +512,9 @@ public final class PartitionLog implements AutoCloseable {
     return expired;
   }
 
-  /** Forgets all but the {@code keep} producers that wrote last, as if the others had expired. */
-  public void evictProducers(int keep) throws IOException {
-    long offset = state.producers.evictOldest(keep);
+  /** Forgets producers as if they had expired; see {@link ProducerState#evictOldest}. */
+  void evictProducers(int keep, long idleSinceMs) throws IOException {
+    long offset = state.producers.evictOldest(keep, idleSinceMs);
     if (offset >= 0 && !status.isClosedOrFailed()) {
       use.touch();
       state.changed = true;

@@ -1,8 +1,10 @@
 package dev.tidemark.log;
 
 import dev.tidemark.env.Background;
+import dev.tidemark.env.Directory;
 import dev.tidemark.env.FileSlice;
 import dev.tidemark.env.LogFile;
+import dev.tidemark.env.Probe;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -40,6 +42,29 @@ public final class Prefetch {
   /** For reads that return {@code maxBytes} together, or the first batch if that is larger. */
   public Prefetch(int maxBytes) {
     this.bytesLeft = Math.max(1, maxBytes);
+  }
+
+  /** Runs {@code action} once a read of {@code log} would not wait for the disk; often at once. */
+  public static void before(
+      PartitionLog log, long startOffset, int maxBytes, Background background, Runnable action) {
+    before(log, startOffset, maxBytes, background, action, MAX_ROUNDS);
+  }
+
+  private static void before(
+      PartitionLog log,
+      long startOffset,
+      int maxBytes,
+      Background background,
+      Runnable action,
+      int roundsLeft) {
+    Prefetch prefetch = new Prefetch(maxBytes);
+    if (roundsLeft > 0
+        && prefetch.add(log, startOffset, maxBytes, Long.MAX_VALUE) == Ready.WHEN_LOADED) {
+      prefetch.start(
+          background, () -> before(log, startOffset, maxBytes, background, action, roundsLeft - 1));
+    } else {
+      action.run();
+    }
   }
 
   /** When a read can run without waiting for the disk. */
@@ -101,6 +126,10 @@ public final class Prefetch {
     }
     long ahead = Math.min((long) READS_AHEAD * length, MAX_AHEAD_BYTES);
     keep(state, file.slice(start, (int) Math.min(length + ahead, size - start)));
+    FileSlice aborted = segment.txnIndex().sliceUnlessResident(MAX_AHEAD_BYTES);
+    if (aborted != null) {
+      keep(state, aborted);
+    }
     return Ready.WHEN_LOADED;
   }
 
@@ -108,9 +137,12 @@ public final class Prefetch {
     if (isEmpty()) {
       queue = Math.floorMod(state.id.folderName().hashCode(), QUEUES);
     }
-    String path = state.folder.path();
-    String logDir = path.substring(0, Math.max(0, path.lastIndexOf('/')));
-    byLogDir.computeIfAbsent(logDir, unused -> new ArrayList<>()).add(slice);
+    byLogDir.computeIfAbsent(logDirOf(state.folder), unused -> new ArrayList<>()).add(slice);
+  }
+
+  static String logDirOf(Directory partitionDirectory) {
+    String path = partitionDirectory.path();
+    return path.substring(0, Math.max(0, path.lastIndexOf('/')));
   }
 
   /** True if nothing has to be loaded. */
@@ -120,6 +152,7 @@ public final class Prefetch {
 
   /** Loads what was added, which is not nothing; {@code done} is a later event of the shard. */
   public void start(Background background, Runnable done) {
+    Probe.COLD_READ.reached();
     running = byLogDir.size();
     byLogDir.forEach(
         (logDir, slices) ->

@@ -2,41 +2,35 @@ package dev.tidemark.log;
 
 import java.io.IOException;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the producer state of all logs within the heap. Only the logs with the most producers lose
- * any, so that short-lived producers of one topic do not displace those of another.
+ * Evicts producers. Only the logs with the most producers lose any, so that short-lived producers
+ * of one topic do not displace those of another.
  */
-public final class ProducerEviction {
-  private static final Logger LOG = LoggerFactory.getLogger(ProducerEviction.class);
-  private static final int MIN_PRODUCERS_PER_LOG = 8;
+final class ProducerEviction {
+  static final int MIN_PRODUCERS_PER_LOG = 8;
 
   private ProducerEviction() {}
 
-  /** Evicts down to three quarters of {@code maxProducers}, so that it is not due again at once. */
-  public static void run(List<PartitionLog> logs, long maxProducers) {
+  /**
+   * Evicts down to three quarters of {@code maxProducers}, so that it is not due again at once, but
+   * none that wrote after {@code idleSinceMs}. Returns how many were evicted.
+   */
+  static long run(List<PartitionLog> logs, long maxProducers, long idleSinceMs) {
     int keep = largestShare(logs, maxProducers - maxProducers / 4);
-    List<PartitionLog> crowded =
-        logs.stream().filter(log -> log.producers().count() > keep).toList();
-    if (crowded.isEmpty()) {
-      return;
-    }
-    LOG.warn(
-        "Producer state exceeds its share of the heap, {} entries. {} partitions, such as {}, keep only their latest {} producers;"
-            + " a retry by an older one may be written twice. Reuse producers, lower producer.id.expiration.ms, or raise -Xmx in TIDEMARK_HEAP_OPTS.",
-        maxProducers,
-        crowded.size(),
-        crowded.get(0).id(),
-        keep);
-    for (PartitionLog log : crowded) {
+    long evicted = 0;
+    for (PartitionLog log : logs) {
+      int before = log.producers().count();
       try {
-        log.evictProducers(keep);
+        if (before > keep) {
+          log.evictProducers(keep, idleSinceMs);
+        }
       } catch (IOException e) {
         log.faults().tell("Recording the evicted producers", e);
       }
+      evicted += before - log.producers().count();
     }
+    return evicted;
   }
 
   /** The largest limit per log under which all logs together have at most {@code total}. */

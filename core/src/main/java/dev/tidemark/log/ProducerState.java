@@ -261,16 +261,29 @@ public final class ProducerState {
   }
 
   /**
-   * Forgets all but the {@code keep} producers that wrote last, and returns the last offset that a
-   * forgotten one wrote, or -1. Open transactions stay.
+   * Forgets producers in the order of their last offsets, until {@code keep} are left or the next
+   * has a timestamp after {@code idleSinceMs}. Returns the last offset that a forgotten one wrote,
+   * or -1. Open transactions stay.
    */
-  long evictOldest(int keep) {
+  long evictOldest(int keep, long idleSinceMs) {
+    long firstActive =
+        producers.values().stream()
+            .filter(window -> window.txnFirstOffset() < 0 && window.lastTimestampMs() > idleSinceMs)
+            .mapToLong(ProducerState::lastOffset)
+            .filter(offset -> offset >= 0)
+            .min()
+            .orElse(Long.MAX_VALUE);
     long[] lastOffsets =
-        producers.values().stream().mapToLong(ProducerState::lastOffset).sorted().toArray();
-    if (lastOffsets.length <= keep) {
+        producers.values().stream()
+            .mapToLong(ProducerState::lastOffset)
+            .filter(offset -> offset < firstActive)
+            .sorted()
+            .toArray();
+    int excess = Math.min(producers.size() - keep, lastOffsets.length);
+    if (excess <= 0) {
       return -1;
     }
-    long offset = lastOffsets[lastOffsets.length - keep - 1];
+    long offset = lastOffsets[excess - 1];
     evictThrough(offset);
     return offset;
   }
@@ -303,6 +316,14 @@ public final class ProducerState {
     producers = NO_PRODUCERS;
     open = NO_TRANSACTIONS;
     ended = NO_TRANSACTIONS;
+  }
+
+  /** Takes over the content of {@code other}, which must not be used afterwards. */
+  void replaceWith(ProducerState other) {
+    generation = null;
+    producers = other.producers;
+    open = other.open;
+    ended = other.ended;
   }
 
   /** Puts in a producer from a snapshot. */

@@ -58,6 +58,13 @@ final class Segment {
     return segment;
   }
 
+  /** The segment as it is now, with files and indexes of its own, for a {@link LogView}. */
+  Segment copyIn(Directory readOnly) {
+    Segment copy = resumed(readOnly, summary(), createdMs);
+    copy.unseen = unseen;
+    return copy;
+  }
+
   /** What {@link #resumed} needs. */
   SegmentSummary summary() {
     return new SegmentSummary(baseOffset, size, maxTimestampMs, offsetOfMaxTimestamp);

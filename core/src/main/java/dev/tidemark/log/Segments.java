@@ -6,6 +6,7 @@ import java.util.List;
 /** The segments of a log by base offset; the last one is the active one. Never empty when open. */
 final class Segments {
   private final List<Segment> list = new ArrayList<>(1);
+  private int removals;
 
   void add(Segment segment) {
     if (!list.isEmpty() && segment.baseOffset() <= active().baseOffset()) {
@@ -33,16 +34,24 @@ final class Segments {
 
   void removeFirst() {
     list.remove(0);
+    removals++;
   }
 
   void removeLast() {
     list.remove(list.size() - 1);
+    removals++;
   }
 
   /** Puts one segment in the place of {@code count} from {@code first} on. */
   void replace(int first, int count, Segment segment) {
     list.subList(first, first + count).clear();
     list.add(first, segment);
+    removals++;
+  }
+
+  /** Changes whenever a segment is removed or replaced. */
+  int removals() {
+    return removals;
   }
 
   /** The index of the last segment that begins at or before {@code offset}; -1 without one. */

@@ -1,5 +1,6 @@
 package dev.tidemark.log;
 
+import dev.tidemark.env.Background;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.FileSlice;
@@ -69,6 +70,11 @@ public final class TailCopy {
 
   private String unfinishedName() {
     return name + FileNames.TEMPORARY;
+  }
+
+  /** Runs {@code action} once {@link #nextPart} would not wait for the disk. */
+  public void whenNextPartIsCached(Background background, Runnable action) {
+    Prefetch.before(log, nextOffset, PART_BYTES, background, action);
   }
 
   /** The next part, for {@link #take}; null at the end. On the shard that owns the log. */

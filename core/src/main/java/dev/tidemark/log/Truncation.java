@@ -4,6 +4,7 @@ import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.env.Probe;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +25,8 @@ final class Truncation {
     this.state = state;
   }
 
-  void truncateTo(long offset) throws IOException {
+  void truncateTo(long offset, @Nullable PreparedTruncation prepared) throws IOException {
+    PreparedTruncation current = prepared != null && prepared.isCurrent() ? prepared : null;
     if (offset >= state.logEndOffset) {
       if (!state.epochs.startsBelow(offset).equals(state.epochs.starts())) {
         Probe.TRUNCATION_OF_EPOCHS_ALONE.reached();
@@ -56,27 +58,43 @@ final class Truncation {
     boolean hadProducers = !state.producers.isEmpty();
     endAt(end);
     if (hadProducers) {
-      new ProducerReplay(state, false).run(end);
+      restoreProducers(end, current);
     } else {
       state.producers.clear(); // voids pending verifications, which compare offsets
+    }
+  }
+
+  private void restoreProducers(long endOffset, @Nullable PreparedTruncation prepared)
+      throws IOException {
+    ProducerState replayed = prepared == null ? null : prepared.producersAt(endOffset);
+    if (replayed == null) {
+      new ProducerReplay(state, false).run(endOffset);
+    } else {
+      state.producers.replaceWith(replayed);
     }
   }
 
   /** Cuts the active segment; the log ends with whole batches, so perhaps before the offset. */
   private long cutActive(long offset, boolean afterNames) throws IOException {
     Segment active = state.segments.active();
-    int position = active.positionOf(offset);
-    if (position == active.size()) {
-      cut(active, position, offset, afterNames);
-      return offset;
+    Boundary boundary = boundary(active, offset);
+    cut(active, boundary.position(), boundary.offset(), afterNames);
+    return Math.min(boundary.offset(), offset);
+  }
+
+  /** The position and base offset of the first batch that a truncation removes. */
+  record Boundary(int position, long offset) {}
+
+  static Boundary boundary(Segment segment, long offset) throws IOException {
+    int position = segment.positionOf(offset);
+    if (position == segment.size()) {
+      return new Boundary(position, offset);
     }
-    BatchScanner scanner = active.near(position);
+    BatchScanner scanner = segment.near(position);
     if (!scanner.next()) {
-      throw new CorruptLog(active.path() + " holds no batch at position " + position);
+      throw new CorruptLog(segment.path() + " holds no batch at position " + position);
     }
-    long base = scanner.header().baseOffset();
-    cut(active, position, base, afterNames);
-    return Math.min(base, offset);
+    return new Boundary(position, scanner.header().baseOffset());
   }
 
   private void cut(Segment active, int position, long offset, boolean afterNames)

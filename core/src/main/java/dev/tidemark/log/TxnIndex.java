@@ -2,6 +2,7 @@ package dev.tidemark.log;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Directory.OpenMode;
+import dev.tidemark.env.FileSlice;
 import dev.tidemark.env.LogFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -58,6 +59,14 @@ final class TxnIndex {
       }
     }
     return false;
+  }
+
+  /** The entries, for a {@link Prefetch}; null if they are cached or exceed {@code maxBytes}. */
+  @Nullable FileSlice sliceUnlessResident(int maxBytes) throws IOException {
+    long bytes = count() * ENTRY_BYTES;
+    return bytes == 0 || bytes > maxBytes || open().isResident(0, (int) bytes)
+        ? null
+        : open().slice(0, (int) bytes);
   }
 
   private long firstEndingAtOrAfter(long offset) throws IOException {

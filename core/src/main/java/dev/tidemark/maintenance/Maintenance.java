@@ -6,7 +6,7 @@ import dev.tidemark.env.Timers;
 import dev.tidemark.log.ActiveLogs;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
-import dev.tidemark.log.ProducerEviction;
+import dev.tidemark.log.ProducerLimit;
 import dev.tidemark.partition.CheckpointRequests;
 import dev.tidemark.partition.Partitions;
 import dev.tidemark.replica.HostedReplica;
@@ -76,20 +76,17 @@ public final class Maintenance {
     }
   }
 
-  /** From now on evicts producers whenever its logs exceed this shard's part of the heap. */
+  /** From now on keeps producer state within this shard's part of the heap. */
   public void limitProducers(HeapBudget heap) {
     if (stopped || heap.equals(HeapBudget.UNLIMITED)) {
       return;
     }
-    long[] count = {0};
-    if (active.openCount() > 0) { // otherwise nothing was appended lately
-      partitions.lookAtEachReplica(replica -> count[0] += replica.log().producers().count());
-    }
-    long maxProducers = heap.maxProducers() / partitions.share().placement().count();
-    if (count[0] > maxProducers) {
+    ProducerLimit limit = partitions.producerLimit();
+    if (active.openCount() > 0 || limit.isNearlyFull()) { // otherwise nothing was appended lately
       List<PartitionLog> logs = new ArrayList<>();
       partitions.lookAtEachReplica(replica -> logs.add(replica.log()));
-      ProducerEviction.run(logs, maxProducers);
+      long maxProducers = heap.maxProducers() / partitions.share().placement().count();
+      limit.update(logs, maxProducers, shard.inApplicationTime().clock());
     }
     shard.timers().schedule(PRODUCER_COUNT_INTERVAL_MS, () -> limitProducers(heap));
   }

@@ -6,6 +6,7 @@ import dev.tidemark.group.OffsetsPartitions;
 import dev.tidemark.log.AppendOrigin;
 import dev.tidemark.log.LogRead;
 import dev.tidemark.log.OffsetOutOfRange;
+import dev.tidemark.log.Prefetch;
 import dev.tidemark.log.RefusedAppend;
 import dev.tidemark.log.TransactionChecks;
 import dev.tidemark.log.TransactionGuard;
@@ -118,6 +119,16 @@ final class HostedOffsetsPartitions implements OffsetsPartitions {
       }
     } catch (OffsetOutOfRange e) {
       throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public void prefetch(TopicPartition partition, long startOffset, int maxBytes, Runnable action) {
+    PartitionLeader leader = find(partition);
+    if (leader == null) {
+      action.run();
+    } else {
+      Prefetch.before(leader.log(), startOffset, maxBytes, shard.background(), action);
     }
   }
 

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.env.Shard;
 import dev.tidemark.freshness.ContractRead;
+import dev.tidemark.freshness.Position;
 import dev.tidemark.freshness.ReadGates;
 import dev.tidemark.freshness.ReadWait;
 import dev.tidemark.freshness.RecordResult;
@@ -69,9 +70,18 @@ final class ConsumerReads {
     Prefetch prefetch = new Prefetch(read.maxBytes());
     PartitionReplica replica = partitions.role(read.topic(), read.partition());
     if (replica != null) {
+      long end = replica.highWatermark();
       long offset =
           read.offset() == ContractRead.EARLIEST ? replica.log().logStartOffset() : read.offset();
-      prefetch.add(replica.log(), offset, read.maxBytes(), replica.highWatermark());
+      Position token = read.token();
+      if (token != null) {
+        prefetch.add(replica.log(), token.offset(), 1, end);
+      }
+      if (offset >= 0 && offset < end) {
+        prefetch.add(replica.log(), offset, read.maxBytes(), end);
+      } else {
+        prefetch.add(replica.log(), end - 1, 1, end); // an empty read returns the last position
+      }
     }
     return prefetch;
   }

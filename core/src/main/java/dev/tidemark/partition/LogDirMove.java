@@ -10,6 +10,7 @@ import dev.tidemark.log.LogRead;
 import dev.tidemark.log.LogSettings;
 import dev.tidemark.log.OffsetOutOfRange;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.Prefetch;
 import dev.tidemark.logdir.FutureLog;
 import dev.tidemark.logdir.LogCloser;
 import dev.tidemark.logdir.LogDirCheckpoint;
@@ -145,6 +146,13 @@ final class LogDirMove {
   }
 
   private void copyOn(FutureLog into) {
+    if (!isOver()) {
+      long next = Math.max(into.endOffset(), replica.log().logStartOffset());
+      Prefetch.before(replica.log(), next, STEP_BYTES, shard.background(), () -> copyNext(into));
+    }
+  }
+
+  private void copyNext(FutureLog into) {
     if (isOver()) {
       return;
     }

@@ -1,8 +1,10 @@
 package dev.tidemark.partition;
 
+import dev.tidemark.env.Background;
 import dev.tidemark.freshness.ReadGates;
 import dev.tidemark.log.EpochEnd;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.TimestampSearch;
 import dev.tidemark.log.TimestampedOffset;
 import dev.tidemark.metadata.ReadConfig;
 import dev.tidemark.protocol.ReadPointField;
@@ -28,8 +30,10 @@ final class OffsetLookups {
 
   private final Partitions partitions;
   private final ReadGates gates;
+  private final Background background;
 
-  OffsetLookups(Partitions partitions, ReadGates gates) {
+  OffsetLookups(Partitions partitions, ReadGates gates, Background background) {
+    this.background = background;
     this.gates = gates;
     this.partitions = partitions;
   }
@@ -57,12 +61,14 @@ final class OffsetLookups {
     ReadConfig topic = gates.topics().of(query.topic());
     boolean isReadPoint =
         asked.timestamp() == ListOffsetsRequest.LATEST_TIMESTAMP
-            && query.replicaId() == ListOffsetsRequest.CONSUMER_REPLICA_ID
+            && query.isFromClient()
             && (point != null
                 || query.wantsReadPoint()
                 || topic.confirmByRound()
                 || topic.maxStalenessMs() >= 0);
-    if (leader == null || !isReadPoint) {
+    if (query.searchesByTimestamp()) {
+      search(query, done);
+    } else if (leader == null || !isReadPoint) {
       done.accept(listOffset(query));
     } else if (point == null) {
       confirm(query, leader, topic.confirmByRound(), done);
@@ -104,30 +110,53 @@ final class OffsetLookups {
         });
   }
 
-  private ListOffsetsPartitionResponse listOffset(OffsetQuery query) {
-    ListOffsetsPartitionResponse result =
-        lookUp(
-            query.version(),
-            query.topic(),
-            query.partition(),
-            query.readCommitted(),
-            query.replicaId());
-    return query.version() < FIRST_VERSION_WITH_EPOCH ? result.setLeaderEpoch(-1) : result;
+  /** Searches in the background; errors, and logs that change meanwhile, are left to the shard. */
+  private void search(OffsetQuery query, Consumer<ListOffsetsPartitionResponse> done) {
+    ListOffsetsPartition asked = query.partition();
+    PartitionReplica replica = replicaFor(query);
+    Runnable onShard = () -> done.accept(listOffset(query));
+    if (replica == null
+        || replica.log().sizeInBytes() == 0
+        || replica.checkEpoch(asked.currentLeaderEpoch()) != Errors.NONE
+        || query.version() < firstVersionOf(asked.timestamp())) {
+      onShard.run();
+      return;
+    }
+    int epoch = replica.leaderEpoch();
+    Errors ifNotFound = notYet(replica, query, orNone(null));
+    TimestampSearch.start(
+        replica.log(),
+        asked.timestamp(),
+        endOffsetFor(replica, query),
+        background,
+        found -> {
+          if (replicaFor(query) == replica && replica.leaderEpoch() == epoch) {
+            done.accept(respond(query, orNone(found), found == null ? ifNotFound : Errors.NONE));
+          } else {
+            onShard.run();
+          }
+        },
+        onShard);
   }
 
-  private ListOffsetsPartitionResponse lookUp(
-      short version,
-      String topic,
-      ListOffsetsPartition asked,
-      boolean readCommitted,
-      int replicaId) {
-    if (version < firstVersionOf(asked.timestamp())) {
+  private @Nullable PartitionReplica replicaFor(OffsetQuery query) {
+    return query.replicaId() == ListOffsetsRequest.DEBUGGING_REPLICA_ID
+        ? partitions.role(query.topic(), query.partition().partitionIndex())
+        : partitions.serving(query.topic(), query.partition().partitionIndex());
+  }
+
+  private static long endOffsetFor(PartitionReplica replica, OffsetQuery query) {
+    long end = query.isFromClient() ? replica.highWatermark() : replica.log().logEndOffset();
+    return query.readCommitted() ? Math.min(end, replica.lastStableOffset()) : end;
+  }
+
+  private ListOffsetsPartitionResponse listOffset(OffsetQuery query) {
+    String topic = query.topic();
+    ListOffsetsPartition asked = query.partition();
+    if (query.version() < firstVersionOf(asked.timestamp())) {
       return failed(asked, Errors.UNSUPPORTED_VERSION);
     }
-    PartitionReplica partition =
-        replicaId == ListOffsetsRequest.DEBUGGING_REPLICA_ID
-            ? partitions.role(topic, asked.partitionIndex())
-            : partitions.serving(topic, asked.partitionIndex());
+    PartitionReplica partition = replicaFor(query);
     if (partition == null) {
       return failed(
           asked, partitions.missing(topic, asked.partitionIndex(), asked.currentLeaderEpoch()));
@@ -137,14 +166,9 @@ final class OffsetLookups {
       return failed(asked, refused);
     }
     try {
-      boolean fromClient = replicaId == ListOffsetsRequest.CONSUMER_REPLICA_ID;
-      long end = fromClient ? partition.highWatermark() : partition.log().logEndOffset();
-      TimestampedOffset found = offset(partition, asked.timestamp(), readCommitted, end);
-      Errors notYet = fromClient ? notYet(partition, asked, found) : Errors.NONE;
-      if (notYet != Errors.NONE) {
-        return failed(asked, version < FIRST_VERSION_WITH_NOT_AVAILABLE ? OLD_NOT_YET : notYet);
-      }
-      return found(asked, found);
+      TimestampedOffset found =
+          offset(partition, asked.timestamp(), endOffsetFor(partition, query));
+      return respond(query, found, notYet(partition, query, found));
     } catch (UnknownTimestampException e) {
       return failed(asked, Errors.UNSUPPORTED_VERSION);
     } catch (IOException e) {
@@ -158,10 +182,11 @@ final class OffsetLookups {
    * tell of the end, or not find, may be wrong until it has caught up with that (KIP-207).
    */
   private static Errors notYet(
-      PartitionReplica partition, ListOffsetsPartition asked, TimestampedOffset found) {
+      PartitionReplica partition, OffsetQuery query, TimestampedOffset found) {
     boolean atTheEnd =
-        asked.timestamp() == ListOffsetsRequest.LATEST_TIMESTAMP || found.offset() == NO_OFFSET;
-    return atTheEnd && partition instanceof PartitionLeader leader
+        query.partition().timestamp() == ListOffsetsRequest.LATEST_TIMESTAMP
+            || found.offset() == NO_OFFSET;
+    return query.isFromClient() && atTheEnd && partition instanceof PartitionLeader leader
         ? leader.checkLatestOffset()
         : Errors.NONE;
   }
@@ -179,11 +204,9 @@ final class OffsetLookups {
     return 0;
   }
 
-  private static TimestampedOffset offset(
-      PartitionReplica partition, long timestamp, boolean readCommitted, long end)
+  private static TimestampedOffset offset(PartitionReplica partition, long timestamp, long limit)
       throws IOException, UnknownTimestampException {
     PartitionLog log = partition.log();
-    long limit = readCommitted ? Math.min(end, partition.lastStableOffset()) : end;
     if (timestamp == ListOffsetsRequest.LATEST_TIMESTAMP) {
       return new TimestampedOffset(NO_TIMESTAMP, limit, partition.leaderEpoch());
     } else if (timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP
@@ -205,13 +228,18 @@ final class OffsetLookups {
     return found == null ? new TimestampedOffset(NO_TIMESTAMP, NO_OFFSET, -1) : found;
   }
 
-  private static ListOffsetsPartitionResponse found(
-      ListOffsetsPartition asked, TimestampedOffset found) {
+  private static ListOffsetsPartitionResponse respond(
+      OffsetQuery query, TimestampedOffset found, Errors notYet) {
+    ListOffsetsPartition asked = query.partition();
+    if (notYet != Errors.NONE) {
+      return failed(
+          asked, query.version() < FIRST_VERSION_WITH_NOT_AVAILABLE ? OLD_NOT_YET : notYet);
+    }
     return new ListOffsetsPartitionResponse()
         .setPartitionIndex(asked.partitionIndex())
         .setTimestamp(found.timestampMs())
         .setOffset(found.offset())
-        .setLeaderEpoch(found.leaderEpoch());
+        .setLeaderEpoch(query.version() < FIRST_VERSION_WITH_EPOCH ? -1 : found.leaderEpoch());
   }
 
   private static ListOffsetsPartitionResponse failed(ListOffsetsPartition asked, Errors error) {

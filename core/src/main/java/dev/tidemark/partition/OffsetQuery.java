@@ -1,6 +1,7 @@
 package dev.tidemark.partition;
 
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /**
  * One partition of a ListOffsets request.
@@ -16,4 +17,13 @@ public record OffsetQuery(
     short version,
     boolean readCommitted,
     int replicaId,
-    boolean wantsReadPoint) {}
+    boolean wantsReadPoint) {
+  /** Whether records have to be read to find the offset. */
+  boolean searchesByTimestamp() {
+    return partition.timestamp() >= 0 || partition.timestamp() == ListOffsetsRequest.MAX_TIMESTAMP;
+  }
+
+  boolean isFromClient() {
+    return replicaId == ListOffsetsRequest.CONSUMER_REPLICA_ID;
+  }
+}

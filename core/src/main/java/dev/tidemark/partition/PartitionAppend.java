@@ -39,6 +39,7 @@ final class PartitionAppend implements WaitingAcknowledgement {
       EnumSet.of(Errors.CORRUPT_MESSAGE, Errors.MESSAGE_TOO_LARGE, Errors.RECORD_LIST_TOO_LARGE);
 
   private final Shard shard;
+  private final Partitions partitions;
   private final RejectedSequences sequences;
   private final ProduceBatch batch;
   private final AppendListener listener;
@@ -49,8 +50,13 @@ final class PartitionAppend implements WaitingAcknowledgement {
   private boolean reported;
 
   PartitionAppend(
-      Shard shard, RejectedSequences sequences, ProduceBatch batch, AppendListener listener) {
+      Shard shard,
+      Partitions partitions,
+      RejectedSequences sequences,
+      ProduceBatch batch,
+      AppendListener listener) {
     this.shard = shard;
+    this.partitions = partitions;
     this.sequences = sequences;
     this.batch = batch;
     this.listener = listener;
@@ -58,8 +64,8 @@ final class PartitionAppend implements WaitingAcknowledgement {
     this.recordsAt = batch.records() == null ? 0 : batch.records().position();
   }
 
-  void start(Partitions partitions) {
-    PartitionLeader leader = findLeader(partitions);
+  void start() {
+    PartitionLeader leader = findLeader();
     ByteBuffer records = batch.records();
     TransactionalWrite transaction = batch.transaction();
     if (leader == null) {
@@ -92,7 +98,7 @@ final class PartitionAppend implements WaitingAcknowledgement {
   }
 
   /** Returns null, with the error set, if the client cannot write to the partition here. */
-  private @Nullable PartitionLeader findLeader(Partitions partitions) {
+  private @Nullable PartitionLeader findLeader() {
     String topic = batch.topic();
     int index = batch.partition();
     if (topic == null) {
@@ -193,7 +199,11 @@ final class PartitionAppend implements WaitingAcknowledgement {
 
   private void append(PartitionLeader leader, ClientBatch valid) {
     try {
-      checkTransaction(leader);
+      BatchHeader header = new BatchHeader().wrap(requireNonNull(batch.records()), recordsAt);
+      checkTransaction(leader, header);
+      if (header.hasProducerId()) {
+        partitions.producerLimit().admit(leader.log(), header.producerId());
+      }
       AppendResult appended =
           batch.options().waitsForIsr() ? leader.appendForAll(valid) : leader.append(valid);
       result
@@ -214,8 +224,7 @@ final class PartitionAppend implements WaitingAcknowledgement {
     }
   }
 
-  private void checkTransaction(PartitionLeader leader) throws RefusedAppend {
-    BatchHeader header = new BatchHeader().wrap(requireNonNull(batch.records()), recordsAt);
+  private void checkTransaction(PartitionLeader leader, BatchHeader header) throws RefusedAppend {
     if (!header.isTransactional()) {
       return;
     }

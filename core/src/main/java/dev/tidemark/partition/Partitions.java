@@ -3,6 +3,7 @@ package dev.tidemark.partition;
 import dev.tidemark.log.ActiveLogs;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.ProducerLimit;
 import dev.tidemark.logdir.AssignedLog;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.replica.HostedReplica;
@@ -42,6 +43,7 @@ public final class Partitions implements LedPartitions {
 
   private final Share share;
   private final ActiveLogs activeLogs;
+  private final ProducerLimit producerLimit = new ProducerLimit();
   private final TreeMap<String, HostedTopic> byName = new TreeMap<>();
   private final Map<Uuid, HostedTopic> byId = new HashMap<>();
   private final Map<String, Offline> offline = new ConcurrentSkipListMap<>();
@@ -268,6 +270,10 @@ public final class Partitions implements LedPartitions {
   /** The logs of hosted partitions that periodic work has to look at. */
   public ActiveLogs activeLogs() {
     return activeLogs;
+  }
+
+  public ProducerLimit producerLimit() {
+    return producerLimit;
   }
 
   /** What a checkpoint tells of a partition has changed: it came, went or was written to. */

@@ -59,13 +59,13 @@ public final class ShardPartitions {
     this.remoteAppends = new RemoteAppends(this::append, shard.clock());
     this.reads = new ConsumerReads(shard, partitions, selector, gates);
     this.followers = new FollowerSessions(newFollowerSession);
-    this.offsets = new OffsetLookups(partitions, gates);
+    this.offsets = new OffsetLookups(partitions, gates, shard.background());
     this.deletion = new RecordDeletion(partitions, shard.timers());
     this.descriptions = new ReplicaDescriptions(partitions);
   }
 
   void append(ProduceBatch batch, AppendListener listener) {
-    new PartitionAppend(shard, sequences, batch, listener).start(partitions);
+    new PartitionAppend(shard, partitions, sequences, batch, listener).start();
   }
 
   void appendFor(String connectionId, List<Append> appends, Shard caller) {

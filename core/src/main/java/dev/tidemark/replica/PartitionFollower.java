@@ -8,6 +8,7 @@ import dev.tidemark.log.EpochEnd;
 import dev.tidemark.log.FlushTask;
 import dev.tidemark.log.OffsetOutOfRange;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.PreparedTruncation;
 import dev.tidemark.log.RefusedAppend;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -420,8 +421,9 @@ public final class PartitionFollower extends PartitionReplica {
     afterLowering(
         offset,
         () -> {
+          PreparedTruncation prepared = removal == null ? null : removal.truncation();
           removal = null; // from here on it is lost, even if the cut fails half way
-          return cut(offset);
+          return cut(offset, prepared);
         });
   }
 
@@ -531,10 +533,10 @@ public final class PartitionFollower extends PartitionReplica {
     }
   }
 
-  private FlushTask cut(long offset) throws IOException {
+  private FlushTask cut(long offset, @Nullable PreparedTruncation prepared) throws IOException {
 
     long endBefore = log().logEndOffset();
-    FlushTask sync = log().beginTruncateTo(offset);
+    FlushTask sync = log().beginTruncateTo(offset, prepared);
     if (log().logEndOffset() < endBefore) {
       events().onTruncated(log().id(), leaderEpoch(), log().logEndOffset(), endBefore);
     }

@@ -3,6 +3,7 @@ package dev.tidemark.replica;
 import dev.tidemark.env.Background;
 import dev.tidemark.env.FileSlice;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.PreparedTruncation;
 import dev.tidemark.log.RemovedTail;
 import dev.tidemark.log.TailCopy;
 import java.io.IOException;
@@ -22,6 +23,7 @@ final class TailRemoval {
   private final Background background;
   private final LostTails tails;
   private final TailCopy copy;
+  private final PreparedTruncation truncation;
   private final int leaderEpoch;
   private final long atMs;
   private final End end;
@@ -45,12 +47,22 @@ final class TailRemoval {
     this.tails = new LostTails(log.id(), log.folder(), context.lostTailMaxBytes());
     this.leaderEpoch = role.leaderEpoch();
     this.copy = tails.copyFrom(log, offset, leaderEpoch, role.highWatermark());
+    this.truncation = new PreparedTruncation(log, offset);
     this.atMs = context.clock().wallMs();
     this.end = end;
   }
 
+  /** For the truncation, after a successful end. */
+  PreparedTruncation truncation() {
+    return truncation;
+  }
+
   /** Begins, or goes on with the next part. */
   void proceed() {
+    copy.whenNextPartIsCached(background, this::copyNextPart);
+  }
+
+  private void copyNextPart() {
     if (cancelled) {
       undo(null);
       return;
@@ -64,7 +76,12 @@ final class TailRemoval {
     }
     if (part == null) {
       background.run(
-          LostTails.QUEUE, () -> new Listed(tails.keep(copy, leaderEpoch, atMs)), this::onListed);
+          LostTails.QUEUE,
+          () -> {
+            truncation.run();
+            return new Listed(tails.keep(copy, leaderEpoch, atMs));
+          },
+          this::onListed);
       return;
     }
     background.run(

@@ -5,6 +5,7 @@ import dev.tidemark.log.AppendOrigin;
 import dev.tidemark.log.LogRead;
 import dev.tidemark.log.OffsetOutOfRange;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.Prefetch;
 import dev.tidemark.log.RefusedAppend;
 import dev.tidemark.replica.HighWatermarkListener;
 import dev.tidemark.replica.PartitionLeader;
@@ -59,6 +60,19 @@ final class StateLog implements HighWatermarkListener {
   }
 
   private void loadFrom(
+      long offset, BiConsumer<String, @Nullable TransactionRecord> replay, Runnable done) {
+    if (!isStopped()) {
+      long start = Math.max(offset, leader.log().logStartOffset());
+      Prefetch.before(
+          leader.log(),
+          start,
+          LOAD_STEP_BYTES,
+          shard.background(),
+          () -> replayFrom(offset, replay, done));
+    }
+  }
+
+  private void replayFrom(
       long offset, BiConsumer<String, @Nullable TransactionRecord> replay, Runnable done) {
     if (isStopped()) {
       return;

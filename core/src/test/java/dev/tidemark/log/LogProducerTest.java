@@ -271,7 +271,7 @@ class LogProducerTest {
     end(false, 0);
     assertRefused(
         Errors.NOT_ENOUGH_REPLICAS, () -> TransactionChecks.checkBatch(log, header, guard, false));
-    log.evictProducers(0);
+    log.evictProducers(0, Long.MAX_VALUE);
     assertRefused(
         Errors.NOT_ENOUGH_REPLICAS, () -> TransactionChecks.checkBatch(log, header, guard, false));
   }

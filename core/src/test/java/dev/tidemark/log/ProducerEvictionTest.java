@@ -30,7 +30,7 @@ class ProducerEvictionTest {
     PartitionLog crowded = withProducers(fixture.open(), 100, 1);
     append(crowded, 0, 1, 1);
 
-    ProducerEviction.run(List.of(crowded, quiet), 40);
+    ProducerEviction.run(List.of(crowded, quiet), 40, Long.MAX_VALUE);
 
     assertThat(quiet.producers().count()).isEqualTo(10);
     List<ProducerEntry> kept = crowded.producers().entries();
@@ -44,10 +44,20 @@ class ProducerEvictionTest {
   @Test
   void producersThatReuseTruncatedOffsetsAreRecovered() throws Exception {
     PartitionLog log = withProducers(fixture.open(), 50, 1);
-    log.evictProducers(10);
+    log.evictProducers(10, Long.MAX_VALUE);
     log.truncateTo(0);
     withProducers(log, 50, 2);
 
     assertThat(fixture.openAfterKill(0).producers().count()).isEqualTo(50);
+  }
+
+  @Test
+  void producersThatMayStillRetryAreEvictedOnlyFarBeyondTheLimit() throws Exception {
+    PartitionLog log = withProducers(fixture.open(), 100, 1);
+    ProducerLimit limit = new ProducerLimit();
+    limit.update(List.of(log), 80, fixture.clock);
+    assertThat(log.producers().count()).isEqualTo(100);
+    limit.update(List.of(log), 76, fixture.clock);
+    assertThat(log.producers().count()).isEqualTo(57);
   }
 }

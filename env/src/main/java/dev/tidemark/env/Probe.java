@@ -14,6 +14,10 @@ public enum Probe {
   TRUNCATION_DROPS_A_SEGMENT,
   /** A truncation finds no record to cut, but epochs. */
   TRUNCATION_OF_EPOCHS_ALONE,
+  /** A truncation takes the producer state that a background thread has replayed. */
+  PRODUCERS_REPLAYED_IN_BACKGROUND,
+  /** A read waits for data outside the page cache. */
+  COLD_READ,
   /** A log begins anew at another offset. */
   LOG_BEGINS_ANEW,
   /** A replica that a start found damaged or missing is copied from its leader again. */

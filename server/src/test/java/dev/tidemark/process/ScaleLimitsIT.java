@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.tidemark.cli.CommandUnderTest;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.compress.Compression;
@@ -74,7 +76,9 @@ class ScaleLimitsIT {
 
     assertThat(addGroups(0, GROUPS)).isEqualTo(GROUPS);
     printLiveHeap("groups");
-    long firstProducerId = addProducers(PRODUCERS);
+    List<Long> producerIds = newProducerIds(PRODUCERS);
+    long firstProducerId = producerIds.get(0);
+    assertThat(writeAs(producerIds)).containsExactly(Errors.NONE);
     printLiveHeap("groups and producers");
     wakeAConsumerOnEachConnection();
     printLiveHeap("groups, producers and connections");
@@ -90,11 +94,11 @@ class ScaleLimitsIT {
     assertThat(node.log()).doesNotContain("share of the heap");
 
     assertThat(addGroups(GROUPS, 2 * GROUPS)).isLessThan(2 * GROUPS);
-    long lastProducerId = addProducers(PRODUCERS / 2) + PRODUCERS / 2 - 1;
-    Await.until("the eviction", () -> node.log().contains("Producer state exceeds its share"));
-    assertThat(produce(lastProducerId, PARTITIONS - 1))
-        .as("the offset of a recent producer's retry")
-        .isEqualTo((PRODUCERS + PRODUCERS / 2) / PARTITIONS);
+    assertThat(writeAs(newProducerIds(PRODUCERS / 2)))
+        .contains(Errors.THROTTLING_QUOTA_EXCEEDED)
+        .isSubsetOf(Errors.NONE, Errors.THROTTLING_QUOTA_EXCEEDED);
+    assertThat(node.log()).contains("New producers are rejected").doesNotContain("written twice");
+    assertThat(produce(firstProducerId, 0)).as("the oldest producer's retry").isZero();
     assertThat(node.log()).contains("New groups are rejected").doesNotContain("ERROR");
     assertThat(committedOffset(1)).isOne();
     printLiveHeap("groups and producers at their limits");
@@ -234,8 +238,7 @@ class ScaleLimitsIT {
                     .setPartitions(List.of(partition))));
   }
 
-  /** Each writes one record, to the partitions in turn. Returns the first one's id. */
-  private long addProducers(int count) throws Exception {
+  private List<Long> newProducerIds(int count) throws Exception {
     var init = new InitProducerIdRequestData().setTransactionalId(null);
     List<Long> ids = new ArrayList<>();
     for (int i = 0; i < 2 * count / WINDOW && ids.size() < count; i++) {
@@ -243,13 +246,23 @@ class ScaleLimitsIT {
           .filter(response -> response.errorCode() == 0)
           .forEach(response -> ids.add(response.producerId()));
     }
-    for (int next = 0; next < count; next += PARTITIONS) {
+    return ids.subList(0, count);
+  }
+
+  /** Each writes one record, to the partitions in turn. */
+  private Set<Errors> writeAs(List<Long> ids) throws IOException {
+    Set<Errors> errors = EnumSet.noneOf(Errors.class);
+    for (int next = 0; next < ids.size(); next += PARTITIONS) {
       ProduceResponseData response =
           client.call(produceRequest(ids.subList(next, next + PARTITIONS), 0), 8);
-      assertThat(response.responses().iterator().next().partitionResponses())
-          .allMatch(one -> one.errorCode() == 0);
+      response
+          .responses()
+          .iterator()
+          .next()
+          .partitionResponses()
+          .forEach(one -> errors.add(Errors.forCode(one.errorCode())));
     }
-    return ids.get(0);
+    return errors;
   }
 
   private static ProduceRequestData produceRequest(List<Long> producerIds, int firstPartition) {

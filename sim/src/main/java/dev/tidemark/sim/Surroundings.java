@@ -33,6 +33,8 @@ record Surroundings(
   private static final int FAR_MS = 30;
   private static final int MAX_OFFSET_MS = 30_000;
   private static final int MAX_DRIFT_PPM = 1_000;
+  private static final int PERCENT_COLD_DISKS = 25;
+  private static final int MAX_CACHE_MISS_PERCENT = 40;
   private static final int HEARTBEATS_IN_A_SESSION = 5;
 
   static Surroundings draw(SeededRandomness randomness, boolean mustSync) {
@@ -73,10 +75,14 @@ record Surroundings(
     return Map.of("internal.segment.bytes", String.valueOf(segmentBytes));
   }
 
-  /** Puts the nodes where they are: each link has a length, and each clock an error of its own. */
+  /** Gives each link a length, each clock an error, and some disks a page cache that misses. */
   void place(SimulatedCluster cluster) {
     SeededRandomness randomness = cluster.randomness("distances");
+    SeededRandomness caches = cluster.randomness("page caches");
     for (ClusterNode from : cluster.all()) {
+      if (caches.chance(PERCENT_COLD_DISKS)) {
+        from.machine().disk().faults().cacheMissPercent(caches.nextInt(MAX_CACHE_MISS_PERCENT));
+      }
       NodeClock clock = from.machine().clock();
       clock.setWallOffsetMs(randomness.nextInt(2 * MAX_OFFSET_MS) - MAX_OFFSET_MS);
       clock.drift(randomness.nextInt(2 * MAX_DRIFT_PPM) - MAX_DRIFT_PPM);

@@ -51,6 +51,7 @@ public final class DiskFaults {
   private long failAfter = -1;
   private long capacityBytes = Long.MAX_VALUE;
   private boolean failedSyncsDrop;
+  private int cacheMissPercent;
   private LongConsumer syncCost = bytes -> {};
   private Consumer<String> syncListener = path -> {};
   private Runnable accessCost = () -> {};
@@ -151,6 +152,15 @@ public final class DiskFaults {
     if (failingPaths.test(path)) {
       throw new IOException(path + ": input/output error (the disk is gone)");
     }
+  }
+
+  /** So many of the questions whether data is in the page cache get a no. */
+  public void cacheMissPercent(int percent) {
+    cacheMissPercent = percent;
+  }
+
+  int cacheMissPercent() {
+    return cacheMissPercent;
   }
 
   /** The disk is full when its files hold that many bytes. */

@@ -77,6 +77,12 @@ final class VirtualFile implements LogFile {
   }
 
   @Override
+  public boolean isResident(long position, int length) {
+    int missPercent = disk.faults().cacheMissPercent();
+    return missPercent == 0 || disk.random().nextInt(100) >= missPercent;
+  }
+
+  @Override
   public void truncate(long size) throws IOException {
     if (size < inode.size()) {
       beforeChange(DiskFaults.Change.TRUNCATE);

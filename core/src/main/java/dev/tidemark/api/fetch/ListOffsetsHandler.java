@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
@@ -31,6 +32,9 @@ public final class ListOffsetsHandler implements RequestHandler {
   /** So long a request may hold the shard at a time, but for its last look-up. */
   private static final long MAX_STEP_NS = 5_000_000;
 
+  /** Bounds the background searches that a client can leave behind by disconnecting. */
+  private static final int MAX_PENDING_LOOKUPS = 256;
+
   private final PartitionRouter router;
   private final Shard shard;
 
@@ -44,10 +48,7 @@ public final class ListOffsetsHandler implements RequestHandler {
     new Run(request).proceed();
   }
 
-  /**
-   * The look-ups of one request. One by time may have to inflate a batch, so others get their turn
-   * in between when they take long.
-   */
+  /** The lookups of one request. Other events get their turn in between if there are many. */
   private final class Run {
     private final Request request;
     private final PendingResults pending;
@@ -59,6 +60,9 @@ public final class ListOffsetsHandler implements RequestHandler {
     private final Iterator<ListOffsetsTopic> topics;
     private Iterator<ListOffsetsPartition> partitionsOfTopic = Collections.emptyIterator();
     private ListOffsetsTopicResponse topic = new ListOffsetsTopicResponse();
+
+    private int pendingLookups;
+    private boolean awaitsLookups;
 
     Run(Request request) {
       this.request = request;
@@ -74,6 +78,10 @@ public final class ListOffsetsHandler implements RequestHandler {
       while (partitionsOfTopic.hasNext() || nextTopic()) {
         if (partitionsOfTopic.hasNext()) {
           answer(partitionsOfTopic.next());
+        }
+        if (pendingLookups == MAX_PENDING_LOOKUPS) {
+          awaitsLookups = true;
+          return;
         }
         if (shard.clock().monotonicNs() - startNs > MAX_STEP_NS) {
           shard.execute(this::proceedUnlessAbandoned);
@@ -114,6 +122,8 @@ public final class ListOffsetsHandler implements RequestHandler {
                     .setPartitionIndex(asked.partitionIndex())
                     .setErrorCode(Errors.INVALID_REQUEST.code()));
       } else {
+        Consumer<ListOffsetsPartitionResponse> slot = pending.nextIn(topic.partitions());
+        pendingLookups++;
         router.listOffset(
             new OffsetQuery(
                 topic.name(),
@@ -122,8 +132,15 @@ public final class ListOffsetsHandler implements RequestHandler {
                 readCommitted,
                 data.replicaId(),
                 ReadPointField.isImpliedBy(request.header().clientId())),
-            pending.nextIn(topic.partitions()),
+            slot.andThen(unused -> onLookedUp()),
             request::onHandlerFailure);
+      }
+    }
+
+    private void onLookedUp() {
+      if (--pendingLookups == 0 && awaitsLookups) {
+        awaitsLookups = false;
+        proceedUnlessAbandoned();
       }
     }
   }

@@ -1,0 +1,87 @@
+package dev.tidemark.log;
+
+import dev.tidemark.env.Clock;
+import java.util.List;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the producer state of one shard's logs within its share of the heap. Near the limit, idle
+ * producers are evicted; at the limit, new ones are rejected. Evicting a producer that may still
+ * retry could write its batch twice, so that is the last resort, for followers, which cannot
+ * reject.
+ */
+public final class ProducerLimit {
+  private static final Logger LOG = LoggerFactory.getLogger(ProducerLimit.class);
+
+  /** Clients stop retrying by then: librdkafka after 5 minutes, the Java client after 2. */
+  static final long IDLE_MS = 300_000;
+
+  /** An eviction visits every producer, so one that found too few is not repeated at once. */
+  private static final long EVICTION_BACKOFF_MS = 10_000;
+
+  private long maxProducers = Long.MAX_VALUE;
+  private long room = Long.MAX_VALUE;
+  private long reservedPerLog;
+  private long nextEvictionMs = Long.MIN_VALUE;
+  private boolean isRejecting;
+
+  /** Counts the producers of all of the shard's logs, and evicts some if needed. */
+  public void update(List<PartitionLog> logs, long max, Clock clock) {
+    maxProducers = max;
+    reservedPerLog =
+        Math.max(ProducerEviction.MIN_PRODUCERS_PER_LOG, max / 8 / Math.max(1, logs.size()));
+    room = max - count(logs);
+    if (-room > max / 4) {
+      long evicted = ProducerEviction.run(logs, max, Long.MAX_VALUE);
+      room += evicted;
+      if (evicted > 0) {
+        LOG.warn(
+            "Producer state exceeds its share of the heap, {} entries. Evicted the {} oldest; a retry by one of them may be written twice."
+                + " Reuse producers, or raise -Xmx in TIDEMARK_HEAP_OPTS to that of the other brokers.",
+            max,
+            evicted);
+      }
+    } else if (isNearlyFull() && clock.monotonicMs() >= nextEvictionMs) {
+      nextEvictionMs = clock.monotonicMs() + EVICTION_BACKOFF_MS;
+      room += ProducerEviction.run(logs, max, clock.wallMs() - IDLE_MS);
+    }
+    isRejecting &= isNearlyFull();
+  }
+
+  private static long count(List<PartitionLog> logs) {
+    return logs.stream().mapToLong(log -> log.producers().count()).sum();
+  }
+
+  /** Whether {@link #update} may have work to do even if nothing was appended. */
+  public boolean isNearlyFull() {
+    return room < maxProducers / 8;
+  }
+
+  /**
+   * Called before a client's batch is appended. A log with few producers always takes more, so that
+   * short-lived producers of one topic do not lock out those of another.
+   *
+   * @throws RefusedAppend if the producer is new to the log and there is no room for it
+   */
+  public void admit(PartitionLog log, long producerId) throws RefusedAppend {
+    if (log.producers().contains(producerId)) {
+      return;
+    }
+    if (room > 0 || log.producers().count() < reservedPerLog) {
+      room--;
+      return;
+    }
+    String reason =
+        "producer state has reached its share of the broker's heap, %d entries. Reuse producers, retry when others have been idle for %d minutes, or raise -Xmx in TIDEMARK_HEAP_OPTS."
+            .formatted(maxProducers, IDLE_MS / 60_000);
+    if (!isRejecting) {
+      isRejecting = true;
+      LOG.warn("New producers are rejected on partitions such as {}: {}", log.id(), reason);
+    }
+    throw new RefusedAppend(
+        Errors.THROTTLING_QUOTA_EXCEEDED,
+        "%s takes no new producers: %s".formatted(log.id(), reason));
+  }
+}
