@@ -236,7 +236,8 @@ final class IndexFile {
     if (tail != null && tail.position() > 0) {
       LogFile target = open();
       int entries = tail.position() / entryBytes;
-      target.write(tail.flip(), (long) written() * entryBytes);
+      ByteBuffer bytes = tail.duplicate().flip(); // reads still use the tail if the write fails
+      target.write(bytes, (long) written() * entryBytes);
       written += entries;
       cachedBlock = null;
       tail.clear();

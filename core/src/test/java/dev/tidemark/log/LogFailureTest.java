@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.virtual.DiskFaults.Change;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
@@ -36,6 +37,25 @@ class LogFailureTest {
       PartitionLog again = own.openAfterKill(0);
       assertThat(again.logEndOffset()).isBetween(1L, 2L);
       assertThat(own.append(again, 1, "c").baseOffset()).isEqualTo(again.logEndOffset() - 1);
+    }
+  }
+
+  @Test
+  void readsGoOnAfterAFailedIndexWrite() throws Exception {
+    for (int batches = 2; batches < 30; batches++) {
+      LogFixture own = new LogFixture();
+      own.settings = own.settings.withIndexIntervalBytes(0);
+      PartitionLog log = own.open();
+      for (int i = 0; i < batches; i++) {
+        own.append(log, 1, "a");
+      }
+      own.disk.faults().failNext(Change.WRITE, 0);
+      ByteBuffer entries = log.stateForRead().segments.active().unwrittenIndexEntries();
+      assertThatThrownBy(log::roll).isInstanceOf(IOException.class);
+
+      assertThat(log.stateForRead().segments.active().unwrittenIndexEntries()).isEqualTo(entries);
+      assertThat(new Prefetch(100).add(log, 1, 100, batches)).isEqualTo(Prefetch.Ready.NOW);
+      assertThat(LogFixture.bases(log)).hasSize(batches);
     }
   }
 

@@ -18,19 +18,23 @@ class ColdCoordinatorsTest {
       new GroupClient(
           Map.of("offsets.topic.num.partitions", "1", "transaction.state.log.num.partitions", "1"));
 
+  private long coldReadsBefore;
+
   private void restartWithColdCache() {
     groups.node().faults().cacheMissPercent(100);
-    long coldReads = Probe.COLD_READ.count();
+    coldReadsBefore = Probe.COLD_READ.count();
     groups.restart();
     groups.advance(100);
-    assertThat(Probe.COLD_READ.count()).isGreaterThan(coldReads);
   }
 
   @Test
   void offsetsAreLoaded() {
     assertThat(groups.commit("orders", 5)).isEqualTo(Errors.NONE);
     restartWithColdCache();
+    assertThat(Errors.forCode(groups.fetch("orders").errorCode()))
+        .isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
     assertThat(GroupClient.offset(groups.fetch("orders"))).isEqualTo(5);
+    assertThat(Probe.COLD_READ.count()).isGreaterThan(coldReadsBefore);
   }
 
   @Test
@@ -42,6 +46,7 @@ class ColdCoordinatorsTest {
     InitProducerIdResponseData second = initProducerId();
     assertThat(second.producerId()).isEqualTo(first.producerId());
     assertThat(second.producerEpoch()).isGreaterThan(first.producerEpoch());
+    assertThat(Probe.COLD_READ.count()).isGreaterThan(coldReadsBefore);
   }
 
   private InitProducerIdResponseData initProducerId() {
