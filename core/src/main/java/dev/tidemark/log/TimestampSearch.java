@@ -19,6 +19,7 @@ public final class TimestampSearch {
    * {@link PartitionLog#maxTimestamp}. One callback runs, in a later event of the log's shard.
    *
    * @param onOutdated runs if the read failed or the log lost records meanwhile
+   * @param onFailure receives what the other two throw
    */
   public static void start(
       PartitionLog log,
@@ -26,7 +27,8 @@ public final class TimestampSearch {
       long endOffsetExclusive,
       Background background,
       Consumer<@Nullable TimestampedOffset> onResult,
-      Runnable onOutdated) {
+      Runnable onOutdated,
+      Consumer<RuntimeException> onFailure) {
     LogView view = log.view();
     LogView.Read<Result> search =
         state -> search(new LogReader(state), timestampMs, endOffsetExclusive);
@@ -35,10 +37,14 @@ public final class TimestampSearch {
         "search in " + Prefetch.logDirOf(log.folder()),
         () -> Optional.ofNullable(view.read(search)),
         (result, failure) -> {
-          if (result != null && result.isPresent() && view.isCurrent()) {
-            onResult.accept(result.get().found());
-          } else {
-            onOutdated.run();
+          try {
+            if (result != null && result.isPresent() && view.isCurrent()) {
+              onResult.accept(result.get().found());
+            } else {
+              onOutdated.run();
+            }
+          } catch (RuntimeException e) {
+            onFailure.accept(e);
           }
         });
   }

@@ -54,7 +54,10 @@ final class OffsetLookups {
   }
 
   /** A latest offset that serves as a read point may have to wait for a confirmation round. */
-  void listOffset(OffsetQuery query, Consumer<ListOffsetsPartitionResponse> done) {
+  void listOffset(
+      OffsetQuery query,
+      Consumer<ListOffsetsPartitionResponse> done,
+      Consumer<RuntimeException> onFailure) {
     ListOffsetsPartition asked = query.partition();
     PartitionLeader leader = partitions.find(query.topic(), asked.partitionIndex());
     ReadPointField point = ReadPointField.of(asked);
@@ -67,7 +70,7 @@ final class OffsetLookups {
                 || topic.confirmByRound()
                 || topic.maxStalenessMs() >= 0);
     if (query.searchesByTimestamp()) {
-      search(query, done);
+      search(query, done, onFailure);
     } else if (leader == null || !isReadPoint) {
       done.accept(listOffset(query));
     } else if (point == null) {
@@ -111,7 +114,10 @@ final class OffsetLookups {
   }
 
   /** Searches in the background; errors, and logs that change meanwhile, are left to the shard. */
-  private void search(OffsetQuery query, Consumer<ListOffsetsPartitionResponse> done) {
+  private void search(
+      OffsetQuery query,
+      Consumer<ListOffsetsPartitionResponse> done,
+      Consumer<RuntimeException> onFailure) {
     ListOffsetsPartition asked = query.partition();
     PartitionReplica replica = replicaFor(query);
     Runnable onShard = () -> done.accept(listOffset(query));
@@ -136,7 +142,8 @@ final class OffsetLookups {
             onShard.run();
           }
         },
-        onShard);
+        onShard,
+        onFailure);
   }
 
   private @Nullable PartitionReplica replicaFor(OffsetQuery query) {

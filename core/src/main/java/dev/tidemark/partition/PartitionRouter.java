@@ -206,11 +206,12 @@ public final class PartitionRouter {
       Consumer<ListOffsetsPartitionResponse> done,
       Consumer<RuntimeException> onFailure) {
     shards.requireCurrent();
-    shards.call(
-        ownerOf(query.topic(), query.partition().partitionIndex()),
-        (owner, result) -> owner.listOffset(query, result),
-        done,
-        onFailure);
+    Runnable unused =
+        shards.await(
+            ownerOf(query.topic(), query.partition().partitionIndex()),
+            (owner, result, failed) -> owner.listOffset(query, result, failed),
+            done,
+            onFailure);
   }
 
   /** Finds where a leader epoch ends in the leader's log. */

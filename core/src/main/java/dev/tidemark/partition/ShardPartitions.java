@@ -122,8 +122,12 @@ public final class ShardPartitions {
     followers.end(connectionId);
   }
 
-  void listOffset(OffsetQuery query, Consumer<ListOffsetsPartitionResponse> done) {
-    offsets.listOffset(query, done);
+  Runnable listOffset(
+      OffsetQuery query,
+      Consumer<ListOffsetsPartitionResponse> done,
+      Consumer<RuntimeException> onFailure) {
+    offsets.listOffset(query, done, onFailure);
+    return () -> {};
   }
 
   EpochEndOffset endOffsetForEpoch(String topic, OffsetForLeaderPartition query) {

@@ -11,6 +11,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.types.BoundField;
 import org.apache.kafka.common.protocol.types.CompactArrayOf;
 import org.apache.kafka.common.protocol.types.Schema;
+import org.apache.kafka.common.protocol.types.TaggedFields;
 import org.apache.kafka.common.protocol.types.Type;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 import org.jspecify.annotations.Nullable;
@@ -84,8 +85,10 @@ final class RepeatedKeys {
   }
 
   private @Nullable Object read(Type type, String name) {
-    if (++fields > CountedReadable.MAX_FIELDS) {
-      throw CountedReadable.tooManyFields();
+    countField();
+    if (type instanceof TaggedFields) {
+      skipTaggedFields();
+      return null;
     }
     if (!type.isArray()) {
       return type.read(body);
@@ -105,6 +108,22 @@ final class RepeatedKeys {
       }
     }
     return null;
+  }
+
+  /** Kafka's schema would collect them all, however many there are. None has keys. */
+  private void skipTaggedFields() {
+    for (int left = ByteUtils.readUnsignedVarint(body); left > 0; left--) {
+      countField();
+      int unusedTag = ByteUtils.readUnsignedVarint(body);
+      int size = ByteUtils.readUnsignedVarint(body);
+      body.position(body.position() + size);
+    }
+  }
+
+  private void countField() {
+    if (++fields > CountedReadable.MAX_FIELDS) {
+      throw CountedReadable.tooManyFields();
+    }
   }
 
   private void count(int equal, String array) {

@@ -55,7 +55,8 @@ class LogViewTest {
         endOffset,
         shard,
         found -> results.add(Optional.ofNullable(found)),
-        () -> results.add(OUTDATED));
+        () -> results.add(OUTDATED),
+        results::add);
   }
 
   @ParameterizedTest
@@ -102,6 +103,24 @@ class LogViewTest {
     shard.runAll();
     assertThat(results).containsExactly(OUTDATED);
     assertThat(fixture.folder().list()).isEqualTo(files);
+  }
+
+  @Test
+  void aFailureOfTheCallbackDoesNotReachTheShard() throws Exception {
+    PartitionLog log = randomLog(fixture, 1);
+    RuntimeException failure = new IllegalStateException("the response failed");
+    TimestampSearch.start(
+        log,
+        0,
+        10,
+        shard,
+        found -> {
+          throw failure;
+        },
+        () -> results.add(OUTDATED),
+        results::add);
+    shard.runAll();
+    assertThat(results).containsExactly(failure);
   }
 
   @Test

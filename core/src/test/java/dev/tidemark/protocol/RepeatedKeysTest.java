@@ -20,6 +20,7 @@ import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 import org.junit.jupiter.api.Test;
@@ -86,6 +87,17 @@ class RepeatedKeysTest {
     CreateTopicsRequestData data = new CreateTopicsRequestData();
     data.topics().add(topic);
     assertRejected(data, (short) 7, "configs");
+  }
+
+  @Test
+  void taggedFieldsCountTowardsTheLimitOnFields() {
+    ProduceRequestData data = produce(1, i -> "t");
+    for (int tag = 0; tag < CountedReadable.MAX_FIELDS; tag++) {
+      data.unknownTaggedFields().add(new RawTaggedField(tag, new byte[0]));
+    }
+    ByteBuffer body = MessageUtil.toByteBufferAccessor(data, (short) 12).buffer();
+    assertThatThrownBy(() -> RepeatedKeys.check(ApiKeys.PRODUCE, (short) 12, body))
+        .hasMessageContaining("fields; send several requests");
   }
 
   @Test
