@@ -10,7 +10,9 @@ import org.jspecify.annotations.Nullable;
  * The file of producer state at an offset, Kafka's format 1: version, CRC-32C of all that follows,
  * the number of entries, and 46 bytes for each. A producer has an entry for each batch of its
  * window, the last one last: Kafka, which knows one for each producer, takes the last one that it
- * reads, and a producer with several batches under way can repeat them all after a restart.
+ * reads, and a producer with several batches under way can repeat them all after a restart. A full
+ * window is preceded by an entry for all older records, so that their retries are still known as
+ * duplicates.
  */
 final class ProducerSnapshot {
   private static final short VERSION = 1;
@@ -28,13 +30,17 @@ final class ProducerSnapshot {
     List<ProducerWindow> windows = state.sorted();
     int entries = 0;
     for (ProducerWindow window : windows) {
-      entries += Math.max(1, window.batchCount());
+      entries += Math.max(1, window.batchCount()) + (window.olderRecords() == null ? 0 : 1);
     }
     ByteBuffer file = ByteBuffer.allocate(HEADER_BYTES + entries * ENTRY_BYTES);
     file.putShort(VERSION).putInt(0).putInt(entries);
     for (ProducerWindow window : windows) {
       if (window.batchCount() == 0) {
         putEntry(file, window, NO_BATCH, window.lastTimestampMs());
+      }
+      ProducerWindow.Batch older = window.olderRecords();
+      if (older != null) {
+        putEntry(file, window, older, older.timestampMs());
       }
       for (int i = 0; i < window.batchCount(); i++) {
         ProducerWindow.Batch batch = window.batch(i);

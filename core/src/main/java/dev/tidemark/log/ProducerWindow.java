@@ -101,8 +101,29 @@ final class ProducerWindow {
       return false;
     }
     int behindLast = (lastSequence() - batch.lastSequence()) & Integer.MAX_VALUE;
-    int keptRecords = ((lastSequence() - batches[0].firstSequence()) & Integer.MAX_VALUE) + 1;
-    return behindLast >= keptRecords && (long) behindLast + batch.recordCount() <= unbrokenRecords;
+    return behindLast >= keptRecords()
+        && (long) behindLast + batch.recordCount() <= unbrokenRecords;
+  }
+
+  private int keptRecords() {
+    return ((lastSequence() - batches[0].firstSequence()) & Integer.MAX_VALUE) + 1;
+  }
+
+  /**
+   * One batch that stands for the consecutive records before the kept ones, or null. Restoring the
+   * kept batches after it pushes it out of the window, and leaves only its record count.
+   */
+  @Nullable Batch olderRecords() {
+    if (batchCount < KEPT_BATCHES || unbrokenRecords <= keptRecords()) {
+      return null;
+    }
+    Batch oldest = batches[0];
+    int count = (int) Math.min(unbrokenRecords - keptRecords(), Integer.MAX_VALUE);
+    return new Batch(
+        (oldest.firstSequence() - 1) & Integer.MAX_VALUE,
+        oldest.firstOffset() - 1,
+        count - 1,
+        oldest.timestampMs());
   }
 
   /** True when the batch's first sequence follows the last one. */

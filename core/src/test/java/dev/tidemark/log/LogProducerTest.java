@@ -137,7 +137,7 @@ class LogProducerTest {
 
   /** All that a client may have under way are kept, so that a restart makes no duplicates. */
   @Test
-  void ofASnapshotTheLastFiveBatchesAreDuplicatesAndOlderOnesAreOutOfOrder() throws Exception {
+  void ofASnapshotTheLastFiveBatchesKeepTheirOffsetsAndOlderOnesAreDuplicates() throws Exception {
     log.roll(); // takes a snapshot
     log = fixture.openAfterKill(20);
     for (int sequence = 10; sequence < 20; sequence += 2) {
@@ -145,13 +145,12 @@ class LogProducerTest {
           .matches(AppendResult::duplicate)
           .returns((long) sequence, AppendResult::baseOffset);
     }
-    assertRefused(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, () -> append(0, 8, "a", "b"));
-    assertRefused(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, () -> append(0, 0, "a", "b"));
+    assertRefused(Errors.DUPLICATE_SEQUENCE_NUMBER, () -> append(0, 8, "a", "b"));
+    assertRefused(Errors.DUPLICATE_SEQUENCE_NUMBER, () -> append(0, 0, "a", "b"));
     for (int sequence = 20; sequence < 25; sequence++) {
       assertThat(append(0, sequence, "c").duplicate()).isFalse();
     }
     assertRefused(Errors.DUPLICATE_SEQUENCE_NUMBER, () -> append(0, 10, "a", "b"));
-    assertRefused(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, () -> append(0, 8, "a", "b"));
     assertThat(log.logEndOffset()).isEqualTo(25);
   }
 
@@ -257,6 +256,19 @@ class LogProducerTest {
     log = fixture.openAfterCleanStop(log);
     assertThat(log.abortedTransactions(0, 24)).containsExactly(first, second);
     assertThat(log.lastStableOffset(24)).isEqualTo(24);
+  }
+
+  @Test
+  void aRetryFromBeforeTheWindowIsStillADuplicateAfterRestartsFromASnapshot() throws Exception {
+    for (int restart = 0; restart < 2; restart++) {
+      log.roll();
+      log = fixture.openAfterCleanStop(log);
+      assertRefused(Errors.DUPLICATE_SEQUENCE_NUMBER, () -> append(0, 0, "a", "b"));
+      assertRefused(Errors.DUPLICATE_SEQUENCE_NUMBER, () -> append(0, 8, "a", "b"));
+      assertRefused(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, () -> append(0, Integer.MAX_VALUE, "a"));
+      assertThat(append(0, 18, "a", "b").baseOffset()).isEqualTo(18);
+      append(0, 20 + restart, "c");
+    }
   }
 
   @Test
