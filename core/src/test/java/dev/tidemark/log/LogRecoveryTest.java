@@ -210,4 +210,23 @@ class LogRecoveryTest {
     assertThat(again.logEndOffset()).isEqualTo(50);
     assertThat(fixture.append(again, 1, "x").baseOffset()).isEqualTo(50);
   }
+
+  @Test
+  void aTornFirstBatchThatHoldsAFollowersLogStartIsNoDamage() throws Exception {
+    LogFixture own = new LogFixture();
+    PartitionLog log = own.open();
+    log.truncateFullyAndStartAt(7);
+    log.appendReplicated(own.replicated(5, 1, "a", "b", "c", "d", "e"));
+    own.disk.processKill();
+    own.overwrite(FileNames.of(5, FileNames.LOG), 0, new byte[20]);
+
+    assertThatThrownBy(() -> own.open(new LogOpening(false, 9, 7).markingDamage(false)))
+        .isInstanceOf(CorruptLog.class);
+    assertThatThrownBy(() -> own.open(new LogOpening(false, 7, 7)))
+        .as("without other replicas")
+        .isInstanceOf(CorruptLog.class);
+    PartitionLog recovered = own.open(new LogOpening(false, 7, 7).markingDamage(false));
+    assertThat(recovered.logStartOffset()).isEqualTo(7);
+    assertThat(recovered.logEndOffset()).isEqualTo(7);
+  }
 }
