@@ -466,9 +466,11 @@ final class InSyncSet {
   }
 
   private void onAccepted(long number, @Nullable CommittedIsr state) {
+    // A response that skips partition epochs would hide their changes, such as a new replica.
     if (state == null
         || state.leaderEpoch() != leaderEpoch
-        || state.partitionEpoch() < partitionEpoch) {
+        || state.partitionEpoch() < partitionEpoch
+        || state.partitionEpoch() > partitionEpoch + 1) {
       awaitMetadata(number, Errors.NONE);
       return;
     }

@@ -426,4 +426,15 @@ class InSyncSetTest {
     isr.maybeAddAny(10, 0, 10, now());
     assertThat(isr.proposed()).containsExactly(1, 2);
   }
+
+  @Test
+  void aResponseThatSkipsPartitionEpochsDoesNotHideANewReplica() {
+    timers.advanceMs(LAG_MS + 1);
+    isr.maybeRemoveLaggards(10, now());
+    answer(Errors.NONE, new CommittedIsr(4, 9, List.of(1)));
+
+    isr.onMetadata(state(9, List.of(1, 2, 3, 4), List.of(1)), now());
+    assertThat(isr.committed()).containsExactly(1);
+    assertThat(isr.progressOf(4)).isNotNull();
+  }
 }
