@@ -36,8 +36,12 @@ final class Flushes {
     return syncedEndOffset;
   }
 
+  /**
+   * An empty log claims nothing: a follower's first batch may begin below its log start offset, and
+   * a recovery would take that batch for synced.
+   */
   long recoveryPoint() {
-    return recoveryPoint;
+    return state.segments.count() == 1 && state.segments.active().size() == 0 ? 0 : recoveryPoint;
   }
 
   void startAt(long offset) {

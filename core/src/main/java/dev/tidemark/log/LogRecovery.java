@@ -222,7 +222,7 @@ final class LogRecovery {
       return false;
     }
     long position = scanner.position();
-    if (synced || (next < opening.recoveryPoint() && !mayHoldLogStart(index, position))) {
+    if (synced || next < opening.recoveryPoint()) {
       requireUnsynced(segment, position, fault);
       throw damaged(segment, position, fault);
     }
@@ -241,17 +241,6 @@ final class LogRecovery {
     file.truncate(position);
     file.sync();
     return true;
-  }
-
-  /**
-   * An empty follower is checkpointed at its leader's log start offset. Its first batch may then
-   * begin below that recovery point without ever having been synced.
-   */
-  private boolean mayHoldLogStart(int segmentIndex, long position) {
-    return segmentIndex == 0
-        && position == 0
-        && opening.recoveryPoint() == opening.logStartOffset()
-        && opening.marking() != LogOpening.Marking.NONE;
   }
 
   private @Nullable String faultOf(BatchScanner scanner, long expectedOffset) throws IOException {

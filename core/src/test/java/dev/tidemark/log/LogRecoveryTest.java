@@ -216,16 +216,13 @@ class LogRecoveryTest {
     LogFixture own = new LogFixture();
     PartitionLog log = own.open();
     log.truncateFullyAndStartAt(7);
+    LogOpening checkpointed = new LogOpening(false, log.recoveryPoint(), 7);
     log.appendReplicated(own.replicated(5, 1, "a", "b", "c", "d", "e"));
+    assertThat(log.recoveryPoint()).isLessThanOrEqualTo(5);
     own.disk.processKill();
     own.overwrite(FileNames.of(5, FileNames.LOG), 0, new byte[20]);
 
-    assertThatThrownBy(() -> own.open(new LogOpening(false, 9, 7).markingDamage(false)))
-        .isInstanceOf(CorruptLog.class);
-    assertThatThrownBy(() -> own.open(new LogOpening(false, 7, 7)))
-        .as("without other replicas")
-        .isInstanceOf(CorruptLog.class);
-    PartitionLog recovered = own.open(new LogOpening(false, 7, 7).markingDamage(false));
+    PartitionLog recovered = own.open(checkpointed);
     assertThat(recovered.logStartOffset()).isEqualTo(7);
     assertThat(recovered.logEndOffset()).isEqualTo(7);
   }
