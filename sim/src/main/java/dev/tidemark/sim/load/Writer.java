@@ -143,6 +143,9 @@ public final class Writer {
     private final MemoryRecords records;
     private boolean isUnderWay;
 
+    /** At the last attempt. Its response can arrive after the earlier batches were acknowledged. */
+    private boolean wasBehindAnother;
+
     /** The broker of the last attempt; -1 before the first one. */
     private int sentTo = -1;
 
@@ -246,6 +249,7 @@ public final class Writer {
         } else {
           batch.sentTo = leader;
           batch.isUnderWay = true;
+          batch.wasBehindAnother = batches.peek() != batch;
           client.call(
               leader,
               ApiKeys.PRODUCE,
@@ -286,7 +290,7 @@ public final class Writer {
           ((ProduceResponseData) answer).responses().iterator().next().partitionResponses().get(0);
       Errors error = Errors.forCode(told.errorCode());
       boolean isBehindAnother =
-          error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER && batches.peek() != batch;
+          error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER && batch.wasBehindAnother;
       if (error == Errors.NONE) {
 
         for (int i = 0; i < batch.keys.size(); i++) {
