@@ -13,8 +13,11 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.metadata.Replicas;
 import org.jspecify.annotations.Nullable;
 
 /** Harms the files of one replica; {@code over} is called when the others have repaired it. */
@@ -23,11 +26,15 @@ final class ReplicaDamage {
   private static final int FAILURE_LIMIT_MS = 3_000;
 
   private final FaultStage stage;
+  private final Committed committed;
+  private final Runnable over;
   private final Runnable awaitRepair;
   private final ProcessFaults processes;
 
   ReplicaDamage(FaultStage stage, Committed committed, Runnable over) {
     this.stage = stage;
+    this.committed = committed;
+    this.over = over;
     this.awaitRepair = () -> stage.when(committed::isWhole, REPAIR_LIMIT_MS, over);
     this.processes = new ProcessFaults(stage, awaitRepair);
   }
@@ -117,8 +124,20 @@ final class ReplicaDamage {
           if (log.failure() != null) {
             dropUnsyncedPages(node, log.id().folderName());
           }
-          stage.after(FAILURE_LIMIT_MS, "remounted", awaitRepair);
+          int changes = committed.states(log.id()).size();
+          BooleanSupplier isRepaired =
+              () -> committed.isWhole() && !isStillInIsr(node, log, changes);
+          stage.after(
+              FAILURE_LIMIT_MS, "remounted", () -> stage.when(isRepaired, REPAIR_LIMIT_MS, over));
         });
+  }
+
+  /** The ISR looks full until the controller hears of the failure, which other faults may delay. */
+  private boolean isStillInIsr(ClusterNode node, PartitionLog failed, int changesAtFailure) {
+    List<PartitionRegistration> states = committed.states(failed.id());
+    return failed.failure() != null
+        && states.subList(Math.max(0, changesAtFailure - 1), states.size()).stream()
+            .allMatch(state -> Replicas.contains(state.isr, node.id()));
   }
 
   private static void dropUnsyncedPages(ClusterNode node, String name) {
