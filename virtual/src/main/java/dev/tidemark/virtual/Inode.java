@@ -16,6 +16,7 @@ final class Inode {
   private final List<Change> unsynced = new ArrayList<>();
 
   private int generation;
+  private long modifiedMs;
 
   /** How many times it was copied to get here. */
   int generation() {
@@ -26,9 +27,18 @@ final class Inode {
   Inode copy() {
     Inode copy = new Inode();
     copy.generation = generation + 1;
+    copy.modifiedMs = modifiedMs;
     copy.write(ByteBuffer.wrap(content()), 0);
     copy.sync();
     return copy;
+  }
+
+  long modifiedMs() {
+    return modifiedMs;
+  }
+
+  void setModifiedMs(long wallMs) {
+    modifiedMs = wallMs;
   }
 
   int size() {

@@ -49,6 +49,7 @@ public final class SimNode {
     this.randomness = new SeededRandomness(seed).fork(host);
     this.clock = new NodeClock(scheduler, wallMs, driftPpm);
     this.disk = new VirtualDisk(randomness.fork("disk").nextLong());
+    disk.useClock(clock::wallMs);
     disk.faults().onSync(this::onSync);
   }
 

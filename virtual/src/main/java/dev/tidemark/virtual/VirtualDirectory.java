@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A folder of a {@link VirtualDisk} by its path, for one life of the process. */
 final class VirtualDirectory implements Directory {
-  private static final long MODIFIED_MS = 0;
 
   private final VirtualDisk disk;
   private final VirtualFolder root;
@@ -133,8 +132,7 @@ final class VirtualDirectory implements Directory {
 
   @Override
   public long lastModifiedMs(String name) throws IOException {
-    file(name);
-    return MODIFIED_MS;
+    return file(name).modifiedMs();
   }
 
   @Override

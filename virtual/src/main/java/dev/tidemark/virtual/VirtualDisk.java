@@ -6,6 +6,7 @@ import dev.tidemark.env.Directory;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,7 @@ public final class VirtualDisk {
   private @Nullable VirtualFolder backup;
   private final Map<String, Inode> dropped = new HashMap<>();
   private @Nullable String evictingPrefix;
+  private LongSupplier wallMs = () -> 0;
   private int life;
   private int openFiles;
   private int mostOpenFiles;
@@ -202,5 +204,14 @@ public final class VirtualDisk {
   /** What its files hold in all. */
   public long usedBytes() {
     return root.usedBytes();
+  }
+
+  /** The clock for modification times, by which retention judges segments without timestamps. */
+  void useClock(LongSupplier clock) {
+    wallMs = clock;
+  }
+
+  long wallMs() {
+    return wallMs.getAsLong();
   }
 }

@@ -56,6 +56,7 @@ final class VirtualFile implements LogFile {
   public void write(ByteBuffer source, long position) throws IOException {
     boolean fails = beforeChange(DiskFaults.Change.WRITE);
     disk.faults().spendOnAccess();
+    inode.setModifiedMs(disk.wallMs());
     long free = disk.freeBytes();
     long growth = position + source.remaining() - inode.size();
     if (fails || growth > free) {
