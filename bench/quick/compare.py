@@ -78,8 +78,8 @@ class Comparison:
 
     def three_nodes(self, system: str) -> None:
         with Cluster(system, 3).running(self.work.neighbour) as cluster:
-            self.throughput([cluster], UNBATCHED, 70, 3)
-            self.throughput([cluster], BATCHED, 20, 3)
+            self.throughput([cluster], UNBATCHED, 150, 3)
+            self.throughput([cluster], BATCHED, 70, 3)
             self.step([cluster], "steady", lambda: [self.work.steady(cluster, 500, 45)])
 
     def one_node(self, system: str) -> None:
