@@ -56,7 +56,11 @@ def copy(
 def main() -> None:
     servers, source, target = sys.argv[1:]
     config = {"bootstrap.servers": servers, "reconnect.backoff.max.ms": 500}
-    producer = Producer(config | {"transactional.id": target})
+    # librdkafka issue 5511: once the group's coordinator has left the metadata, the producer
+    # looks for the new one only when one of its connections opens or closes.
+    producer = Producer(
+        config | {"transactional.id": target, "connections.max.idle.ms": 2000}
+    )
     retried(lambda: producer.init_transactions(TIMEOUT_S))
     consumer = Consumer(
         config
