@@ -22,9 +22,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The leader's lease as requests meet it. Each data shard has one.
  *
- * <p>Whoever meets a lapsed lease waits for as long as its margin. If it is not renewed by then the
- * controller may have let others lead; and when the metadata say that others lead, nobody waits
- * here to be told so.
+ * <p>Whoever meets a lapsed lease waits for {@link LeaderLease#renewalWaitMs}, or until the
+ * metadata say that others lead.
  */
 public final class ServingLease implements MetadataListener {
   private final LeaderLease lease;
@@ -114,7 +113,7 @@ public final class ServingLease implements MetadataListener {
       }
       waiting.add(this);
       request.takesLonger();
-      timer = timers.schedule(lease.marginMs(), this::end);
+      timer = timers.schedule(lease.renewalWaitMs(clock.monotonicMs()), this::end);
     }
 
     /** Its time is over, or the lease is there. */

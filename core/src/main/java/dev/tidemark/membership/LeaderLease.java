@@ -16,12 +16,16 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * wall clock that has got ahead of it by the margin ends the lease as well.
  */
 public final class LeaderLease {
+  /** Long enough for a controller election; the margin of Kafka's default session. */
+  private static final long RENEWAL_WAIT_MS = 1_000;
+
   private final Clock clock;
   private final boolean isNeeded;
   private final List<Runnable> onGranted = new CopyOnWriteArrayList<>();
   private Runnable renewal = () -> {};
   private long grantedMs = Long.MIN_VALUE; // when the heartbeat was sent that it rests on
   private volatile Term term;
+  private volatile long sessionEndMs = Long.MIN_VALUE;
 
   private record Term(long endMs, long marginMs, long wallAheadMs) {}
 
@@ -60,8 +64,17 @@ public final class LeaderLease {
   }
 
   /** How long after its end others may lead at the earliest; 0 where it is not needed. */
-  public long marginMs() {
+  long marginMs() {
     return term.marginMs;
+  }
+
+  /**
+   * How long a request waits for a renewal. After an early revocation that can exceed the margin,
+   * since the session still runs and this broker probably stays the leader.
+   */
+  public long renewalWaitMs(long nowMs) {
+    long sessionLeftMs = Math.max(nowMs, sessionEndMs) - nowMs;
+    return Math.max(marginMs(), Math.min(sessionLeftMs, RENEWAL_WAIT_MS));
   }
 
   /** {@code action} runs on shard 0 each time the lease is granted after it was not held. */
@@ -89,6 +102,7 @@ public final class LeaderLease {
     long leaseMs = BrokerControlSettings.leaseMs(sessionMs);
     if (sentMs >= grantedMs) {
       grantedMs = sentMs;
+      sessionEndMs = sentMs + sessionMs;
       long endMs = sentMs + leaseMs;
       term = new Term(endMs, isNeeded ? sessionMs - leaseMs : 0, sentWallMs - sentMs);
     }

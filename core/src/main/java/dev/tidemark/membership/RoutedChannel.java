@@ -5,7 +5,6 @@ import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Shard;
 import dev.tidemark.protocol.PeerConnection;
 import dev.tidemark.quorum.QuorumAddress;
-import java.util.Objects;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +49,9 @@ public final class RoutedChannel implements ControllerChannel {
 
   private void onChange() {
     ActiveController now = known.now();
-    if (peer != null && (now.isHere() || !Objects.equals(peerAddress, now.address()))) {
+    // Not during an election: that would end the lease just when nobody can renew it.
+    QuorumAddress address = now.address();
+    if (peer != null && (now.isHere() || (address != null && !address.equals(peerAddress)))) {
       hangUp();
       whenLost.run();
     }

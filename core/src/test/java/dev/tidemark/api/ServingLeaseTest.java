@@ -106,6 +106,26 @@ class ServingLeaseTest {
   }
 
   @Test
+  void afterARevocationARequestOutwaitsAnElectionEvenWithAShortSession() {
+    granted.renew(3_000);
+    granted.lose();
+    receive(listOffsets(), 1);
+    shard.advance(999);
+    assertThat(handled).isEmpty();
+    shard.advance(1);
+    assertThat(handled).hasSize(1);
+  }
+
+  @Test
+  void afterAShortSessionHasExpiredARequestWaitsOnlyForTheMargin() {
+    granted.renew(3_000);
+    shard.advance(2_900);
+    receive(listOffsets(), 1);
+    shard.advance(3_000 / 9);
+    assertThat(handled).hasSize(1);
+  }
+
+  @Test
   void withoutARenewalAGroupsMemberIsToldToLookForTheCoordinator() {
     receive(heartbeat(), 1);
     shard.advance(MARGIN_MS);

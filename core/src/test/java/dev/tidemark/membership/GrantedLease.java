@@ -20,7 +20,12 @@ public final class GrantedLease {
 
   /** As if the controller had acknowledged a heartbeat that was sent now. */
   public void renew() {
-    lease.grant(clock.monotonicMs(), clock.wallMs(), sessionMs);
+    renew(sessionMs);
+  }
+
+  /** The same from a controller with another session timeout. */
+  public void renew(long grantedSessionMs) {
+    lease.grant(clock.monotonicMs(), clock.wallMs(), grantedSessionMs);
   }
 
   /** As if the connection to the controller had broken. */
