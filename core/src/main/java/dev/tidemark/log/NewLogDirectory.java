@@ -12,6 +12,8 @@ import java.util.List;
  * the thread that is creating this very directory. Thread-safe.
  */
 public final class NewLogDirectory implements Directory {
+  private static final String FIRST_SEGMENT = FileNames.of(0, FileNames.LOG);
+
   private final LogId id;
   private final Directory folder;
   private final Precondition precondition;
@@ -44,7 +46,7 @@ public final class NewLogDirectory implements Directory {
       throw new IOException(folder.path() + " exists and is not empty");
     }
     new UnsyncedFiles(folder).create(FileNames.METADATA, LogFolder.metadataOf(id));
-    folder.open(FileNames.of(0, FileNames.LOG), OpenMode.READ_WRITE).close();
+    folder.open(FIRST_SEGMENT, OpenMode.READ_WRITE).close();
     isCreated = true;
   }
 
@@ -60,9 +62,12 @@ public final class NewLogDirectory implements Directory {
     return folder.path();
   }
 
+  /** The first files count from the start, or a truncation would leave the first segment behind. */
   @Override
   public boolean exists(String name) throws IOException {
-    return isCreated && folder.exists(name);
+    return isCreated
+        ? folder.exists(name)
+        : name.equals(FIRST_SEGMENT) || name.equals(FileNames.METADATA);
   }
 
   @Override
