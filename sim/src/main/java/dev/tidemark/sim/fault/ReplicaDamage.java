@@ -126,10 +126,20 @@ final class ReplicaDamage {
           }
           int changes = committed.states(log.id()).size();
           BooleanSupplier isRepaired =
-              () -> committed.isWhole() && !isStillInIsr(node, log, changes);
+              () ->
+                  committed.isWhole()
+                      && (isReopened(node, log) || !isStillInIsr(node, log, changes));
           stage.after(
               FAILURE_LIMIT_MS, "remounted", () -> stage.when(isRepaired, REPAIR_LIMIT_MS, over));
         });
+  }
+
+  /** A replica that reopens with all its records before the controller hears stays in the ISR. */
+  private static boolean isReopened(ClusterNode node, PartitionLog failed) {
+    NodeInsight insight = node.insight();
+    PartitionReplica replica =
+        insight == null ? null : insight.replica(failed.id().topic(), failed.id().partition());
+    return replica != null && replica.log().failure() == null;
   }
 
   /** The ISR looks full until the controller hears of the failure, which other faults may delay. */
