@@ -17,6 +17,7 @@ final class Inode {
 
   private int generation;
   private long modifiedMs;
+  private int writeBackErrors;
 
   /** How many times it was copied to get here. */
   int generation() {
@@ -82,6 +83,18 @@ final class Inode {
   /** As kernels do it: what could not be written counts as written from now on. */
   void syncFailed() {
     unsynced.clear();
+  }
+
+  /** The kernel's own write-back fails, of which no process has heard yet. */
+  void writeBackFailed() {
+    if (!unsynced.isEmpty()) {
+      writeBackErrors++;
+      syncFailed();
+    }
+  }
+
+  int writeBackErrors() {
+    return writeBackErrors;
   }
 
   /** Drops the clean pages from the cache, among them those that a failed sync never wrote. */

@@ -79,9 +79,11 @@ public final class VirtualDisk {
     }
   }
 
-  /** The unsynced pages of a file are lost, as by a failed sync. */
+  /**
+   * The unsynced pages of a file are lost. As on Linux, whoever has it open gets one failed sync.
+   */
   public void dropUnsyncedPages(String path) {
-    file(path).syncFailed();
+    file(path).writeBackFailed();
     dropped.put(path, file(path));
   }
 

@@ -14,6 +14,7 @@ final class VirtualFile implements LogFile {
   private final boolean writable;
   private final int life;
   private boolean closed;
+  private int reportedErrors;
 
   VirtualFile(
       VirtualDisk disk, VirtualDirectory folder, String path, Inode inode, boolean writable) {
@@ -23,6 +24,7 @@ final class VirtualFile implements LogFile {
     this.inode = inode;
     this.writable = writable;
     this.life = disk.life();
+    this.reportedErrors = inode.writeBackErrors();
     disk.fileOpened();
   }
 
@@ -102,6 +104,10 @@ final class VirtualFile implements LogFile {
         disk.onPagesDropped(path, inode);
       }
       throw e;
+    }
+    if (reportedErrors != inode.writeBackErrors()) {
+      reportedErrors = inode.writeBackErrors();
+      throw new IOException(path + ": input/output error (write-back failed)");
     }
     inode.sync();
   }

@@ -202,4 +202,15 @@ class VirtualDiskTest {
               bytes -> assertThat(bytes).isEqualTo(new byte[] {1}));
     }
   }
+
+  @Test
+  void droppedPagesFailOneSyncOfAFileThatWasOpen() throws IOException {
+    try (LogFile file = folder().open("a", OpenMode.READ_WRITE)) {
+      file.write(ByteBuffer.allocate(10), 0);
+      disk.dropUnsyncedPages(file.path());
+
+      assertThatThrownBy(file::sync).hasMessageContaining("write-back failed");
+      file.sync();
+    }
+  }
 }
