@@ -88,7 +88,7 @@ class Comparison:
             history = self.work.write_history(cluster)
             self.throughput(one, UNBATCHED, 15, 1)  # warms the small writer's path
             if system == "kafka":
-                self.throughput(one, GZIP, 12, 3)
+                self.throughput(one, GZIP, 40, 3)
             self.step(one, "alone", lambda: [self.work.steady(cluster, 200, 5)])
             self.step(one, "cold", lambda: [self.work.cold_readers(cluster, history)])
             self.step(one, "churn", lambda: [self.work.churn(cluster)])
@@ -102,9 +102,9 @@ class Comparison:
                 )
                 for n in (1, 2, 4)
             )
-            self.throughput([one, two, four], UNBATCHED_8, 9, 3)
+            self.throughput([one, two, four], UNBATCHED_8, 15, 3)
             self.throughput([one, two, four], GZIP, 7, 3)
-            self.throughput([one, four], BATCHED_8, 4, 3)
+            self.throughput([one, four], BATCHED_8, 8, 3)
 
     def run(self, part: str) -> None:
         log(f"{part} begins after {time.monotonic() - self.start:.0f} s")
