@@ -144,6 +144,10 @@ final class BrokerRegistering {
           draft, request.brokerId(), key -> !synced.contains(key.topicId()))) {
         return false;
       }
+      if (!SyncedTopicsField.isPresent(request)
+          && !BrokerTransitions.forgetLastLeader(draft, request.brokerId())) {
+        return false;
+      }
     }
     return isLocal || BrokerTransitions.leaveIsrs(draft, request.brokerId());
   }

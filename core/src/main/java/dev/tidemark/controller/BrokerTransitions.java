@@ -94,6 +94,19 @@ final class BrokerTransitions {
     return true;
   }
 
+  /** Its log directories may be an old copy, so having led last says nothing about its logs. */
+  static boolean forgetLastLeader(MetadataDraft draft, int brokerId) {
+    for (PartitionKey key : draft.index().of(brokerId)) {
+      if (draft.isLastLeader(key, brokerId)) {
+        if (draft.isFull()) {
+          return false;
+        }
+        draft.change(key).forgetLastLeader();
+      }
+    }
+    return true;
+  }
+
   /** The broker is retired; what it holds is of no use any more. */
   static boolean unregister(MetadataDraft draft, BrokerRegistration broker) {
     draft.setBroker(broker.id(), null);

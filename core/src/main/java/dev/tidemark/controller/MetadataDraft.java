@@ -127,6 +127,14 @@ final class MetadataDraft {
         : change.elr().contains(brokerId);
   }
 
+  /** Whether the partition has had no leader since this broker, as far as was decided. */
+  boolean isLastLeader(PartitionKey key, int brokerId) {
+    PartitionChange change = changes.get(key);
+    return change == null
+        ? Replicas.contains(existing(key).lastKnownElr, brokerId)
+        : change.isLastLeader(brokerId);
+  }
+
   /** Who leads there, as far as was decided; -1 = nobody. */
   int leader(PartitionKey key) {
     PartitionChange change = changes.get(key);

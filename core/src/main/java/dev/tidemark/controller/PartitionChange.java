@@ -245,6 +245,14 @@ final class PartitionChange {
     newPartitionEpoch = true;
   }
 
+  boolean isLastLeader(int replica) {
+    return lastKnown.contains(replica);
+  }
+
+  void forgetLastLeader() {
+    lastKnown = List.of();
+  }
+
   LogComparison logs() {
     return new LogComparison(replicas, lastKnown, facts::report);
   }

@@ -28,6 +28,11 @@ public final class SyncedTopicsField {
     request.unknownTaggedFields().sort(Comparator.comparingInt(RawTaggedField::tag));
   }
 
+  /** Present, even if empty, only when the log directories are those of the last incarnation. */
+  public static boolean isPresent(BrokerRegistrationRequestData request) {
+    return request.unknownTaggedFields().stream().anyMatch(field -> field.tag() == TAG);
+  }
+
   /** Empty if the request has no such field. */
   public static Set<Uuid> get(BrokerRegistrationRequestData request) {
     Set<Uuid> topicIds = new HashSet<>();

@@ -4,6 +4,7 @@ import dev.tidemark.log.EpochStart;
 import dev.tidemark.metadata.BrokerControlSettings;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.ReplicaReport;
+import dev.tidemark.protocol.SyncedTopicsField;
 import dev.tidemark.virtual.FakeShard;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
@@ -175,8 +177,19 @@ final class ControlledCluster {
     return answered(heartbeat(id));
   }
 
+  /** The log directories are those of the last incarnation, and no topic was synced. */
+  BrokerRegistrationRequestData registrationAfterPowerLoss(int id) {
+    BrokerRegistrationRequestData request = registration(id);
+    SyncedTopicsField.put(request, Set.of());
+    return request;
+  }
+
   /** A heartbeat that reports a log with so many records of epoch 0. */
   void report(int id, String topic, long logEndOffset) {
+    report(id, topic, logEndOffset, List.of(new EpochStart(0, 0)));
+  }
+
+  void report(int id, String topic, long logEndOffset, List<EpochStart> epochs) {
     ReplicaReport report =
         new ReplicaReport(
             topicId(topic),
@@ -186,7 +199,7 @@ final class ControlledCluster {
             0,
             logEndOffset,
             0,
-            List.of(new EpochStart(0, 0)));
+            epochs);
     answered(ReplicaReportsField.put(heartbeat(id), List.of(report)));
   }
 

@@ -2,6 +2,7 @@ package dev.tidemark.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.log.EpochStart;
 import dev.tidemark.protocol.ElectionTargetField;
 import dev.tidemark.protocol.SyncedTopicsField;
 import java.util.List;
@@ -19,6 +20,8 @@ import org.apache.kafka.metadata.LeaderRecoveryState;
 import org.apache.kafka.metadata.Replicas;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** KIP-966 with min.insync.replicas 2. */
 class EligibleLeadersTest {
@@ -43,7 +46,7 @@ class EligibleLeadersTest {
   }
 
   private void stopUncleanly(int id) {
-    cluster.register(cluster.registration(id)).get();
+    cluster.register(cluster.registrationAfterPowerLoss(id)).get();
   }
 
   private Errors electUncleanly() {
@@ -119,6 +122,29 @@ class EligibleLeadersTest {
     cluster.setIsr("t", 1, 3);
 
     assertThat(cluster.elr("t")).isEmpty();
+  }
+
+  /** After an outage, each broker that registers passes the lead to one that is still down. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void having_led_last_decides_between_diverged_logs_unless_the_disk_was_restored(
+      boolean restored) {
+    stopUncleanly(1);
+    stopUncleanly(2);
+    assertThat(leader()).isEqualTo(3);
+    cluster
+        .register(restored ? cluster.registration(3) : cluster.registrationAfterPowerLoss(3))
+        .get();
+
+    List<EpochStart> newer = List.of(new EpochStart(0, 0), new EpochStart(1, 5));
+    cluster.report(1, "t", 9, newer);
+    cluster.report(2, "t", 9, newer);
+    cluster.report(3, "t", 7);
+    assertThat(leader()).isEqualTo(restored ? ControlledCluster.NO_LEADER : 3);
+    if (restored) {
+      assertThat(electUncleanly()).isEqualTo(Errors.NONE);
+      assertThat(leader()).isIn(1, 2);
+    }
   }
 
   @Test

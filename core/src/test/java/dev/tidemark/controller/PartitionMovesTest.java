@@ -201,7 +201,7 @@ class PartitionMovesTest {
     move(3, 4);
     cluster.setIsr("t", 1, 2, 3);
     for (int id : List.of(1, 2, 3)) {
-      cluster.register(cluster.registration(id)).get(); // after an unclean stop
+      cluster.register(cluster.registrationAfterPowerLoss(id)).get();
     }
     assertThat(cluster.isr("t")).isEmpty();
     assertThat(cluster.partition("t").lastKnownElr).containsExactly(3);
