@@ -4,8 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.env.Directory;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,7 @@ public final class VirtualDisk {
   private final SeededRandomness random;
   private @Nullable VirtualFolder backup;
   private final Map<String, Inode> dropped = new HashMap<>();
+  private final Set<String> evictedIn = new HashSet<>();
   private @Nullable String evictingPrefix;
   private LongSupplier wallMs = () -> 0;
   private int life;
@@ -91,8 +94,14 @@ public final class VirtualDisk {
     for (String path : List.copyOf(dropped.keySet())) {
       if (path.startsWith(folder + "/")) {
         requireNonNull(dropped.remove(path)).evict();
+        evictedIn.add(folder);
       }
     }
+  }
+
+  /** Whether a folder has lost pages of a failed sync since this was last asked. */
+  public boolean takeEviction(String folder) {
+    return evictedIn.remove(folder);
   }
 
   /** The kernel writes back its page cache. */

@@ -140,6 +140,8 @@ final class RecoveredLogs {
    */
   void onOpened(ClusterNode node, PartitionLog log, boolean compacted) {
     Before before = ended.remove(new Place(node.id(), log.id()));
+    // A sync that fails during recovery loses unsynced pages that the kill had left.
+    boolean lostPages = node.machine().disk().takeEviction(log.folder().path());
     List<BatchChain.Link> now = before == null ? null : batches(log);
     if (before == null || now == null) {
       return;
@@ -158,7 +160,8 @@ final class RecoveredLogs {
     int count = now.size();
     boolean isPrefix = count <= had.size() && now.equals(had.subList(0, count));
     long end = log.logEndOffset();
-    boolean isEnough = before.lostPower ? end >= before.syncedEndOffset : count == had.size();
+    boolean isEnough =
+        (before.lostPower || lostPages) ? end >= before.syncedEndOffset : count == had.size();
     noteLost(log.id(), end, before.batches, node.id());
     if (!isPrefix || !isEnough) {
       violations.add(
