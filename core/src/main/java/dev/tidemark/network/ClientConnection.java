@@ -10,14 +10,17 @@ import dev.tidemark.metrics.RequestMetrics;
 import dev.tidemark.protocol.ReceivedRequest;
 import dev.tidemark.quota.ClientQuotas;
 import java.util.ArrayDeque;
+import java.util.Iterator;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +34,9 @@ import org.slf4j.LoggerFactory;
  * request sees the effect of the one before. So do we, with one exception: Produce requests behind
  * Produce requests start at once, for they are appended in their order anyway and only their
  * acknowledgements wait.
+ *
+ * <p>A producer with acks=0 may close as soon as it has written. Its requests therefore outlive the
+ * socket, in their order and under their quota; all other requests end with it.
  */
 public final class ClientConnection implements Connection.Listener, RequestOwner {
   private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
@@ -57,6 +63,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   private ClientContext client;
   private int startedOthers; // started requests that are not Produce
   private boolean paused;
+  private boolean peerClosed;
   private boolean closed;
   private boolean draining;
   private boolean startScheduled;
@@ -142,7 +149,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   private void updateReading() {
     int limit = isAuthenticated() ? MAX_QUEUED : 1;
     boolean pause = isMuted() || (paused ? queued.size() > limit / 2 : queued.size() >= limit);
-    if (pause != paused) {
+    if (pause != paused && !peerClosed) {
       paused = pause;
       connection.pauseReading(pause);
     }
@@ -166,12 +173,11 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     if (started.isEmpty()) {
       return true;
     }
-    return isPipelined(frame) && started.size() < MAX_STARTED;
+    return startedOthers == 0 && isProduce(frame) && started.size() < MAX_STARTED;
   }
 
-  private boolean isPipelined(InboundFrame frame) {
-    return startedOthers == 0
-        && frame.buffer().remaining() >= 2
+  private static boolean isProduce(InboundFrame frame) {
+    return frame.buffer().remaining() >= 2
         && frame.buffer().getShort(frame.buffer().position()) == ApiKeys.PRODUCE.id;
   }
 
@@ -305,7 +311,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   public void onAnswered(Request request) {
     shard.requireCurrent();
     metrics.onAnswered(request.body(), request.startedNs());
-    if (closed) {
+    if (closed || request.isAbandoned()) {
       request.abandon();
     }
     drainOnce(false);
@@ -338,7 +344,9 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   private void drain(boolean startQueued) {
     while (!closed) {
       Request oldest = started.peek();
-      if (oldest != null && oldest.isAnswered()) {
+      if (oldest != null && peerClosed && (oldest.isAnswered() || !hasNoAcks(oldest.body()))) {
+        removeOldest().abandon();
+      } else if (oldest != null && oldest.isAnswered()) {
         sendOldest();
       } else if (startQueued && mayStartQueued()) {
         start(queued.removeFirst());
@@ -349,16 +357,23 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     if (closed) {
       started.forEach(Request::abandon);
       started.clear();
+    } else if (peerClosed && started.isEmpty() && queued.isEmpty()) {
+      release();
     } else {
       updateReading();
     }
   }
 
-  private void sendOldest() {
+  private Request removeOldest() {
     Request request = started.remove();
     if (request.api() != ApiKeys.PRODUCE) {
       startedOthers--;
     }
+    return request;
+  }
+
+  private void sendOldest() {
+    Request request = removeOldest();
     OutboundFrame frame = request.frame();
     if (frame != null && request.mayLeave()) {
       connection.send(frame);
@@ -410,15 +425,28 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   @Override
   public void onClosed(Connection from) {
     shard.requireCurrent();
-    // A producer with acks=0 may close while its last requests wait for another shard's appends.
-    while (!draining
-        && !queued.isEmpty()
-        && !takingLonger
-        && !isMuted()
-        && isPipelined(queued.getFirst())) {
-      start(queued.removeFirst());
+    peerClosed = true;
+    for (Iterator<InboundFrame> frames = queued.iterator(); frames.hasNext(); ) {
+      InboundFrame frame = frames.next();
+      if (!isAuthenticated() || !hasNoAcks(frame)) {
+        frames.remove();
+        frame.release();
+      }
     }
-    release();
+    drainOnce(true);
+  }
+
+  private static boolean hasNoAcks(InboundFrame frame) {
+    try {
+      return isProduce(frame)
+          && hasNoAcks(ReceivedRequest.parse(frame.buffer().duplicate()).body());
+    } catch (InvalidRequestException | UnsupportedVersionException e) {
+      return false; // it would only have closed the connection
+    }
+  }
+
+  private static boolean hasNoAcks(AbstractRequest request) {
+    return request.data() instanceof ProduceRequestData produce && produce.acks() == 0;
   }
 
   private void release() {

@@ -221,6 +221,34 @@ class ThrottleTest {
     assertThat(shard.timers().size()).isZero();
   }
 
+  @ParameterizedTest
+  @CsvSource({"false", "true"})
+  void requestsWithoutAcksOutliveTheirConnectionAndStillWaitForTheQuota(boolean metadataBetween) {
+    limit("producer_byte_rate", RATE);
+    Client debtor = new Client();
+    debtor.send(produce(0, 4 * RATE), "app");
+    long before = used;
+    Client client = new Client();
+    for (int i = 0; i < 5; i++) {
+      client.send(produce(0, RATE), "app");
+      if (metadataBetween) {
+        client.send(metadata(), "app");
+      }
+    }
+
+    client.connection.onClosed(client.peer);
+    shard.advance(1_000);
+    assertThat(used).isEqualTo(before);
+    for (int second = 0; second < 20; second++) {
+      shard.advance(1_000);
+    }
+
+    assertThat((used - before) / RATE).isEqualTo(5);
+    assertThat(client.peer.framesInUse).isZero();
+    assertThat(client.peer.sent).isEmpty();
+    assertThat(shard.timers().size()).isZero();
+  }
+
   @Test
   void theResponseLeavesAtOnceWithTheTimeForWhichTheConnectionIsMuted() {
     limit("producer_byte_rate", RATE);
