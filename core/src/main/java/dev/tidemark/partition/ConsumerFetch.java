@@ -7,6 +7,7 @@ import java.util.List;
  *
  * @param minBytes the read waits for this many bytes, for at most {@code maxWaitMs}
  * @param maxBytes only the first batch may exceed it
+ * @param mayExceed false if the response has its first batch already, so that the limits are strict
  * @param partial whether it is one shard's part of a fetch
  */
 public record ConsumerFetch(
@@ -15,6 +16,7 @@ public record ConsumerFetch(
     int minBytes,
     int maxBytes,
     int maxWaitMs,
+    boolean mayExceed,
     boolean partial) {
 
   public ConsumerFetch(
@@ -23,10 +25,16 @@ public record ConsumerFetch(
       int minBytes,
       int maxBytes,
       int maxWaitMs) {
-    this(reader, partitions, minBytes, maxBytes, maxWaitMs, false);
+    this(reader, partitions, minBytes, maxBytes, maxWaitMs, true, false);
   }
 
   ConsumerFetch part(List<PartitionFetch> some, int itsMinBytes, int itsMaxWaitMs) {
-    return new ConsumerFetch(reader, some, itsMinBytes, maxBytes, itsMaxWaitMs, true);
+    return new ConsumerFetch(reader, some, itsMinBytes, maxBytes, itsMaxWaitMs, mayExceed, true);
+  }
+
+  /** The partitions from {@code index} on, to be read at once within the bytes that are left. */
+  ConsumerFetch rest(int index, int bytesLeft) {
+    return new ConsumerFetch(
+        reader, partitions.subList(index, partitions.size()), 0, bytesLeft, 0, false, partial);
   }
 }

@@ -151,8 +151,7 @@ final class ConsumerReads {
   }
 
   private FetchAttempt attempt(ConsumerFetch fetch, Function<PartitionReplica, Errors> staleness) {
-    FetchAttempt attempt =
-        new FetchAttempt(partitions, fetch.maxBytes(), fetch.reader(), selector, staleness);
+    FetchAttempt attempt = new FetchAttempt(partitions, fetch, selector, staleness);
     attempt.readAll(fetch.partitions());
     return attempt;
   }

@@ -32,6 +32,7 @@ final class FetchAttempt {
   private final ReplicaSelector readReplicas;
   private final Function<PartitionReplica, Errors> staleness;
   private final boolean mayLead;
+  private final boolean mayExceed;
   private final List<Part> parts = new ArrayList<>();
   private int bytesLeft;
   private int bytes;
@@ -40,14 +41,14 @@ final class FetchAttempt {
 
   FetchAttempt(
       Partitions partitions,
-      int maxBytes,
-      FetchReader reader,
+      ConsumerFetch fetch,
       ReplicaSelector readReplicas,
       Function<PartitionReplica, Errors> staleness) {
     this.staleness = staleness;
     this.partitions = partitions;
-    this.bytesLeft = maxBytes;
-    this.reader = reader;
+    this.bytesLeft = fetch.maxBytes();
+    this.mayExceed = fetch.mayExceed();
+    this.reader = fetch.reader();
     this.readReplicas = readReplicas;
     this.mayLead = partitions.mayServe();
   }
@@ -171,7 +172,7 @@ final class FetchAttempt {
     }
     long end = reader.readCommitted() ? lastStableOffset : partition.highWatermark();
     int limit = Math.min(wanted.maxBytes(), bytesLeft);
-    LogRead read = partition.log().read(wanted.fetchOffset(), limit, bytes == 0, end);
+    LogRead read = partition.log().read(wanted.fetchOffset(), limit, mayExceed && bytes == 0, end);
     data.setLogStartOffset(read.logStartOffset())
         .setAbortedTransactions(reader.readCommitted() ? abortedIn(read, partition) : null);
     // Whoever leaves committed records behind for want of room does not wait for more to come.

@@ -71,7 +71,23 @@ public final class PartitionRouter {
    * {@link AppendListener#onResult} before appending the next one.
    */
   public void append(ProduceBatch batch, AppendListener listener) {
+    if (batch.topic() == null) {
+      rememberOnOtherShards(batch);
+    }
     shards.local().append(batch, listener);
+  }
+
+  /**
+   * Without the topic's name, any shard may turn out to own the partition. Each learns of the
+   * rejection before it gets a later batch from this one.
+   */
+  private void rememberOnOtherShards(ProduceBatch unknown) {
+    Consumer<RejectedSequences> rejection = RejectedSequences.rejectionOf(unknown);
+    for (int index = 0; rejection != null && index < shards.placement().count(); index++) {
+      if (index != shards.here()) {
+        shards.run(index, other -> rejection.accept(other.sequences()));
+      }
+    }
   }
 
   /**

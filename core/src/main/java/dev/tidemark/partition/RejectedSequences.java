@@ -6,6 +6,7 @@ import dev.tidemark.replica.PartitionLeader;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,22 @@ final class RejectedSequences {
       return; // what can be no topic is not kept: its name may be long
     }
     remember(key(topic, partition), header.baseSequence());
+  }
+
+  /**
+   * The same as {@link #refused} for another shard, which must not touch the batch's buffer. Null
+   * if the batch has no producer id.
+   */
+  static @Nullable Consumer<RejectedSequences> rejectionOf(ProduceBatch batch) {
+    ByteBuffer records = batch.records();
+    BatchHeader header = new BatchHeader();
+    if (records == null || !isOfProducer(header, records, records.position())) {
+      return null;
+    }
+    Key key =
+        new Key(batch.topicKey(), batch.partition(), header.producerId(), header.producerEpoch());
+    int sequence = header.baseSequence();
+    return sequences -> sequences.remember(key, sequence);
   }
 
   /**
@@ -106,6 +123,10 @@ final class RejectedSequences {
   }
 
   private boolean isOfProducer(@Nullable ByteBuffer records, int at) {
+    return isOfProducer(header, records, at);
+  }
+
+  private static boolean isOfProducer(BatchHeader header, @Nullable ByteBuffer records, int at) {
     return records != null
         && records.limit() - at >= BatchHeader.SIZE
         && header.wrap(records, at).magic() == BatchHeader.MAGIC_V2

@@ -68,6 +68,10 @@ public final class ShardPartitions {
     new PartitionAppend(shard, partitions, sequences, batch, listener).start();
   }
 
+  RejectedSequences sequences() {
+    return sequences;
+  }
+
   void appendFor(String connectionId, List<Append> appends, Shard caller) {
     remoteAppends.append(connectionId, appends, caller);
   }

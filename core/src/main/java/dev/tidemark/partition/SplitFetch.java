@@ -3,6 +3,7 @@ package dev.tidemark.partition;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.env.Clock;
+import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.protocol.FileRecords;
 import dev.tidemark.protocol.ReceivedRequest;
 import dev.tidemark.shard.ShardCalls;
@@ -21,8 +22,15 @@ import org.jspecify.annotations.Nullable;
  * <p>In each round every owner waits for its share of the missing bytes; the total cannot be
  * reached before one of them has its share. The first result ends the others' waits. Then the fetch
  * completes, or the records are released and the next round begins.
+ *
+ * <p>Each owner reads as if it had all of the fetch's bytes. From the first partition whose records
+ * do not fit, the partitions are read again within the bytes that are left, by a fetch of their
+ * own.
  */
 final class SplitFetch {
+  /** Each leaves less than a batch unused, so a further one rarely adds anything. */
+  private static final int MAX_REREADS = 4;
+
   private final ShardCalls<ShardPartitions> shards;
   private final Clock clock;
   private final ConsumerFetch fetch;
@@ -31,6 +39,9 @@ final class SplitFetch {
   private final Map<Integer, Part> parts = new TreeMap<>();
   private final List<Part> partOfPartition = new ArrayList<>();
   private final long deadlineMs;
+  private final List<PartitionData> accepted = new ArrayList<>();
+  private int rereadsLeft = MAX_REREADS;
+  private @Nullable SplitFetch reread;
   private int missingResults;
   private boolean ended;
 
@@ -41,7 +52,7 @@ final class SplitFetch {
     @Nullable PartialFetch running;
     @Nullable FetchResult result;
     int bytes;
-    int merged;
+    int accepted;
 
     Part(int owner) {
       this.owner = owner;
@@ -140,32 +151,63 @@ final class SplitFetch {
     }
   }
 
-  /** Each owner has read as if it were the only one, so the limits are applied again here. */
+  /** Applies the limits to the joined result, in the order of the request. */
   private void complete() {
-    List<PartitionData> all = new ArrayList<>(partOfPartition.size());
     long bytes = 0;
     for (Part part : partOfPartition) {
-      int limit = part.partitions.get(part.merged).maxBytes();
-      PartitionData data = requireNonNull(part.result).partitions().get(part.merged++);
+      PartitionData data = requireNonNull(part.result).partitions().get(part.accepted);
+      long bytesLeft = fetch.maxBytes() - bytes;
+      long limit = Math.min(part.partitions.get(part.accepted).maxBytes(), bytesLeft);
       int size = FetchResponse.recordsSize(data);
-      if (size > 0 && bytes > 0 && size > Math.min(limit, fetch.maxBytes() - bytes)) {
-        dropRecords(data);
-      } else {
+      if (size == 0 || size <= limit || (bytes == 0 && fetch.mayExceed())) {
         bytes += size;
+      } else if (bytesLeft >= BatchHeader.SIZE && rereadsLeft > 0) {
+        break;
+      } else {
+        dropRecords(data);
       }
-      all.add(data);
+      part.accepted++;
+      accepted.add(data);
     }
     boolean needsLease = false;
     for (Part part : parts.values()) {
-      FetchResult result = requireNonNull(part.result);
-      part.result = null;
-      needsLease |= result.needsLease();
-      int[] sent =
-          result.partitions().stream()
-              .mapToInt(data -> data.errorCode() == 0 ? FetchResponse.recordsSize(data) : -1)
-              .toArray();
-      shards.run(part.owner, owner -> owner.countFetched(part.partitions, sent));
+      needsLease |= requireNonNull(part.result).needsLease();
+      countAcceptedAndReleaseRest(part);
     }
+    if (accepted.size() == partOfPartition.size()) {
+      finish(List.of(), needsLease);
+    } else {
+      readRest((int) (fetch.maxBytes() - bytes), needsLease);
+    }
+  }
+
+  private void countAcceptedAndReleaseRest(Part part) {
+    List<PartitionData> read = requireNonNull(part.result).partitions();
+    part.result = null;
+    read.subList(part.accepted, read.size()).forEach(SplitFetch::dropRecords);
+    int[] sent =
+        read.subList(0, part.accepted).stream()
+            .mapToInt(data -> data.errorCode() == 0 ? FetchResponse.recordsSize(data) : -1)
+            .toArray();
+    shards.run(part.owner, owner -> owner.countFetched(part.partitions, sent));
+  }
+
+  private void readRest(int bytesLeft, boolean needsLease) {
+    reread =
+        new SplitFetch(
+            shards,
+            fetch.rest(accepted.size(), bytesLeft),
+            partOfPartition.stream().skip(accepted.size()).mapToInt(part -> part.owner).toArray(),
+            rest -> finish(rest.partitions(), needsLease || rest.needsLease()),
+            this::fail);
+    reread.rereadsLeft = rereadsLeft - 1;
+    reread.start();
+  }
+
+  private void finish(List<PartitionData> rest, boolean needsLease) {
+    List<PartitionData> all = new ArrayList<>(accepted);
+    all.addAll(rest);
+    accepted.clear(); // the receiver releases them
     done.accept(new FetchResult(all, needsLease));
   }
 
@@ -173,6 +215,10 @@ final class SplitFetch {
     ended = true;
     forEachRunning(PartialFetch::cancel);
     parts.values().forEach(SplitFetch::release);
+    accepted.forEach(SplitFetch::dropRecords);
+    if (reread != null) {
+      reread.cancel();
+    }
   }
 
   private void fail(RuntimeException cause) {

@@ -12,6 +12,7 @@ import dev.tidemark.network.ClientConnection;
 import dev.tidemark.network.ClientErrorLogLimiter;
 import dev.tidemark.network.FakeConnection;
 import dev.tidemark.network.HandlerRegistry;
+import dev.tidemark.protocol.InflationBudget;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.shard.ShardCalls;
 import dev.tidemark.shard.ShardPlacement;
@@ -24,6 +25,7 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -131,6 +133,98 @@ class CrossShardTest {
     settle();
     assertThat(remote.log().logEndOffset()).isEqualTo(70);
     assertThat(peer.framesInUse).isZero();
+  }
+
+  @Test
+  void aProducerWithoutAcksLosesNothingByClosingDuringABackgroundValidation() {
+    here.shard.hold("validation");
+    produce(1, 0, zeros(NEEDS_BACKGROUND), LOCAL);
+    produce(2, 0, zeros(1), LOCAL);
+    connection.onClosed(peer);
+
+    here.shard.release();
+    settle();
+
+    assertThat(local.log().logEndOffset()).isEqualTo(2);
+    assertThat(peer.framesInUse).isZero();
+  }
+
+  @Test
+  void aBatchDoesNotOvertakeOneThatWasRejectedBeforeItsTopicIdWasKnown() {
+    produceById(null, 0);
+    produceById("events", 1);
+    assertThat(remote.log().logEndOffset()).isZero();
+
+    produceById("events", 0);
+    produceById("events", 1);
+
+    assertThat(remote.log().logEndOffset()).isEqualTo(2);
+  }
+
+  /** {@code knownName} is what the connection's shard has found for the id. */
+  private void produceById(String knownName, int sequence) {
+    MemoryRecords records =
+        MemoryRecords.withIdempotentRecords(
+            Compression.NONE,
+            7,
+            (short) 0,
+            sequence,
+            new SimpleRecord(here.shard.clock().wallMs(), new byte[1]));
+    InflationBudget budget = InflationBudget.of(NO_LIMIT);
+    ProduceOptions options = new ProduceOptions((short) -1, false, true, budget, budget);
+    ProduceBatch batch =
+        new ProduceBatch(
+            knownName, LocalPartitions.TOPIC, REMOTE, records.buffer(), false, options, null);
+    AppendListener ignored =
+        new AppendListener() {
+          @Override
+          public void onResult(PartitionProduceResponse result, boolean awaitsAck) {}
+
+          @Override
+          public void onAcknowledged(Errors error) {}
+
+          @Override
+          public void onFailure(RuntimeException cause) {
+            throw cause;
+          }
+
+          @Override
+          public boolean isCancelled() {
+            return false;
+          }
+        };
+    if (router.isLocal(batch)) {
+      router.append(batch, ignored);
+    } else {
+      router.appendRemotely(peer.id(), List.of(new Append(batch, ignored)));
+    }
+    settle();
+  }
+
+  @Test
+  void aBacklogGetsTheBytesThatEarlierPartitionsLeave() throws Exception {
+    int trickle = append(local, 100);
+    int batch = append(remote, 200);
+    for (int i = 0; i < 10; i++) {
+      append(remote, 200);
+    }
+
+    fetch(1, 4 * batch, LOCAL, REMOTE);
+
+    assertThat(sizes()).containsExactly(trickle, 3 * batch);
+    assertThat(there.partitions.traffic().bytesOut()).isEqualTo(3L * batch);
+    assertThat(there.partitions.traffic().fetchRequests()).isEqualTo(1);
+  }
+
+  @Test
+  void aBatchThatDoesNotFitLeavesItsBytesToLaterPartitionsOfItsShard() throws Exception {
+    int first = append(local, 100);
+    append(remote, 2_000);
+    int last = append(there.open(REMOTE + 2, 0), 100);
+
+    fetch(1, 1_000, LOCAL, REMOTE, REMOTE + 2);
+
+    assertThat(sizes()).containsExactly(first, 0, last);
   }
 
   @Test

@@ -67,8 +67,7 @@ class FetchAttemptReleaseTest {
     FetchAttempt attempt =
         new FetchAttempt(
             partitions,
-            5000,
-            new FetchReader(true, (short) 17, "", false),
+            new ConsumerFetch(new FetchReader(true, (short) 17, "", false), List.of(), 0, 5000, 0),
             ReplicaSelector.LEADER,
             replica -> Errors.NONE);
     attempt.readAll(List.of(wanted));

@@ -58,8 +58,8 @@ class FetchAttemptTest {
   private FetchAttempt attempt(int maxBytes, boolean readCommitted) {
     return new FetchAttempt(
         local.partitions,
-        maxBytes,
-        new FetchReader(readCommitted, SESSION_VERSION, "", false),
+        new ConsumerFetch(
+            new FetchReader(readCommitted, SESSION_VERSION, "", false), List.of(), 0, maxBytes, 0),
         ReplicaSelector.LEADER,
         replica -> Errors.NONE);
   }

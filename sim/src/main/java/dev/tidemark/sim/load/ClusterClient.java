@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -46,6 +47,7 @@ final class ClusterClient {
   private final SeededRandomness randomness;
   private final Map<Integer, PeerConnection> connections = new TreeMap<>();
   private final Map<Integer, Leader> leaders = new TreeMap<>();
+  private Uuid topicId = Uuid.ZERO_UUID;
   private boolean refreshing;
   private long refreshAtNs;
 
@@ -71,6 +73,11 @@ final class ClusterClient {
 
   String topic() {
     return topic;
+  }
+
+  /** Zero until a leader is known. */
+  Uuid topicId() {
+    return topicId;
   }
 
   long wallMs() {
@@ -226,6 +233,7 @@ final class ClusterClient {
     if (told == null || told.errorCode() != Errors.NONE.code()) {
       return;
     }
+    topicId = told.topicId();
     for (var one : told.partitions()) {
       Leader known = leaders.get(one.partitionIndex());
       if (one.leaderId() < 0) {

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** Requests about one partition that several clients send. */
 final class Requests {
   static final int PRODUCE_VERSION = 9;
+  static final int PRODUCE_BY_ID_VERSION = 13;
   static final int DELETE_VERSION = 2;
   static final int COMMIT_VERSION = 9;
   static final int ACKS_ALL = -1;

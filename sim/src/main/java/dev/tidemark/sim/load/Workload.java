@@ -53,6 +53,7 @@ public final class Workload {
     this.pruner = new Pruner(cluster, topic, PRUNED_PARTITION, histories.get(PRUNED_PARTITION));
     this.waiter = new Waiter(cluster, topic, AWAITED_PARTITION, histories.get(AWAITED_PARTITION));
     this.sessions = new SessionClient(cluster, topic, histories, LEFT_PARTITION, reads);
+    new WideReader(cluster, topic, histories);
     new LeaderWatch(cluster, topic, histories);
     new OffsetsWatch(cluster, topic, histories.size(), group);
     for (ClusterNode node : cluster.brokers()) {

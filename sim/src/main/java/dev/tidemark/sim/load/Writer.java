@@ -42,6 +42,7 @@ public final class Writer {
   /** Brokers know the last five batches of a producer. */
   private static final int MAX_IN_FLIGHT = 5;
 
+  private static final int PERCENT_BY_ID = 50;
   private static final int PERCENT_BURST = 20;
   private static final int MAX_BATCHES_OF_AN_ID = 400;
 
@@ -52,6 +53,7 @@ public final class Writer {
           Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
           Errors.REQUEST_TIMED_OUT,
           Errors.UNKNOWN_TOPIC_OR_PARTITION,
+          Errors.UNKNOWN_TOPIC_ID,
           Errors.LEADER_NOT_AVAILABLE,
           Errors.BROKER_NOT_AVAILABLE,
           Errors.KAFKA_STORAGE_ERROR);
@@ -60,6 +62,7 @@ public final class Writer {
   private final List<PartitionHistory> histories;
   private final List<Lane> lanes = new ArrayList<>();
   private final int maxPauseMs;
+  private final boolean namesTopicById;
   private long producerId;
   private short producerEpoch;
   private int batchesLeft;
@@ -84,6 +87,7 @@ public final class Writer {
         Math.max(1, MAX_PAUSE_MS_AT_ONE_A_SECOND * (histories.size() - 1) / recordsPerSecond);
     this.client = new ClusterClient(cluster, name, topic);
     this.histories = histories;
+    this.namesTopicById = client.randomness().chance(PERCENT_BY_ID);
     for (int i = 0; i < histories.size(); i++) {
       lanes.add(new Lane(i));
     }
@@ -250,11 +254,16 @@ public final class Writer {
           batch.sentTo = leader;
           batch.isUnderWay = true;
           batch.wasBehindAnother = batches.peek() != batch;
+          var request =
+              Requests.produce(client.topic(), partition, Requests.ACKS_ALL, batch.records);
+          if (namesTopicById) {
+            request.topicData().forEach(topic -> topic.setTopicId(client.topicId()));
+          }
           client.call(
               leader,
               ApiKeys.PRODUCE,
-              Requests.PRODUCE_VERSION,
-              Requests.produce(client.topic(), partition, Requests.ACKS_ALL, batch.records),
+              namesTopicById ? Requests.PRODUCE_BY_ID_VERSION : Requests.PRODUCE_VERSION,
+              request,
               told -> onAnswer(batch, told));
         }
       }
