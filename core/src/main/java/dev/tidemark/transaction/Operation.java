@@ -14,12 +14,18 @@ final class Operation {
   }
 
   private final Transition.Rule rule;
+  private final boolean sharesResponse;
   private final Callback callback;
   private Timers.@Nullable Timer timer;
   private long newProducerId = ProducerIdentity.NONE;
   private boolean done;
 
   Operation(Transition.Rule rule, Callback callback) {
+    this(rule, false, callback);
+  }
+
+  Operation(Transition.Rule rule, boolean sharesResponse, Callback callback) {
+    this.sharesResponse = sharesResponse;
     this.rule = rule;
     this.callback = callback;
   }
@@ -39,6 +45,11 @@ final class Operation {
       timer.cancel();
     }
     timer = next;
+  }
+
+  /** Whether the results of other transactional ids wait for this one's. */
+  boolean sharesResponse() {
+    return sharesResponse;
   }
 
   boolean isDone() {

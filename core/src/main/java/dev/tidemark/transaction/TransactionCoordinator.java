@@ -85,6 +85,28 @@ public final class TransactionCoordinator {
       AddPartitionsToTxnTransaction request,
       boolean version2,
       Consumer<Map<TopicPartition, Errors>> done) {
+    addPartitions(request, version2, false, done);
+  }
+
+  /**
+   * The same for one of the transactions in another broker's request. So as not to delay the
+   * others, it returns CONCURRENT_TRANSACTIONS instead of waiting for the id or for a slow commit.
+   */
+  public void addPartitionsInBatch(
+      AddPartitionsToTxnTransaction request, Consumer<Map<TopicPartition, Errors>> done) {
+    addPartitions(request, true, true, done);
+  }
+
+  /** How long a request may wait for the previous one of its transactional id. */
+  int concurrentWaitMs() {
+    return context.config().concurrentWaitMs();
+  }
+
+  private void addPartitions(
+      AddPartitionsToTxnTransaction request,
+      boolean version2,
+      boolean sharesResponse,
+      Consumer<Map<TopicPartition, Errors>> done) {
     List<TopicPartition> asked =
         TransactionRecord.sorted(
             request.topics().stream().flatMap(t -> TopicPartitions.of(t.name(), t.partitions())));
@@ -100,16 +122,18 @@ public final class TransactionCoordinator {
     short epoch = request.producerEpoch();
     submit(
         request.transactionalId(),
-        request.verifyOnly()
-            ? TransactionRules.verify(id, epoch)
-            : TransactionRules.add(id, epoch, asked, version2),
-        (error, record) ->
-            done.accept(
-                results(
-                    asked,
-                    partition -> record == null || record.contains(partition),
-                    error,
-                    Errors.TRANSACTION_ABORTABLE)));
+        new Operation(
+            request.verifyOnly()
+                ? TransactionRules.verify(id, epoch)
+                : TransactionRules.add(id, epoch, asked, version2),
+            sharesResponse,
+            (error, record) ->
+                done.accept(
+                    results(
+                        asked,
+                        partition -> record == null || record.contains(partition),
+                        error,
+                        Errors.TRANSACTION_ABORTABLE))));
   }
 
   private static Map<TopicPartition, Errors> results(
@@ -149,12 +173,16 @@ public final class TransactionCoordinator {
   }
 
   private void submit(String transactionalId, Transition.Rule rule, Operation.Callback callback) {
+    submit(transactionalId, new Operation(rule, callback));
+  }
+
+  private void submit(String transactionalId, Operation operation) {
     StatePartition partition = partitions.of(transactionalId);
     Errors error = check(transactionalId, partition);
     if (partition != null && error == Errors.NONE) {
-      partition.submit(transactionalId, new Operation(rule, callback));
+      partition.submit(transactionalId, operation);
     } else {
-      callback.onResult(error, null);
+      operation.fail(error);
     }
   }
 

@@ -86,7 +86,13 @@ public final class TransactionVerifier implements WriteVerifier {
     if (coordinator == peers.nodeId()) {
       local.addPartitions(transaction, true, later);
     } else if (coordinator >= 0) {
-      queues.add(coordinator, new Query(transaction, later));
+      new ConcurrentRetry(
+              peers.shard(),
+              local.concurrentWaitMs(),
+              // A message can be in only one request's collection.
+              results -> queues.add(coordinator, new Query(transaction.duplicate(), results)),
+              later)
+          .send();
     } else {
       later.accept(Map.of());
     }

@@ -14,10 +14,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A record stays pending until it commits or the leadership ends, even if its request has timed
  * out. Memory therefore never disagrees with the log. Requests that arrive meanwhile, or while
- * markers are written, wait here in order instead of being retried after a backoff.
+ * markers are written, wait here in order instead of being retried after a backoff. Only those that
+ * share a response with other ids do not: their sender asks again ({@link ConcurrentRetry}).
  */
 final class TransactionalId {
   private static final long COMMIT_TIMEOUT_MS = 5_000;
+
+  /** How long a slow partition of the transaction log may delay the results of other ids. */
+  private static final long SHARED_COMMIT_WAIT_MS = 20;
+
   private static final long COMPLETION_BACKOFF_MS = 100;
   private static final int MAX_WAITING = 1_000;
 
@@ -53,7 +58,7 @@ final class TransactionalId {
     if (waiting == null && !isBusy()) {
       run(operation);
       proceed();
-    } else if (waiting != null && waiting.size() >= MAX_WAITING) {
+    } else if (operation.sharesResponse() || (waiting != null && waiting.size() >= MAX_WAITING)) {
       operation.fail(Errors.CONCURRENT_TRANSACTIONS);
     } else {
       queue(operation).addLast(operation);
@@ -110,7 +115,9 @@ final class TransactionalId {
   private void begin(Operation operation) {
     running = operation;
     operation.waitUntil(
-        schedule(COMMIT_TIMEOUT_MS, () -> operation.fail(Errors.COORDINATOR_NOT_AVAILABLE)));
+        operation.sharesResponse()
+            ? schedule(SHARED_COMMIT_WAIT_MS, () -> operation.fail(Errors.CONCURRENT_TRANSACTIONS))
+            : schedule(COMMIT_TIMEOUT_MS, () -> operation.fail(Errors.COORDINATOR_NOT_AVAILABLE)));
   }
 
   private void decideAgain(Operation operation) {

@@ -14,6 +14,7 @@ import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTransaction;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
@@ -119,6 +120,19 @@ final class SimTransactor {
             .resultsByPartition()
             .find(0)
             .partitionErrorCode());
+  }
+
+  /** What a leader sends to the coordinator before this producer's first write to the topic. */
+  AddPartitionsToTxnTransaction verification(String topic) {
+    var transaction =
+        new AddPartitionsToTxnTransaction()
+            .setTransactionalId(id)
+            .setProducerId(producerId)
+            .setProducerEpoch(epoch);
+    transaction
+        .topics()
+        .add(new AddPartitionsToTxnTopic().setName(topic).setPartitions(List.of(0)));
+    return transaction;
   }
 
   /** Adds the partition where the version needs that, and writes one record. */

@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
@@ -33,6 +34,8 @@ import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.requests.AddPartitionsToTxnRequest;
+import org.apache.kafka.common.requests.AddPartitionsToTxnResponse;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -193,6 +196,25 @@ class TransactionsTest {
 
     assertThat(committed("a")).containsExactly("decided");
     assertThat(producer.state()).isEqualTo("CompleteCommit");
+  }
+
+  @Test
+  void anIdThatWaitsForItsMarkersDoesNotDelayTheOthersInALeadersRequest() {
+    SimTransactor waiting = producer(true);
+    SimTransactor other = new SimTransactor(broker, "other", true).started();
+    waiting.send("a", "first");
+    broker.transactions().holdMarkers(true);
+    waiting.end(true);
+    var data = new AddPartitionsToTxnRequestData();
+    data.transactions().add(waiting.verification("a"));
+    data.transactions().add(other.verification("a"));
+
+    SimExchange exchange = broker.send(new AddPartitionsToTxnRequest(data, (short) 5));
+
+    assertThat(exchange.isAnswered()).isTrue();
+    var errors = ((AddPartitionsToTxnResponse) exchange.answer()).errors();
+    assertThat(errors.get("app").values()).containsExactly(Errors.CONCURRENT_TRANSACTIONS);
+    assertThat(errors.get("other").values()).containsExactly(Errors.NONE);
   }
 
   @Test

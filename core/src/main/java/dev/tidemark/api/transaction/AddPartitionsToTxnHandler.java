@@ -48,9 +48,8 @@ public final class AddPartitionsToTxnHandler implements RequestHandler {
                             new AddPartitionsToTxnResultCollection(results.iterator()))));
     for (AddPartitionsToTxnTransaction transaction : data.transactions()) {
       Consumer<AddPartitionsToTxnResult> slot = pending.nextIn(results);
-      coordinator.addPartitions(
+      coordinator.addPartitionsInBatch(
           transaction,
-          true,
           errors ->
               slot.accept(
                   AddPartitionsToTxnResponse.resultForTransaction(
