@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
@@ -24,17 +25,26 @@ import org.jspecify.annotations.Nullable;
  */
 final class PartitionTable {
   private final TopicPartition partition;
-  private final PartitionReader reader;
+  private final Function<PartitionReader.Read, PartitionReader.Served> reader;
   private final Duration tombstoneRetention;
   private final ReentrantLock lock = new ReentrantLock();
   private final Map<ByteBuffer, byte[]> values = new HashMap<>();
   private @Nullable Token applied;
   private @Nullable ReadPoint reached;
 
+  /**
+   * The table may lack a key's value until it has read up to here, exclusive. A gap in a page may
+   * be a record that compaction removed for a later one, which is below that page's high watermark.
+   */
+  private long completeAt;
+
   /** Any tombstone that the table still needs was in the log at this time, or came later. */
   private Moment tombstonesSince = Moment.now();
 
-  PartitionTable(TopicPartition partition, PartitionReader reader, Duration tombstoneRetention) {
+  PartitionTable(
+      TopicPartition partition,
+      Function<PartitionReader.Read, PartitionReader.Served> reader,
+      Duration tombstoneRetention) {
     this.partition = partition;
     this.reader = reader;
     this.tombstoneRetention = tombstoneRetention;
@@ -70,10 +80,13 @@ final class PartitionTable {
     return reached != null
         && reached.sameEpoch(point)
         && applied != null
-        && applied.offset() + 1 >= point.highWatermark();
+        && applied.offset() + 1 >= Math.max(point.highWatermark(), completeAt);
   }
 
-  /** Reads up to the high watermark of the first page, so that writers cannot keep it going. */
+  /**
+   * Reads up to the high watermark of the first page, so that writers cannot keep it going, or to
+   * that of the last page with gaps.
+   */
   private Optional<Duration> catchUp(
       List<Token> tokens, @Nullable ReadPoint point, Deadline deadline) {
     ReadResult first = null;
@@ -81,24 +94,35 @@ final class PartitionTable {
     while (true) {
       loading |= applied == null;
       PartitionReader.Served served = nextPage(tokens, point, deadline);
-      if (served == null || (!loading && mayLackTombstones(served.page()))) {
+      if (served == null
+          || (!loading && mayLackTombstones(served.page()))
+          || endsTooEarly(served.result())) {
         values.clear();
         applied = null;
         reached = null;
+        completeAt = 0;
         first = null;
         tombstonesSince = Moment.now();
         continue;
       }
-      apply(served.page());
       ReadResult result = served.result();
+      if (applied == null || hasGaps(served.page())) {
+        completeAt = Math.max(completeAt, result.highWatermark());
+      }
+      apply(served.page());
       first = first == null ? result : first;
-      if (result.nextOffset() >= first.highWatermark()) {
+      if (result.nextOffset() >= Math.max(first.highWatermark(), completeAt)) {
         return first.staleness();
       }
       if (!result.hasMore()) {
         return result.staleness();
       }
     }
+  }
+
+  /** Another replica, or a new leader, may never get the records that replace those in a gap. */
+  private boolean endsTooEarly(ReadResult result) {
+    return !result.hasMore() && result.nextOffset() < completeAt;
   }
 
   /** Returns null if the log does not continue what the table has applied. */
@@ -111,7 +135,7 @@ final class PartitionTable {
     long offset =
         applied == null || applied.isStart() ? TidemarkClient.EARLIEST : applied.offset() + 1;
     try {
-      return reader.read(
+      return reader.apply(
           new PartitionReader.Read(
               partition, offset, Consistency.latestPerEpoch(required), point, deadline));
     } catch (PositionException e) {
@@ -124,10 +148,12 @@ final class PartitionTable {
     }
   }
 
+  private boolean hasGaps(Page page) {
+    return applied != null && page.last().offset() - applied.offset() > page.records().size();
+  }
+
   private boolean mayLackTombstones(Page page) {
-    boolean hasGaps =
-        applied != null && page.last().offset() - applied.offset() > page.records().size();
-    return hasGaps && Moment.now().since(tombstonesSince).compareTo(tombstoneRetention) >= 0;
+    return hasGaps(page) && Moment.now().since(tombstonesSince).compareTo(tombstoneRetention) >= 0;
   }
 
   private void apply(Page page) {

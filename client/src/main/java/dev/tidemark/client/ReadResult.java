@@ -7,7 +7,8 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /**
  * A page of committed records. The consistency level applies to {@code highWatermark}: while {@link
- * #hasMore} holds, the caller has not yet seen everything that the level promises.
+ * #hasMore} holds, the caller has not yet seen everything that the level promises. An earlier
+ * page's high watermark is no place to stop: compaction may have replaced a record below it since.
  *
  * @param records the records in offset order
  * @param nextOffset where the next page starts

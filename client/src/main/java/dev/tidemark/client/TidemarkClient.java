@@ -130,7 +130,7 @@ public final class TidemarkClient implements AutoCloseable {
         topic,
         keys,
         values,
-        partition -> new PartitionTable(partition, reader, tombstoneRetention));
+        partition -> new PartitionTable(partition, reader::read, tombstoneRetention));
   }
 
   /** Returns the source of fencing tokens. */

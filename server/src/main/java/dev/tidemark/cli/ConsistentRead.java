@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.LongFunction;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -93,14 +94,18 @@ final class ConsistentRead {
     }
     long remaining = maxRecords;
     for (int partition = 0; partition < partitions && remaining > 0; partition++) {
-      remaining -= read(client, new TopicPartition(topic, partition), remaining, sink);
+      TopicPartition one = new TopicPartition(topic, partition);
+      remaining -= read(one, offset -> client.read(one, offset, consistency(one)), remaining, sink);
     }
   }
 
-  private long read(TidemarkClient client, TopicPartition partition, long maxRecords, Sink sink)
+  /** Prints one partition, and returns the number of records. */
+  static long read(
+      TopicPartition partition, LongFunction<ReadResult> pages, long maxRecords, Sink sink)
       throws IOException {
-    ReadResult first = client.read(partition, TidemarkClient.EARLIEST, consistency(partition));
+    ReadResult first = pages.apply(TidemarkClient.EARLIEST);
     ReadResult page = first;
+    long end = first.highWatermark();
     long printed = 0;
     while (true) {
       for (ConsumerRecord<byte[], byte[]> record : page.records()) {
@@ -113,10 +118,15 @@ final class ConsistentRead {
         sink.accept(record);
         printed++;
       }
-      if (!page.hasMore() || page.nextOffset() >= first.highWatermark()) {
+      if (!page.hasMore() || page.nextOffset() >= end) {
         break;
       }
-      page = client.read(partition, page.nextOffset(), consistency(partition));
+      long offset = page.nextOffset();
+      page = pages.apply(offset);
+      if (page.nextOffset() - offset > page.records().size()) {
+        // Compaction may have removed a record for a later one, which is below this high watermark.
+        end = Math.max(end, page.highWatermark());
+      }
     }
     Optional<Duration> staleness = (page.hasMore() ? first : page).staleness();
     System.err.printf(
