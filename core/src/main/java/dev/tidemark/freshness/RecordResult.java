@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 public sealed interface RecordResult {
   /**
    * A read that met its requirements. They hold for the log up to {@code highWatermark}, so a
-   * reader has seen all that they promise once {@code nextOffset} has reached it.
+   * reader has seen all that they promise once {@code nextOffset} has reached that of the same
+   * response.
    *
    * @param batches whole batches, including control batches; the first may begin below {@code
    *     startOffset}
@@ -39,8 +40,16 @@ public sealed interface RecordResult {
   /** The request must be sent to the leader. Nothing was written. */
   record Redirect(int leaderId) implements RecordResult {}
 
-  /** A failure with one of Kafka's error codes. */
-  record Rejected(Errors error, String message) implements RecordResult {
+  /**
+   * A failure with one of Kafka's error codes.
+   *
+   * @param mayBeWritten whether it is a write whose records may be committed all the same
+   */
+  record Rejected(Errors error, String message, boolean mayBeWritten) implements RecordResult {
+    public Rejected(Errors error, String message) {
+      this(error, message, false);
+    }
+
     public static Rejected unknownPartition(String topic, int partition) {
       return new Rejected(
           Errors.UNKNOWN_TOPIC_OR_PARTITION,

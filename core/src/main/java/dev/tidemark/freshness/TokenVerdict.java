@@ -3,7 +3,9 @@ package dev.tidemark.freshness;
 /** What a replica's log shows about the record of a token. */
 public enum TokenVerdict {
   VERIFIED("NONE", "The token's record is committed."),
-  PENDING("POSITION_PENDING", "The token's record is not committed yet. Retry the read."),
+  PENDING(
+      "POSITION_PENDING",
+      "The token's record is not committed yet, or read_committed stops before it at an open transaction. Retry the read."),
   LOST(
       "POSITION_LOST",
       "The token's record was lost in a failover; see 'tidemark lost-tail list'. Write it again, or continue with the current token."),

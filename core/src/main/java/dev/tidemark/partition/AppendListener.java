@@ -21,6 +21,12 @@ public interface AppendListener {
   /** Replaces {@link #onResult} if the append throws after the router's method has returned. */
   void onFailure(RuntimeException cause);
 
+  /**
+   * The batch may be in the log, whatever error follows. Comes before {@link #onResult}, and only
+   * to a caller on the partition's own shard.
+   */
+  default void onMayBeWritten() {}
+
   /** Another shard has worked so long on the batch; comes before {@link #onResult}. */
   default void onRemoteWork(long ns) {}
 

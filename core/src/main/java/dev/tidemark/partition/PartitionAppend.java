@@ -206,6 +206,7 @@ final class PartitionAppend implements WaitingAcknowledgement {
       }
       AppendResult appended =
           batch.options().waitsForIsr() ? leader.appendForAll(valid) : leader.append(valid);
+      listener.onMayBeWritten();
       result
           .setBaseOffset(appended.baseOffset())
           .setLogAppendTimeMs(appended.logAppendTimeMs())
@@ -219,6 +220,7 @@ final class PartitionAppend implements WaitingAcknowledgement {
     } catch (RefusedAppend rejection) {
       onRejected(leader, rejection);
     } catch (IOException e) {
+      listener.onMayBeWritten(); // recovery keeps a batch that reached the file whole
       leader.produced(false);
       failBeforeRetry(Errors.KAFKA_STORAGE_ERROR, "the write failed: " + e.getMessage());
     }

@@ -91,6 +91,9 @@ final class PendingRead implements ReadWait.Attempt {
     boolean fresh = maxStalenessMs < 0 || gate.admits(arrival, maxStalenessMs, round);
     Position token = read.token();
     TokenVerdict verdict = token == null ? TokenVerdict.VERIFIED : Positions.verify(token, replica);
+    if (verdict == TokenVerdict.VERIFIED && isBehindOpenTransaction(replica, token)) {
+      verdict = TokenVerdict.PENDING;
+    }
     tokenPending = verdict != TokenVerdict.VERIFIED;
     if (!tokenPending) {
       return fresh ? serve(replica, gate.stalenessMs(arrival, round)) : null;
@@ -108,6 +111,11 @@ final class PendingRead implements ReadWait.Attempt {
     return certain
         ? new TokenRejected(verdict, Positions.at(replica, replica.highWatermark() - 1))
         : null;
+  }
+
+  /** A read_committed response would end before the token's record. */
+  private boolean isBehindOpenTransaction(PartitionReplica replica, @Nullable Position token) {
+    return read.readCommitted() && token != null && token.offset() >= replica.lastStableOffset();
   }
 
   private @Nullable RecordResult serve(PartitionReplica replica, long stalenessMs)

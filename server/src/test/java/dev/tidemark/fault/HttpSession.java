@@ -33,8 +33,11 @@ final class HttpSession {
   private static final AtomicLong WRITES = new AtomicLong();
   private static final long PAUSE_MS = 50;
 
-  /** Redirects, retriable errors, and a topic that a node has not heard of yet. */
-  private static final Set<Integer> REFUSALS = Set.of(307, 421, 503, 404);
+  /**
+   * Redirects, retriable errors, writes of unknown outcome, and a topic that a node has not heard
+   * of yet.
+   */
+  private static final Set<Integer> REFUSALS = Set.of(307, 421, 503, 504, 404);
 
   private final NodeUnderTest node;
   private final boolean secured;

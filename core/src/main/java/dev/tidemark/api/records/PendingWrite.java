@@ -39,6 +39,7 @@ final class PendingWrite implements AppendListener {
   private Timers.@Nullable Timer timeout;
   private @Nullable Written appended;
   private int retries;
+  private boolean mayBeWritten;
   private boolean completed;
 
   PendingWrite(
@@ -83,9 +84,17 @@ final class PendingWrite implements AppendListener {
   }
 
   @Override
+  public void onMayBeWritten() {
+    mayBeWritten = true;
+  }
+
+  @Override
   public void onResult(PartitionProduceResponse result, boolean awaitsAck) {
     Errors error = Errors.forCode(result.errorCode());
-    if (error == Errors.NOT_LEADER_OR_FOLLOWER || error == Errors.UNKNOWN_TOPIC_OR_PARTITION) {
+    if (error != Errors.NONE && mayBeWritten) {
+      complete(unknownOutcome(error));
+    } else if (error == Errors.NOT_LEADER_OR_FOLLOWER
+        || error == Errors.UNKNOWN_TOPIC_OR_PARTITION) {
       findLeader();
     } else if (error != Errors.NONE) {
       complete(
@@ -146,7 +155,8 @@ final class PendingWrite implements AppendListener {
   private static Rejected unknownOutcome(Errors error) {
     return new Rejected(
         error,
-        "The records were appended but not acknowledged. They may still be committed, so a retry can duplicate them.");
+        "The records were not acknowledged, but may still be committed. A retry can duplicate them.",
+        true);
   }
 
   @Override

@@ -127,7 +127,7 @@ public final class HttpCall {
     return head.method().equals(HttpMethod.HEAD);
   }
 
-  String method() {
+  public String method() {
     return isHead() ? "GET" : head.method().name();
   }
 

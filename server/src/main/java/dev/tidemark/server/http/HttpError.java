@@ -44,6 +44,11 @@ public final class HttpError extends RuntimeException {
     return new HttpError(HttpResponseStatus.SERVICE_UNAVAILABLE, error.name(), message);
   }
 
+  /** For a write that may take effect. HTTP clients repeat a request after a 503, but not a 504. */
+  public static HttpError unknownOutcome(Errors error, String message) {
+    return new HttpError(HttpResponseStatus.GATEWAY_TIMEOUT, error.name(), message);
+  }
+
   public static HttpError notFound() {
     return new HttpError(
         HttpResponseStatus.NOT_FOUND,

@@ -9,6 +9,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -50,16 +51,32 @@ public final class LocalBroker {
    */
   public <T> CompletableFuture<T> call(
       long timeoutMs, BiConsumer<Broker, CompletableFuture<T>> operation) {
+    return call(
+        timeoutMs, operation, message -> HttpError.unavailable(Errors.REQUEST_TIMED_OUT, message));
+  }
+
+  /** The same for an operation that must not be repeated blindly after a timeout. */
+  public <T> CompletableFuture<T> write(
+      long timeoutMs, BiConsumer<Broker, CompletableFuture<T>> operation) {
+    return call(
+        timeoutMs,
+        operation,
+        message ->
+            HttpError.unknownOutcome(
+                Errors.REQUEST_TIMED_OUT, message + " The write may still take effect."));
+  }
+
+  private <T> CompletableFuture<T> call(
+      long timeoutMs,
+      BiConsumer<Broker, CompletableFuture<T>> operation,
+      Function<String, HttpError> timeoutError) {
     CompletableFuture<T> result = new CompletableFuture<>();
     Future<?> timeout =
         timers.schedule(
             () ->
                 result.completeExceptionally(
-                    HttpError.unavailable(
-                        Errors.REQUEST_TIMED_OUT,
-                        "The broker did not respond within "
-                            + timeoutMs
-                            + " ms; see /livez. A write may still take effect.")),
+                    timeoutError.apply(
+                        "The broker did not respond within " + timeoutMs + " ms; see /livez.")),
             timeoutMs,
             TimeUnit.MILLISECONDS);
     data.execute(

@@ -16,6 +16,9 @@ final class RecordErrors {
 
   static HttpError of(Rejected rejected) {
     Errors error = rejected.error();
+    if (rejected.mayBeWritten()) {
+      return HttpError.unknownOutcome(error, rejected.message());
+    }
     HttpResponseStatus status =
         switch (error) {
           case UNKNOWN_TOPIC_OR_PARTITION -> HttpResponseStatus.NOT_FOUND;

@@ -237,13 +237,15 @@ public final class RecordRoutes {
       long timeoutMs,
       BiConsumer<Broker, Consumer<RecordResult>> operation,
       Function<RecordResult, CompletableFuture<HttpReply>> onSuccess) {
-    return local
-        .<Outcome>call(
-            timeoutMs + GRACE_MS,
-            (broker, outcome) ->
-                operation.accept(
-                    broker,
-                    result -> outcome.complete(new Outcome(result, broker.insight().applied()))))
+    BiConsumer<Broker, CompletableFuture<Outcome>> onShard =
+        (broker, outcome) ->
+            operation.accept(
+                broker,
+                result -> outcome.complete(new Outcome(result, broker.insight().applied())));
+    long waitMs = timeoutMs + GRACE_MS;
+    return (call.method().equals("POST")
+            ? local.write(waitMs, onShard)
+            : local.call(waitMs, onShard))
         .thenApply(
             outcome -> {
               if (outcome.result() instanceof Served served) {

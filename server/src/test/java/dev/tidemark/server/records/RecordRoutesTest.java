@@ -20,6 +20,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -58,6 +60,7 @@ class RecordRoutesTest {
       config.put("controller.quorum.bootstrap.servers", controller);
       config.put("log.dirs", directory.resolve("broker-" + id).toString());
       config.put("auto.create.topics.enable", "" + (id == 1));
+      config.put("transaction.state.log.num.partitions", "1");
       if (id < 3) {
         config.put("tidemark.http.listener", "127.0.0.1:0");
       }
@@ -179,6 +182,64 @@ class RecordRoutesTest {
     assertThat(redirect.headers().firstValue("Location")).contains(leader + session);
     assertThat(get(leader + session, 503).get("error").asText()).isEqualTo("POSITION_PENDING");
     assertThat(post(follower, "x", 307).get("leader").asInt()).isEqualTo(1);
+  }
+
+  @Test
+  void aWriteOfUnknownOutcomeDoesNotInviteARetry() throws Exception {
+    String url = create("unknown", 1, 2);
+    post(url, "replicated", 200);
+    BROKERS
+        .get(1)
+        .ask(
+            node -> {
+              ((PartitionFollower) node.replica("unknown", 0)).hold(FetchHold.HELD);
+              return true;
+            });
+
+    HttpResponse<String> response = post(url + "?timeout-ms=100", "appended");
+
+    assertThat(OpenApi.check(response, 504).get("retriable").asBoolean()).isFalse();
+    assertThat(response.headers().firstValue("Retry-After")).isEmpty();
+  }
+
+  @Test
+  void aWriteThatAStalledShardMayYetAppendDoesNotInviteARetry() throws Exception {
+    String url = create("stalled", 2).replace(base(1), base(2));
+    post(url, "before", 200);
+    CompletableFuture<Boolean> stalled = new CompletableFuture<>();
+    CompletableFuture<Boolean> resume = new CompletableFuture<>();
+    FutureTask<Boolean> stall =
+        new FutureTask<>(() -> BROKERS.get(1).ask(node -> stalled.complete(true) && resume.join()));
+    new Thread(stall).start();
+    stalled.get();
+    try {
+      post(url + "?timeout-ms=1", "unknown", 504);
+    } finally {
+      resume.complete(true);
+    }
+    assertThat(stall.get()).isTrue();
+  }
+
+  @Test
+  void aCommittedSessionReadWaitsUntilItsTokenIsBelowTheLastStableOffset() throws Exception {
+    String url = create("open", 1);
+    try (var producer =
+        new KafkaProducer<>(
+            Map.of("bootstrap.servers", bootstrap(), "transactional.id", "open"),
+            new StringSerializer(),
+            new StringSerializer())) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      producer.send(new ProducerRecord<>("open", "aborted")).get();
+      String read =
+          url + "?isolation=read_committed&token=" + post(url, "mine", 200).get("token").asText();
+
+      assertThat(get(read + "&timeout-ms=100", 503).get("error").asText())
+          .isEqualTo("POSITION_PENDING");
+      producer.abortTransaction();
+
+      assertThat(get(read, 200).findValuesAsText("value")).containsExactly("mine");
+    }
   }
 
   @Test
