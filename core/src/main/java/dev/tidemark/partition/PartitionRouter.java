@@ -71,6 +71,7 @@ public final class PartitionRouter {
    * {@link AppendListener#onResult} before appending the next one.
    */
   public void append(ProduceBatch batch, AppendListener listener) {
+    shards.requireCurrent();
     if (batch.topic() == null) {
       rememberOnOtherShards(batch);
     }
