@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 public final class PreparedTruncation {
   private final LogView view;
   private final long offset;
-  private final boolean hasProducers;
   private @Nullable Replayed replayed;
 
   private record Replayed(long endOffset, ProducerState producers) {}
@@ -20,7 +19,6 @@ public final class PreparedTruncation {
   public PreparedTruncation(PartitionLog log, long offset) {
     this.view = log.view();
     this.offset = offset;
-    this.hasProducers = !log.producers().isEmpty();
   }
 
   /** Blocks; runs on any thread, and must have ended before the truncation begins. */
@@ -31,9 +29,7 @@ public final class PreparedTruncation {
   private Replayed replay(LogState state) throws IOException {
     Segment segment = state.segments.get(Math.max(0, state.segments.floor(offset)));
     long endOffset = Math.min(offset, Truncation.boundary(segment, offset).offset());
-    if (hasProducers) {
-      new ProducerReplay(state, false).run(endOffset);
-    }
+    new ProducerReplay(state, false).run(endOffset);
     return new Replayed(endOffset, state.producers);
   }
 
@@ -44,7 +40,7 @@ public final class PreparedTruncation {
 
   /** The producers of the log that ends at {@code endOffset}, or null if they were not replayed. */
   @Nullable ProducerState producersAt(long endOffset) {
-    if (!hasProducers || replayed == null || replayed.endOffset != endOffset) {
+    if (replayed == null || replayed.endOffset != endOffset) {
       return null;
     }
     Probe.PRODUCERS_REPLAYED_IN_BACKGROUND.reached();

@@ -55,15 +55,11 @@ final class Truncation {
       Probe.TRUNCATION_DROPS_A_SEGMENT.reached();
     }
     long end = cutActive(offset, dropped);
-    boolean hadProducers = !state.producers.isEmpty();
     endAt(end);
-    if (hadProducers) {
-      restoreProducers(end, current);
-    } else {
-      state.producers.clear(); // voids pending verifications, which compare offsets
-    }
+    restoreProducers(end, current);
   }
 
+  /** Even if none is known now: an expired producer is back once its marker is removed. */
   private void restoreProducers(long endOffset, @Nullable PreparedTruncation prepared)
       throws IOException {
     ProducerState replayed = prepared == null ? null : prepared.producersAt(endOffset);

@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LogTruncationTest {
   private final LogFixture fixture = new LogFixture();
@@ -166,5 +168,27 @@ class LogTruncationTest {
     fixture.disk.faults().failNext(dev.tidemark.virtual.DiskFaults.Change.SYNC, 0);
     assertThatThrownBy(() -> log.truncateTo(1)).isInstanceOf(IOException.class);
     assertThatThrownBy(() -> fixture.append(log, 1, "c")).isInstanceOf(RefusedAppend.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void truncatingTheMarkerOfAnExpiredProducerReopensItsTransaction(boolean inBackground)
+      throws Exception {
+    PartitionLog log = fixture.open();
+    long nowMs = fixture.clock.wallMs();
+    log.append(Batches.transactional(9, 0, 0, nowMs, "bad"), 1, AppendOrigin.COORDINATOR);
+    log.append(Batches.marker(9, 0, false, 0, nowMs), 1, AppendOrigin.COORDINATOR);
+    fixture.clock.advanceMs(fixture.settings.producerIdExpirationMs());
+    assertThat(log.expireProducers()).isOne();
+
+    PreparedTruncation prepared = inBackground ? new PreparedTruncation(log, 1) : null;
+    if (prepared != null) {
+      prepared.run();
+    }
+    log.beginTruncateTo(1, prepared).runAndComplete();
+
+    assertThat(log.lastStableOffset(1)).isZero();
+    log.append(Batches.marker(9, 0, false, 1, nowMs), 2, AppendOrigin.COORDINATOR);
+    assertThat(log.abortedTransactions(0, 2)).containsExactly(new AbortedTxn(9, 0, 1, 2));
   }
 }
