@@ -1,9 +1,13 @@
 package dev.tidemark.protocol;
 
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.Iterator;
+import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords.RecordFilter;
 import org.apache.kafka.common.record.internal.MemoryRecords.RecordFilter.BatchRetention;
@@ -16,10 +20,15 @@ import org.jspecify.annotations.Nullable;
  * Takes records out of stored batches. What stays keeps its offset, so batches get gaps; a batch
  * from which records went is written anew with its own codec. A batch that keeps tombstones, or the
  * marker of an empty transaction, gets its delete horizon in the base timestamp (KIP-534).
+ *
+ * <p>The first batch of each leader epoch always leaves a header. Followers and recovery learn from
+ * batches where an epoch starts. With a later start, a leader would miss that a replica has
+ * diverged; with an earlier one, it would truncate committed records and call their tokens lost.
  */
 public final class BatchFilter {
   private final Rules rules;
   private ByteBuffer target;
+  private int lastLeaderEpoch = RecordBatch.NO_PARTITION_LEADER_EPOCH;
 
   /** Decides what stays. Asked about a batch first, then about each of its records. */
   public interface Rules {
@@ -67,20 +76,47 @@ public final class BatchFilter {
   }
 
   /**
-   * Filters whole batches.
+   * Filters whole batches, which follow those of the previous call.
    *
    * @param deleteRetentionMs how long from now tombstones stay
    * @return what stays, valid until the next call
    */
   public ByteBuffer filter(ByteBuffer batches, long nowMs, long deleteRetentionMs) {
     target.clear();
-    ByteBuffer filtered =
+    Adapter adapter = new Adapter(nowMs, deleteRetentionMs);
+    target =
         MemoryRecords.readableRecords(batches)
-            .filterTo(
-                new Adapter(nowMs, deleteRetentionMs), target, Codecs.buffers(), Integer.MAX_VALUE)
-            .outputBuffer();
-    target = filtered;
-    return filtered.flip();
+            .filterTo(adapter, target, Codecs.buffers(), Integer.MAX_VALUE)
+            .outputBuffer()
+            .flip();
+    dropProducers(target, adapter.keptForEpoch);
+    return target;
+  }
+
+  /** A header that stays only for its epoch must keep no producer or transaction alive. */
+  private static void dropProducers(ByteBuffer batches, Set<Long> baseOffsets) {
+    if (baseOffsets.isEmpty()) {
+      return;
+    }
+    int position = 0;
+    for (RecordBatch batch : MemoryRecords.readableRecords(batches.duplicate()).batches()) {
+      if (baseOffsets.contains(batch.baseOffset()) && Objects.equals(batch.countOrNull(), 0)) {
+        DefaultRecordBatch.writeEmptyHeader(
+            batches.duplicate().position(position),
+            batch.magic(),
+            RecordBatch.NO_PRODUCER_ID,
+            RecordBatch.NO_PRODUCER_EPOCH,
+            RecordBatch.NO_SEQUENCE,
+            batch.baseOffset(),
+            batch.lastOffset(),
+            batch.partitionLeaderEpoch(),
+            batch.timestampType(),
+            batch.maxTimestamp(),
+            false,
+            false);
+      }
+      position += batch.sizeInBytes();
+    }
   }
 
   private static Batch facts(RecordBatch batch) {
@@ -107,6 +143,10 @@ public final class BatchFilter {
   }
 
   private final class Adapter extends RecordFilter {
+    /** Base offsets of the batches whose headers the rules would not keep. */
+    final Set<Long> keptForEpoch = new HashSet<>();
+
+    /** The batch whose records are being filtered; null if none of them stays. */
     private @Nullable Batch current;
 
     Adapter(long nowMs, long deleteRetentionMs) {
@@ -116,8 +156,21 @@ public final class BatchFilter {
     @Override
     protected BatchRetentionResult checkBatchRetention(RecordBatch batch) {
       Batch facts = facts(batch);
-      current = facts;
-      return switch (rules.fateOf(facts)) {
+      Fate fate = rules.fateOf(facts);
+      current = fate == Fate.GOES ? null : facts;
+      boolean startsEpoch = batch.partitionLeaderEpoch() > lastLeaderEpoch;
+      lastLeaderEpoch = batch.partitionLeaderEpoch();
+      BatchRetentionResult result = retentionOf(fate);
+      if (startsEpoch && result.batchRetention != BatchRetention.RETAIN_EMPTY) {
+        keptForEpoch.add(batch.baseOffset());
+        return new BatchRetentionResult(
+            BatchRetention.RETAIN_EMPTY, result.containsMarkerForEmptyTxn);
+      }
+      return result;
+    }
+
+    private static BatchRetentionResult retentionOf(Fate fate) {
+      return switch (fate) {
         case GOES -> new BatchRetentionResult(BatchRetention.DELETE, false);
         case GOES_IF_EMPTY -> new BatchRetentionResult(BatchRetention.DELETE_EMPTY, false);
         case STAYS_IF_EMPTY -> new BatchRetentionResult(BatchRetention.RETAIN_EMPTY, false);

@@ -1,5 +1,7 @@
 package dev.tidemark.log;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
@@ -50,6 +52,22 @@ final class LogFixture {
   ByteBuffer replicated(long baseOffset, int epoch, String... values) {
     ByteBuffer batch = Batches.plain(clock.wallMs(), values);
     return batch.putLong(0, baseOffset).putInt(12, epoch);
+  }
+
+  /** Rolls the log and compacts all of it. */
+  void compact(PartitionLog log) throws IOException {
+    log.roll();
+    log.flushAndWait();
+    DirtySection section = log.compaction().dirtySection(-1, log.logEndOffset());
+    Cleaner cleaner = log.compaction().clean(section, new CleanerBounds(1 << 16, 0.9, 1 << 12));
+    for (Cleaner.Progress now = cleaner.step(1 << 20);
+        now != Cleaner.Progress.DONE;
+        now = cleaner.step(1 << 20)) {
+      if (now == Cleaner.Progress.SEGMENT_READY) {
+        assertThat(log.compaction().adopt(cleaner.takeReady())).isTrue();
+      }
+    }
+    log.compaction().noteCompacted(cleaner.cleanEndOffset());
   }
 
   /** Base offsets of what can be read. */
