@@ -29,7 +29,7 @@ final class LogState {
   final ProducerState producers;
   final Flushes flushes;
   final List<String> filesToDelete = new ArrayList<>(0);
-  final CleanEnd cleanEnd = new CleanEnd();
+  final CleanEnd cleanEnd;
   LogSettings settings;
   LeaderEpochs epochs = new LeaderEpochs();
   long logStartOffset;
@@ -48,6 +48,7 @@ final class LogState {
     this.folder = folder;
     this.settings = settings;
     this.clock = clock;
+    this.cleanEnd = new CleanEnd(clock);
     this.unsynced = new UnsyncedFiles(folder);
     this.snapshots = new ProducerSnapshots(folder, unsynced);
     this.producers = new ProducerState(id);

@@ -27,7 +27,7 @@ public final class PartitionLog implements AutoCloseable {
 
   private PartitionLog(LogState state) {
     this.state = state;
-    state.cleanEnd.begin(state.logEndOffset);
+    state.cleanEnd.opened(state.logEndOffset);
     this.reader = new LogReader(state);
     this.truncation = new Truncation(state);
     this.retention = new Retention(state);
@@ -243,6 +243,10 @@ public final class PartitionLog implements AutoCloseable {
   /** For a {@link Prefetch}, which may open the files that a read would. */
   LogState stateForRead() throws IOException {
     requireOpen();
+    return state;
+  }
+
+  LogState state() {
     return state;
   }
 

@@ -3,15 +3,12 @@ package dev.tidemark.logdir;
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Directory.OpenMode;
-import dev.tidemark.env.FileSlice;
 import dev.tidemark.env.LogFile;
+import dev.tidemark.log.CopySource;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogOpening;
-import dev.tidemark.log.LogRead;
 import dev.tidemark.log.LogSettings;
-import dev.tidemark.log.OffsetOutOfRange;
 import dev.tidemark.log.PartitionLog;
-import dev.tidemark.log.RefusedAppend;
 import dev.tidemark.log.TailCopy;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -51,27 +48,13 @@ public final class FutureLog {
     return log.sizeInBytes();
   }
 
-  /**
-   * Lets go of what the source has lost of its beginning since. Of a source that has lost all of it
-   * nothing can be read, and yet the copy is to end where it ends.
-   */
-  public void startAtLeastAt(long sourceStartOffset) throws IOException {
-    if (log.logEndOffset() < sourceStartOffset) {
-      log.truncateFullyAndStartAt(sourceStartOffset);
-    }
+  /** Drops what was copied so far, and starts where {@code source} does. */
+  public void startOver(CopySource source) throws IOException {
+    source.start(log);
   }
 
-  /** Appends what was read of the source. */
-  public void append(FileSlice slice) throws IOException {
-    ByteBuffer records = ByteBuffer.allocate(slice.length());
-    while (records.hasRemaining() && slice.read(records, records.position()) > 0) {
-      // reads on until all is there
-    }
-    try {
-      log.appendReplicated(records.flip());
-    } catch (RefusedAppend e) {
-      throw new IOException("The copy of " + log.id() + " was refused: " + e.getMessage(), e);
-    }
+  public void append(CopySource.Step step) throws IOException {
+    step.appendTo(log);
   }
 
   public void flush() throws IOException {
@@ -79,25 +62,15 @@ public final class FutureLog {
   }
 
   /** Copies the rest of a source that nobody writes to any more, and syncs all. */
-  public void complete(PartitionLog source) throws IOException {
-    startAtLeastAt(source.logStartOffset());
+  public void complete(PartitionLog source, CopySource attempt) throws IOException {
     while (log.logEndOffset() < source.logEndOffset()) {
-      long from = log.logEndOffset();
-      try {
-        LogRead read = source.read(from, STEP_BYTES, true, source.logEndOffset());
-        FileSlice slice = read.slice();
-        if (slice == null) {
-          throw new IOException(source.id() + " cannot be read at offset " + from);
-        }
-        try {
-          append(slice);
-        } finally {
-          slice.release();
-        }
-      } catch (OffsetOutOfRange e) {
-        throw new IOException(e.getMessage(), e);
+      CopySource.Step step = attempt.read(log.logEndOffset(), STEP_BYTES);
+      if (step.isEmpty()) {
+        throw new IOException(source.id() + " cannot be read at offset " + log.logEndOffset());
       }
+      append(step);
     }
+    attempt.finish(log);
     copyLostTails(source.folder());
     log.close(true);
   }

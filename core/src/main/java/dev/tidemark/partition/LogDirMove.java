@@ -2,13 +2,11 @@ package dev.tidemark.partition;
 
 import dev.tidemark.env.Background;
 import dev.tidemark.env.Directory;
-import dev.tidemark.env.FileSlice;
 import dev.tidemark.env.Shard;
+import dev.tidemark.log.CopySource;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogOpening;
-import dev.tidemark.log.LogRead;
 import dev.tidemark.log.LogSettings;
-import dev.tidemark.log.OffsetOutOfRange;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.Prefetch;
 import dev.tidemark.logdir.FutureLog;
@@ -140,76 +138,93 @@ final class LogDirMove {
           } else if (begun == null) {
             fail(failure);
           } else {
-            copyOn(begun);
+            startOver(begun);
           }
         });
   }
 
-  private void copyOn(FutureLog into) {
-    if (!isOver()) {
-      long next = Math.max(into.endOffset(), replica.log().logStartOffset());
-      Prefetch.before(replica.log(), next, STEP_BYTES, shard.background(), () -> copyNext(into));
-    }
-  }
-
-  private void copyNext(FutureLog into) {
+  private void startOver(FutureLog into) {
     if (isOver()) {
       return;
     }
-    PartitionLog log = replica.log();
-    long start = log.logStartOffset();
-    FileSlice slice;
-    boolean last;
+    CopySource attempt = new CopySource(replica.log());
+    inBackground(
+        () -> {
+          into.startOver(attempt);
+          return into;
+        },
+        (done, failure) -> {
+          if (!attempt.isStartCurrent()) {
+            startOver(into);
+          } else if (failure != null) {
+            fail(failure);
+          } else {
+            copyOn(into, attempt);
+          }
+        });
+  }
+
+  /** False if the move has ended, or starts over because the source has changed under the copy. */
+  private boolean mayContinue(FutureLog into, CopySource attempt) {
+    if (isOver()) {
+      return false;
+    }
+    if (attempt.hasOutdated(into.endOffset())) {
+      LOG.info("{} was truncated or cleaned during its move; the copy starts over", id);
+      startOver(into);
+      return false;
+    }
+    return true;
+  }
+
+  private void copyOn(FutureLog into, CopySource attempt) {
+    long next = attempt.nextOffset(into.endOffset());
+    if (mayContinue(into, attempt)) {
+      Prefetch.before(
+          replica.log(), next, STEP_BYTES, shard.background(), () -> copyNext(into, attempt));
+    }
+  }
+
+  private void copyNext(FutureLog into, CopySource attempt) {
+    if (!mayContinue(into, attempt)) {
+      return;
+    }
+    CopySource.Step step;
     try {
-      long next = Math.max(into.endOffset(), start);
-      LogRead read = log.read(next, STEP_BYTES, true, log.logEndOffset());
-      slice = read.slice();
-      last = slice == null || read.nextOffset() >= log.logEndOffset();
-    } catch (OffsetOutOfRange | IOException e) {
+      step = attempt.read(into.endOffset(), STEP_BYTES);
+    } catch (IOException e) {
       fail(e);
       return;
     }
     inBackground(
-        () -> copyStep(into, start, slice, last),
-        (done, failure) -> {
-          if (failure != null) {
-            fail(failure);
-            return;
+        () -> {
+          into.append(step);
+          if (step.isLast()) {
+            into.flush(); // so that little is left to sync while the partition pauses
           }
-          copiedBytes = into.sizeInBytes();
-          copiedTo = into.endOffset();
-          if (last) {
-            assign(into);
-          } else {
-            copyOn(into);
-          }
-        });
+          return into;
+        },
+        (done, failure) -> onCopied(into, attempt, step.isLast(), failure));
   }
 
-  private static FutureLog copyStep(
-      FutureLog into, long sourceStart, @Nullable FileSlice slice, boolean last)
-      throws IOException {
-    try {
-      into.startAtLeastAt(sourceStart);
-      if (slice != null) {
-        into.append(slice);
-      }
-    } finally {
-      if (slice != null) {
-        slice.release();
-      }
+  private void onCopied(
+      FutureLog into, CopySource attempt, boolean isLast, @Nullable Throwable failure) {
+    if (!mayContinue(into, attempt)) {
+      return; // a truncation may also be why the step has failed
     }
-    if (last) {
-      into.flush(); // so that little is left to sync while the partition pauses
+    copiedBytes = into.sizeInBytes();
+    copiedTo = into.endOffset();
+    if (failure != null) {
+      fail(failure);
+    } else if (isLast) {
+      assign(into, attempt);
+    } else {
+      copyOn(into, attempt);
     }
-    return into;
   }
 
   /** Before anything is written to the new folder alone, the metadata has to say so. */
-  private void assign(FutureLog into) {
-    if (isOver()) {
-      return;
-    }
+  private void assign(FutureLog into, CopySource attempt) {
     assigned = true;
     port.calls()
         .assign(
@@ -218,8 +233,8 @@ final class LogDirMove {
             new Reply<>() {
               @Override
               public void succeed(Uuid directoryId) {
-                if (!isOver()) {
-                  pause(into);
+                if (mayContinue(into, attempt)) {
+                  pause(into, attempt);
                 }
               }
 
@@ -373,13 +388,14 @@ final class LogDirMove {
 
   // --- replacing ---
 
-  private void pause(FutureLog into) {
+  private void pause(FutureLog into, CopySource attempt) {
     replacing = true;
     PartitionLog source = replica.log();
     replica.stop();
     from.remember(known());
     all.takeOffline(id, "it moves to " + to.directory().path());
-    port.work(from).run(PartitionReplica.SYNCS, () -> source, (log, none) -> replace(into, source));
+    port.work(from)
+        .run(PartitionReplica.SYNCS, () -> source, (log, none) -> replace(into, source, attempt));
   }
 
   private LogDirCheckpoint.Entry known() {
@@ -388,11 +404,11 @@ final class LogDirMove {
         id, log.recoveryPoint(), log.logStartOffset(), replica.highWatermark());
   }
 
-  private void replace(FutureLog into, PartitionLog source) {
+  private void replace(FutureLog into, PartitionLog source, CopySource attempt) {
     inBackground(
         () -> {
           try {
-            into.complete(source);
+            into.complete(source, attempt);
           } finally {
             source.close(false);
           }

@@ -1,0 +1,46 @@
+package dev.tidemark.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class CopySourceTest {
+  private final LogFixture fixture = new LogFixture();
+
+  @Test
+  void onlyACompactionThatMayRemoveUncopiedTombstonesOutdatesACopy() throws Exception {
+    fixture.settings = fixture.settings.withCompact(true).withDeleteRetentionMs(1_000);
+    PartitionLog log = fixture.open();
+    fixture.append(log, 1, "a");
+    CopySource source = new CopySource(log);
+
+    fixture.clock.advanceMs(999);
+    fixture.compact(log);
+    fixture.clock.advanceMs(1);
+    assertThat(source.hasOutdated(1)).isFalse();
+
+    fixture.append(log, 1, "a");
+    fixture.compact(log);
+    assertThat(source.hasOutdated(1)).isTrue();
+    assertThat(new CopySource(log).hasOutdated(0)).isFalse();
+  }
+
+  @Test
+  void aCopyRecoversTheTransactionThatBeganBelowTheLogStart() throws Exception {
+    PartitionLog log = fixture.open();
+    long nowMs = fixture.clock.wallMs();
+    log.append(Batches.transactional(9, 0, 0, nowMs, "open"), 1, AppendOrigin.COORDINATOR);
+    fixture.append(log, 1, "a", "b");
+    log.advanceLogStartOffset(2, 3);
+    LogFixture elsewhere = new LogFixture();
+    PartitionLog copy = elsewhere.open();
+
+    CopySource source = new CopySource(log);
+    source.start(copy);
+    source.read(copy.logEndOffset(), 1 << 20).appendTo(copy);
+
+    PartitionLog recovered = elsewhere.openAfterKill(0);
+    assertThat(LogFixture.bases(recovered)).containsExactly(1L);
+    assertThat(recovered.producers().entries()).isEqualTo(log.producers().entries()).hasSize(1);
+  }
+}
