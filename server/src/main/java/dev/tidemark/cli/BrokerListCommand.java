@@ -22,8 +22,11 @@ final class BrokerListCommand extends AdminCommand {
   void run(Admin admin) throws CommandFailure, InterruptedException {
     boolean isCurrent = Controllers.doesOneAnswer(admin);
     ClusterState state = ClusterState.ask(admin);
+    NodeVersions versions = new NodeVersions(bootstrap.caller(), state.brokers(), List.of());
     List<Map<String, @Nullable Object>> documents =
-        state.brokers().stream().map(broker -> document(state, broker, isCurrent)).toList();
+        state.brokers().stream()
+            .map(broker -> document(state, broker, isCurrent, versions))
+            .toList();
     if (!isCurrent) {
       System.err.println(
           "No active controller answers now. This is as of the last metadata that the broker has"
@@ -35,7 +38,7 @@ final class BrokerListCommand extends AdminCommand {
 
   /** {@code isCurrent}: a controller fences brokers that fall silent. */
   private static Map<String, @Nullable Object> document(
-      ClusterState state, Node broker, boolean isCurrent) {
+      ClusterState state, Node broker, boolean isCurrent, NodeVersions versions) {
     int leads = 0;
     int replicas = 0;
     int notInSync = 0;
@@ -55,12 +58,14 @@ final class BrokerListCommand extends AdminCommand {
     document.put("leads", leads);
     document.put("replicas", replicas);
     document.put("notInSync", notInSync);
+    document.put("version", versions.of(broker.id()));
     return document;
   }
 
   private static void printText(List<Map<String, @Nullable Object>> documents) {
     TextTable table =
-        new TextTable("BROKER", "ADDRESS", "RACK", "STATE", "LEADS", "REPLICAS", "NOT-IN-SYNC");
+        new TextTable(
+            "BROKER", "ADDRESS", "RACK", "STATE", "LEADS", "REPLICAS", "NOT-IN-SYNC", "VERSION");
     for (Map<String, @Nullable Object> one : documents) {
       List<@Nullable Object> row = new ArrayList<>(one.values());
       table.add(row.toArray());

@@ -1,5 +1,6 @@
 package dev.tidemark.cli;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -7,6 +8,7 @@ import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
+import org.apache.kafka.common.Node;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,6 +29,7 @@ final class QuorumCommand extends AdminCommand {
   @Override
   void run(Admin admin) throws CommandFailure, InterruptedException {
     QuorumInfo quorum = await(admin.describeMetadataQuorum().quorumInfo());
+    NodeVersions versions = new NodeVersions(bootstrap.caller(), brokers(), controllers(quorum));
     long end =
         quorum.voters().stream()
             .filter(voter -> voter.replicaId() == quorum.leaderId())
@@ -39,8 +42,12 @@ final class QuorumCommand extends AdminCommand {
         .forEach(
             one ->
                 nodes.add(
-                    document(one, one.replicaId() == quorum.leaderId() ? "active" : "voter", end)));
-    quorum.observers().forEach(one -> nodes.add(document(one, "observer", end)));
+                    document(
+                        one,
+                        one.replicaId() == quorum.leaderId() ? "active" : "voter",
+                        end,
+                        versions)));
+    quorum.observers().forEach(one -> nodes.add(document(one, "observer", end, versions)));
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("activeController", quorum.leaderId());
     document.put("epoch", quorum.leaderEpoch());
@@ -48,6 +55,24 @@ final class QuorumCommand extends AdminCommand {
     document.put("nodes", nodes);
     output.print(document, () -> printText(quorum, nodes));
     quorum.voters().forEach(voter -> explainSecondDirectory(voter, quorum));
+  }
+
+  /** Empty if they cannot be listed, since the quorum is worth showing all the same. */
+  private List<Node> brokers() throws CommandFailure {
+    try {
+      return bootstrap.calls().brokers();
+    } catch (IOException e) {
+      System.err.println("The brokers' versions are missing: " + e.getMessage());
+      return List.of();
+    }
+  }
+
+  private static List<Node> controllers(QuorumInfo quorum) {
+    return quorum.nodes().values().stream()
+        .flatMap(
+            node ->
+                node.endpoints().stream().map(at -> new Node(node.nodeId(), at.host(), at.port())))
+        .toList();
   }
 
   private static void explainSecondDirectory(ReplicaState voter, QuorumInfo quorum) {
@@ -62,13 +87,14 @@ final class QuorumCommand extends AdminCommand {
   }
 
   private static Map<String, @Nullable Object> document(
-      ReplicaState node, String role, long leaderEnd) {
+      ReplicaState node, String role, long leaderEnd, NodeVersions versions) {
     Map<String, @Nullable Object> document = new LinkedHashMap<>();
     document.put("node", node.replicaId());
     document.put("role", role);
     document.put("logEndOffset", node.logEndOffset());
     document.put("lag", node.logEndOffset() < 0 ? null : leaderEnd - node.logEndOffset());
     document.put("directoryId", node.replicaDirectoryId().toString());
+    document.put("version", versions.of(node.replicaId()));
     return document;
   }
 
@@ -76,7 +102,8 @@ final class QuorumCommand extends AdminCommand {
     System.out.printf(
         "active controller %d  epoch %d  high watermark %d%n",
         quorum.leaderId(), quorum.leaderEpoch(), quorum.highWatermark());
-    TextTable table = new TextTable("NODE", "ROLE", "LOG-END-OFFSET", "LAG", "DIRECTORY-ID");
+    TextTable table =
+        new TextTable("NODE", "ROLE", "LOG-END-OFFSET", "LAG", "DIRECTORY-ID", "VERSION");
     for (Map<String, @Nullable Object> one : nodes) {
       List<@Nullable Object> row = new ArrayList<>(one.values());
       table.add(row.toArray());

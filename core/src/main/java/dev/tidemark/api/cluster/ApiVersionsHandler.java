@@ -3,6 +3,7 @@ package dev.tidemark.api.cluster;
 import dev.tidemark.network.HandlerRegistry;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
+import dev.tidemark.protocol.SoftwareVersionField;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -66,6 +67,7 @@ public final class ApiVersionsHandler implements RequestHandler {
       // Older clients fail to parse a range that starts at 0 (KAFKA-17011).
       response.supportedFeatures().removeIf(feature -> feature.minVersion() == 0);
     }
+    SoftwareVersionField.respond(data, response);
     request.answer(response);
   }
 }

@@ -138,7 +138,7 @@ public final class ClusterCalls {
   }
 
   /** Returns the registered brokers by id; Kafka before 4.0 omits the fenced ones. */
-  List<Node> brokers() throws IOException {
+  public List<Node> brokers() throws IOException {
     boolean listsFenced = versions(preferred).latestUsableVersion(ApiKeys.DESCRIBE_CLUSTER) >= 2;
     var response =
         (DescribeClusterResponseData)

@@ -1,6 +1,7 @@
 package dev.tidemark.server.metrics;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import dev.tidemark.protocol.SoftwareVersionField;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
@@ -8,8 +9,8 @@ import java.lang.management.MemoryUsage;
 import java.util.List;
 
 /**
- * CPU, memory and threads. The Prometheus client's own JVM collector uses other names than those
- * released here.
+ * Version, CPU, memory and threads. The Prometheus client's own JVM collector uses other names than
+ * those released here.
  */
 final class ProcessMetrics {
   private ProcessMetrics() {}
@@ -21,6 +22,7 @@ final class ProcessMetrics {
       scrape.gauge("process_open_fds", List.of(), system.getOpenFileDescriptorCount());
       scrape.gauge("process_max_fds", List.of(), system.getMaxFileDescriptorCount());
     }
+    scrape.gauge("tidemark_build_info", List.of("version", SoftwareVersionField.CURRENT), 1);
     long startMs = ManagementFactory.getRuntimeMXBean().getStartTime();
     scrape.gauge("process_start_time_seconds", List.of(), startMs / 1000);
     memory(scrape, "heap", ManagementFactory.getMemoryMXBean().getHeapMemoryUsage());

@@ -1,0 +1,72 @@
+package dev.tidemark.cli;
+
+import dev.tidemark.cli.survey.ClusterCalls;
+import dev.tidemark.protocol.SoftwareVersionField;
+import dev.tidemark.server.Caller;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+
+/** The release that each node runs. All nodes are asked at once, within one timeout. */
+final class NodeVersions {
+  /** Down, frozen, or without a listener that this command can use. */
+  private static final String UNREACHABLE = "unreachable";
+
+  /** Both releases that do not report a version have this one. */
+  private static final String BEFORE_THE_FIELD = "0.1.0";
+
+  private static final String NOT_TIDEMARK = "unknown";
+  private static final int TIMEOUT_MS = 2_000;
+
+  /** The first version that lists features with a minimum level of 0, such as tidemark.version. */
+  private static final int REQUEST_VERSION = 4;
+
+  private final Map<Integer, CompletableFuture<String>> versions = new HashMap<>();
+
+  /**
+   * Starts the requests. A node is asked at its controller address only if it is no broker.
+   *
+   * @param controllers their controller listeners
+   */
+  NodeVersions(Caller caller, Collection<Node> brokers, Collection<Node> controllers) {
+    for (Node node : Stream.concat(brokers.stream(), controllers.stream()).toList()) {
+      versions.computeIfAbsent(
+          node.id(),
+          id ->
+              ClusterCalls.async(() -> fetch(caller, node))
+                  .exceptionally(failure -> UNREACHABLE)
+                  .completeOnTimeout(UNREACHABLE, TIMEOUT_MS, TimeUnit.MILLISECONDS));
+    }
+  }
+
+  private static String fetch(Caller caller, Node node) throws IOException {
+    var request =
+        new ApiVersionsRequestData()
+            .setClientSoftwareName("tidemark-cli")
+            .setClientSoftwareVersion(SoftwareVersionField.CURRENT);
+    SoftwareVersionField.request(request);
+    var response =
+        (ApiVersionsResponseData)
+            caller.call(node.host(), node.port(), request, REQUEST_VERSION, TIMEOUT_MS);
+    String version = SoftwareVersionField.get(response);
+    if (version != null) {
+      return version;
+    }
+    return response.supportedFeatures().find("tidemark.version") == null
+        ? NOT_TIDEMARK
+        : BEFORE_THE_FIELD;
+  }
+
+  /** Waits for the node's version, or says why there is none. */
+  String of(int nodeId) {
+    CompletableFuture<String> version = versions.get(nodeId);
+    return version == null ? UNREACHABLE : version.join();
+  }
+}
