@@ -310,6 +310,26 @@
           <groupId>com.github.siom79.japicmp</groupId>
           <artifactId>japicmp-maven-plugin</artifactId>
           <version>${japicmp-plugin.version}</version>
+          <!-- Compares a module's API with src/test/api/promised.jar, the releases' baseline, which is never renewed for a break. -->
+          <executions>
+            <execution>
+              <id>promised-api</id>
+              <phase>verify</phase>
+              <goals><goal>cmp</goal></goals>
+            </execution>
+          </executions>
+          <configuration>
+            <oldVersion><file><path>${project.basedir}/src/test/api/promised.jar</path></file></oldVersion>
+            <skipHtmlReport>true</skipHtmlReport>
+            <parameter>
+              <includeExclusively>true</includeExclusively>
+              <accessModifier>protected</accessModifier>
+              <onlyModified>true</onlyModified>
+              <ignoreMissingClasses>true</ignoreMissingClasses>
+              <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+              <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+            </parameter>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>

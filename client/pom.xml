@@ -35,6 +35,15 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-install-plugin</artifactId>
       </plugin>
+      <plugin>
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp-maven-plugin</artifactId>
+        <configuration>
+          <parameter>
+            <includes><include>dev.tidemark.client</include></includes>
+          </parameter>
+        </configuration>
+      </plugin>
     </plugins>
   </build>
 </project>
