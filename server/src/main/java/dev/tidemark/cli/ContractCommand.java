@@ -120,7 +120,8 @@ final class ContractCommand implements Callable<Integer> {
         .filter(node -> !survey.reports().containsKey(node.id()))
         .forEach(node -> unknown.add("Broker " + node.id() + " did not report its configs."));
     if (survey.tidemark() && survey.snapshots().size() < survey.reports().size()) {
-      unknown.add("Tidemark 0.1.0 does not report tidemark.leader.lease; the default is assumed.");
+      unknown.add(
+          "Tidemark 0.1.0 (commit 57ce7a5) does not report tidemark.leader.lease; the default is assumed.");
     }
     return unknown;
   }

@@ -93,10 +93,10 @@ class NodeVersionsTest {
   @Test
   @Timeout(15)
   void frozenNodesCostOneTimeoutTogether() throws IOException {
-    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
+    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       List<Node> frozen = new ArrayList<>();
       for (int id = 0; id < 20; id++) {
-        frozen.add(new Node(id, "127.0.0.1", silent.getLocalPort()));
+        frozen.add(new Node(id, silent.getInetAddress().getHostAddress(), silent.getLocalPort()));
       }
 
       NodeVersions versions = new NodeVersions(Caller.PLAINTEXT, frozen, List.of());

@@ -73,8 +73,9 @@ public final class NodeCluster implements AutoCloseable {
   }
 
   /** Starts the nodes from another distribution than the current one. */
-  public static NodeCluster start(int count, Installation installation) throws Exception {
-    return start(count, new DirectNetwork(count), "", installation);
+  public static NodeCluster start(int count, String more, Installation installation)
+      throws Exception {
+    return start(count, new DirectNetwork(count), more, installation);
   }
 
   private static NodeCluster start(int count, NodeNetwork network, String more) throws Exception {

@@ -8,24 +8,34 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The distribution of release 0.1.0: the tarball that {@value #PROPERTY} names, or one built from
+ * A release that the current code must upgrade from. Both call themselves 0.1.0. Its distribution
+ * is the tarball that the property {@code tidemark.upgrade.from.COMMIT} names, or one built from
  * git history.
  */
-public final class PreviousRelease {
-  static final String COMMIT = "57ce7a5";
-  private static final String PROPERTY = "tidemark.upgrade.from";
+public enum PreviousRelease {
+  FIRST("57ce7a5"),
+  SECOND("b2ce1a1");
+
   private static final int BUILD_TIMEOUT_MINUTES = 20;
 
-  private PreviousRelease() {}
+  final String commit;
 
-  public static Installation install() throws Exception {
-    String given = System.getProperty(PROPERTY, "");
+  PreviousRelease(String commit) {
+    this.commit = commit;
+  }
+
+  private String property() {
+    return "tidemark.upgrade.from." + commit;
+  }
+
+  public Installation install() throws Exception {
+    String given = System.getProperty(property(), "");
     return Installation.unpack(given.isEmpty() ? build() : Path.of(given));
   }
 
-  private static Path build() throws Exception {
+  private Path build() throws Exception {
     Path sources = Installation.get().newFolder("release");
-    run(sources, "git", "-C", "..", "archive", "-o", sources + "/sources.tar", COMMIT);
+    run(sources, "git", "-C", "..", "archive", "-o", sources + "/sources.tar", commit);
     run(sources, "tar", "-C", sources.toString(), "-xf", sources + "/sources.tar");
     run(
         sources,
@@ -44,7 +54,7 @@ public final class PreviousRelease {
     return sources.resolve("server/target/tidemark-0.1.0.tar.gz");
   }
 
-  private static void run(Path sources, String... command) throws Exception {
+  private void run(Path sources, String... command) throws Exception {
     Path log = sources.resolve("build.log");
     Process process =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
@@ -54,7 +64,7 @@ public final class PreviousRelease {
       assertThat(succeeded)
           .as(
               "%s (without git history, pass -D%s=TARBALL): %s",
-              List.of(command), PROPERTY, Files.readString(log))
+              List.of(command), property(), Files.readString(log))
           .isTrue();
     } finally {
       process.destroyForcibly();

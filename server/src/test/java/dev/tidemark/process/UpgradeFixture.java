@@ -4,26 +4,29 @@ import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
 
 /**
  * A zip file with the log directories of a released version's nodes, and what that version served
  * from them.
  */
 enum UpgradeFixture {
-  ONE_NODE_STOPPED(1, false),
-  ONE_NODE_KILLED(1, true),
-  THREE_NODES_STOPPED(3, false),
-  THREE_NODES_KILLED(3, true);
+  FIRST_ONE_NODE_STOPPED(PreviousRelease.FIRST, 1, false),
+  FIRST_ONE_NODE_KILLED(PreviousRelease.FIRST, 1, true),
+  FIRST_THREE_NODES_STOPPED(PreviousRelease.FIRST, 3, false),
+  FIRST_THREE_NODES_KILLED(PreviousRelease.FIRST, 3, true),
+  SECOND_THREE_NODES_STOPPED(PreviousRelease.SECOND, 3, false),
+  SECOND_THREE_NODES_KILLED(PreviousRelease.SECOND, 3, true);
 
   /** The ports in the stored metadata: three of brokers, then three of controllers. */
   static final List<Integer> PORTS = List.of(19_191, 19_192, 19_193, 19_291, 19_292, 19_293);
 
   /** Nothing expires, however old a fixture becomes. */
-  static final String CONFIG =
+  private static final String CONFIG =
 """
 log.retention.ms=-1
 offsets.retention.minutes=2000000000
@@ -32,19 +35,40 @@ offsets.topic.num.partitions=2
 
   private static final String CONTENTS = "contents.txt";
 
+  final PreviousRelease release;
   final int nodes;
   final boolean killed;
 
-  UpgradeFixture(int nodes, boolean killed) {
+  UpgradeFixture(PreviousRelease release, int nodes, boolean killed) {
+    this.release = release;
     this.nodes = nodes;
     this.killed = killed;
+  }
+
+  /** Whether it has what {@link SecondReleaseState} adds. */
+  boolean hasSecondReleaseState() {
+    return release != PreviousRelease.FIRST;
+  }
+
+  /** The config of its nodes, under both the release and the current code. */
+  String config() {
+    return hasSecondReleaseState() ? CONFIG + SecondReleaseState.CONFIG : CONFIG;
+  }
+
+  /** What clients can read from its nodes. */
+  List<String> contents(String bootstrap, Admin admin) throws Exception {
+    List<String> lines = new ArrayList<>(ClusterContents.read(bootstrap, admin));
+    if (hasSecondReleaseState()) {
+      lines.addAll(SecondReleaseState.read(bootstrap, admin));
+    }
+    return lines;
   }
 
   private Path file() {
     return Path.of(
         "src/test/upgrade",
-        PreviousRelease.COMMIT,
-        name().toLowerCase(Locale.ROOT).replace('_', '-') + ".zip");
+        release.commit,
+        (nodes == 1 ? "one-node" : "three-nodes") + (killed ? "-killed.zip" : "-stopped.zip"));
   }
 
   static Path logDirectory(Path root, int nodeId) {

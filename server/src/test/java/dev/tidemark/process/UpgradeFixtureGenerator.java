@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
@@ -20,7 +21,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -30,8 +30,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class UpgradeFixtureGenerator {
   private static final String CONFIG =
-      UpgradeFixture.CONFIG
-          +
 """
 group.initial.rebalance.delay.ms=0
 log.cleaner.backoff.ms=100
@@ -40,27 +38,39 @@ metadata.log.max.record.bytes.between.snapshots=1500
   private static final String EVENTS = "events";
   private static final String COMPACTED = "compacted";
   private static final int BATCH_RECORDS = 10;
-  private static Installation release;
+  private static final Map<PreviousRelease, Installation> INSTALLED =
+      new EnumMap<>(PreviousRelease.class);
 
+  private Installation release;
   private long timestampMs = 1_700_000_000_000L;
   private String bootstrap;
   private Admin admin;
 
-  @BeforeAll
-  static void install() throws Exception {
-    release = PreviousRelease.install();
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "FIRST_.*")
+  void from57ce7a5(UpgradeFixture fixture) throws Exception {
+    generate(fixture);
   }
 
   @ParameterizedTest
-  @EnumSource
-  void generate(UpgradeFixture fixture) throws Exception {
+  @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "SECOND_.*")
+  void fromB2ce1a1(UpgradeFixture fixture) throws Exception {
+    generate(fixture);
+  }
+
+  private void generate(UpgradeFixture fixture) throws Exception {
+    if (!INSTALLED.containsKey(fixture.release)) {
+      INSTALLED.put(fixture.release, fixture.release.install());
+    }
+    release = INSTALLED.get(fixture.release);
     DirectNetwork network = new DirectNetwork(UpgradeFixture.PORTS);
     bootstrap = network.clients(1);
     if (fixture.nodes == 1) {
       generateStandalone(fixture, network);
       return;
     }
-    try (NodeCluster cluster = NodeCluster.start(fixture.nodes, network, CONFIG, release)) {
+    try (NodeCluster cluster =
+        NodeCluster.start(fixture.nodes, network, fixture.config() + CONFIG, release)) {
       LostTailIT.loseATail(cluster);
       cluster.node(1).start();
       cluster.node(1).awaitReady();
@@ -70,7 +80,7 @@ metadata.log.max.record.bytes.between.snapshots=1500
   }
 
   private void generateStandalone(UpgradeFixture fixture, DirectNetwork network) throws Exception {
-    NodeUnderTest node = NodeUnderTest.standalone(release, network, CONFIG);
+    NodeUnderTest node = NodeUnderTest.standalone(release, network, fixture.config() + CONFIG);
     try {
       node.start();
       node.awaitReady();
@@ -85,6 +95,9 @@ metadata.log.max.record.bytes.between.snapshots=1500
     try (Admin opened = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
       admin = opened;
       fillTopics((short) nodes.size());
+      if (fixture.hasSecondReleaseState()) {
+        SecondReleaseState.write(bootstrap, admin);
+      }
       for (NodeUnderTest node : nodes) {
         awaitCheckpoint(node, "log-start-offset-checkpoint", EVENTS + " 0 3");
         awaitCheckpoint(node, "cleaner-offset-checkpoint", COMPACTED + " 0 " + BATCH_RECORDS);
@@ -97,7 +110,7 @@ metadata.log.max.record.bytes.between.snapshots=1500
       commit("classic", 7);
       commit("consumer", 9);
       produce(EVENTS, 1, "none");
-      contents = ClusterContents.read(bootstrap, admin);
+      contents = fixture.contents(bootstrap, admin);
     }
     for (NodeUnderTest node : nodes) {
       if (fixture.killed) {

@@ -51,25 +51,47 @@ class UpgradeFixturesTest {
   @ParameterizedTest
   @EnumSource
   void everyRecordOffsetConfigAndLostTailIsServed(UpgradeFixture fixture) throws Exception {
-    List<String> expected = fixture.unpack(root);
+    List<String> expected = withoutMajorityEnd(fixture.unpack(root));
     List<String> kinds = expected.stream().map(line -> line.split(" ", 2)[0]).toList();
     assertThat(kinds).contains("record", "commit", "config");
     assertThat(kinds.contains("lost-record")).isEqualTo(fixture.nodes > 1);
-    ports = FreePorts.take(UpgradeFixture.PORTS.size());
+    ports = FreePorts.take(UpgradeFixture.PORTS.size() + 1);
     startAll(fixture);
 
-    String bootstrap = new DirectNetwork(ports).clients(1);
+    String bootstrap = network().clients(1);
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
       ClusterContents.awaitInSync(admin);
-      assertThat(ClusterContents.read(bootstrap, admin)).containsExactlyElementsOf(expected);
+      assertThat(withoutMajorityEnd(fixture.contents(bootstrap, admin)))
+          .containsExactlyElementsOf(expected);
     }
     assertWritesContinue(bootstrap, expected);
     assertTransactionsWork(bootstrap);
+    if (fixture.hasSecondReleaseState()) {
+      SecondReleaseState.assertInEffect(bootstrap, saslAddress());
+    }
     try (Stream<Path> entries = Files.walk(root, 2)) {
       assertThat(entries.map(Path::toString))
           .as("replicas that were set aside and copied again")
           .noneMatch(name -> name.endsWith("-damaged") || name.endsWith("-stray"));
     }
+  }
+
+  /** Every election appends a marker to a majority partition, so a restart moves its end. */
+  private static List<String> withoutMajorityEnd(List<String> contents) {
+    return contents.stream()
+        .map(
+            line ->
+                line.replaceFirst(
+                    "^(offsets " + SecondReleaseState.MAJORITY + "-0 \\d+) \\d+$", "$1"))
+        .toList();
+  }
+
+  private DirectNetwork network() {
+    return new DirectNetwork(ports.subList(0, UpgradeFixture.PORTS.size()));
+  }
+
+  private String saslAddress() {
+    return "127.0.0.1:" + ports.get(UpgradeFixture.PORTS.size());
   }
 
   private static void assertWritesContinue(String bootstrap, List<String> expected)
@@ -140,12 +162,20 @@ class UpgradeFixturesTest {
 
   private Map<String, String> config(UpgradeFixture fixture, int id) {
     Map<String, String> config = new HashMap<>();
-    UpgradeFixture.CONFIG
+    fixture
+        .config()
         .lines()
         .map(line -> line.split("=", 2))
         .forEach(pair -> config.put(pair[0], pair[1]));
-    DirectNetwork actual = new DirectNetwork(ports);
+    DirectNetwork actual = network();
     String clients = "PLAINTEXT://" + actual.clients(id);
+    if (fixture.hasSecondReleaseState() && id == 1) {
+      clients += ",SASL_PLAINTEXT://" + saslAddress();
+      config.put(
+          "listener.security.protocol.map",
+          "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT");
+      config.put("sasl.enabled.mechanisms", SecondReleaseState.MECHANISM.mechanismName());
+    }
     config.put("node.id", "" + id);
     config.put("log.dirs", UpgradeFixture.logDirectory(root, id).toString());
     config.put("listeners", clients);

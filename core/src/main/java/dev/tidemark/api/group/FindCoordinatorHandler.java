@@ -66,7 +66,7 @@ public final class FindCoordinatorHandler implements RequestHandler {
 
   private String whyMissing(String topic) {
     if (!mayCreate(topic)) {
-      return "Transactions need every registered broker to be newer than 0.1.0. Upgrade or unregister the others.";
+      return "Transactions need every registered broker to be newer than 0.1.0 (commit 57ce7a5). Upgrade or unregister the others.";
     }
     String prefix =
         topic.equals(Topic.GROUP_METADATA_TOPIC_NAME) ? "offsets.topic" : "transaction.state.log";

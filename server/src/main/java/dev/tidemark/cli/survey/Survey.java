@@ -174,7 +174,7 @@ public record Survey(
           command
               + (reports.isEmpty()
                   ? " reached no broker at its advertised address; run 'tidemark doctor'"
-                  : " needs replica positions, which Apache Kafka and Tidemark 0.1.0 do not report"));
+                  : " needs replica positions, which Apache Kafka and Tidemark 0.1.0 (commit 57ce7a5) do not report"));
     }
   }
 }
