@@ -27,6 +27,7 @@ final class BatchScanner {
   private long position;
   private long nextPosition;
   private @Nullable String fault;
+  private boolean isTorn;
 
   BatchScanner(LogFile file, long position, long end, int readBytes) {
     this.file = file;
@@ -45,6 +46,7 @@ final class BatchScanner {
       return false;
     }
     if (end - position < BatchHeader.SIZE) {
+      isTorn = true;
       return fail("ends within a batch header");
     }
     int at = load(BatchHeader.SIZE);
@@ -54,6 +56,7 @@ final class BatchScanner {
       return fail("holds no batch header (length " + size + ", magic " + header.magic() + ")");
     }
     if (position + size > end) {
+      isTorn = true;
       return fail("ends within a batch of " + size + " bytes");
     }
     nextPosition = position + size;
@@ -79,7 +82,7 @@ final class BatchScanner {
       buffer.clear().limit((int) Math.min(buffer.capacity(), nextPosition - at));
       int read = file.read(buffer, at);
       if (read <= 0) {
-        throw new CorruptLog("%s ends at %d bytes, within a batch".formatted(file.path(), at));
+        throw CorruptLog.ofLoss("%s ends at %d bytes, within a batch".formatted(file.path(), at));
       }
       at += read;
       crc.update(buffer.flip());
@@ -98,7 +101,7 @@ final class BatchScanner {
       buffer.clear().limit((int) Math.min(buffer.capacity(), end - position));
       int read = file.read(buffer, position);
       if (read < bytes) {
-        throw new CorruptLog(
+        throw CorruptLog.ofLoss(
             "%s has %d bytes, %d were expected: somebody cut it, or the disk lost its end"
                 .formatted(file.path(), position + Math.max(read, 0), end));
       }
@@ -134,5 +137,10 @@ final class BatchScanner {
   /** Why no batch begins at {@link #position}, or null. */
   @Nullable String fault() {
     return fault;
+  }
+
+  /** Whether the fault is that the bytes end inside a batch. */
+  boolean isTorn() {
+    return isTorn;
   }
 }

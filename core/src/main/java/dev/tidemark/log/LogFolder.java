@@ -25,9 +25,8 @@ record LogFolder(List<Long> segments, List<Long> snapshots, boolean hasEpochs) {
       List.of(FileNames.OFFSET_INDEX, FileNames.TIME_INDEX, FileNames.TXN_INDEX);
   private static final String TOPIC_ID = "topic_id: ";
 
-  static LogFolder tidy(LogId id, Directory folder, UnsyncedFiles unsynced) throws IOException {
-    folder.create();
-    List<String> names = SwapFiles.complete(folder);
+  static LogFolder tidy(LogId id, Directory folder, List<String> names, UnsyncedFiles unsynced)
+      throws IOException {
     List<Long> segments = new ArrayList<>();
     List<Long> snapshots = new ArrayList<>();
     boolean hasEpochs = false;

@@ -12,6 +12,7 @@ package dev.tidemark.log;
  *     before: that may have left pages that count as synced though the disk has not got them, so
  *     all from the recovery point on is written once more
  * @param marking which truncations leave an {@link ExpectedEndMarker} first
+ * @param writesSurvived true when unsynced writes cannot be missing, as after a kill
  */
 public record LogOpening(
     boolean cleanStop,
@@ -19,7 +20,8 @@ public record LogOpening(
     long logStartOffset,
     boolean appendsSynced,
     boolean afterFailure,
-    Marking marking) {
+    Marking marking,
+    boolean writesSurvived) {
 
   /** Which truncations in a recovery may remove records that other replicas count on. */
   public enum Marking {
@@ -38,12 +40,14 @@ public record LogOpening(
       long logStartOffset,
       boolean appendsSynced,
       boolean afterFailure) {
-    this(cleanStop, recoveryPoint, logStartOffset, appendsSynced, afterFailure, Marking.NONE);
+    this(
+        cleanStop, recoveryPoint, logStartOffset, appendsSynced, afterFailure, Marking.NONE, false);
   }
 
   /** The same for a log that had failed when its process was killed. */
   public LogOpening rewriting() {
-    return new LogOpening(cleanStop, recoveryPoint, logStartOffset, appendsSynced, true, marking);
+    return new LogOpening(
+        cleanStop, recoveryPoint, logStartOffset, appendsSynced, true, marking, false);
   }
 
   /** The same for a log that other replicas may have to follow. */
@@ -54,7 +58,14 @@ public record LogOpening(
         logStartOffset,
         appendsSynced,
         afterFailure,
-        pageCacheSurvived ? Marking.ALL : Marking.INVALID_BATCH);
+        pageCacheSurvived ? Marking.ALL : Marking.INVALID_BATCH,
+        writesSurvived);
+  }
+
+  /** The same for a log whose unsynced writes are all in the page cache or on the disk. */
+  public LogOpening withAllWrites() {
+    return new LogOpening(
+        cleanStop, recoveryPoint, logStartOffset, appendsSynced, afterFailure, marking, true);
   }
 
   /** For a log whose appends are synced now and then. */

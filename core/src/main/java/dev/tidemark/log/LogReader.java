@@ -58,6 +58,9 @@ final class LogReader {
       }
       state.positions().put(nextOffset, segment.baseOffset(), limit);
     }
+    if (index < state.segments.count() - 1) {
+      segment.requireAllOf(segment.file().size()); // a slice is sent without being read
+    }
     int length = limit - position;
     return new LogRead(
         segment.file().slice(position, length),

@@ -52,8 +52,14 @@ final class LogRecovery {
     }
     LogState state = new LogState(id, folder, settings, clock);
     try {
-      LogFolder files = LogFolder.tidy(id, folder, state.unsynced);
+      folder.create();
+      List<String> names = SwapFiles.complete(folder);
+      if (!opening.appendsSynced()) {
+        new SegmentCheck(folder, names, opening, settings).run();
+      }
+      LogFolder files = LogFolder.tidy(id, folder, names, state.unsynced);
       new LogRecovery(state, opening, files).run();
+      SegmentMarkers.complete(state);
       return state;
     } catch (IOException | RuntimeException e) {
       try {
@@ -151,6 +157,9 @@ final class LogRecovery {
           && (state.logEndOffset >= opening.recoveryPoint()
               || segment.baseOffset() < state.logEndOffset)) {
         requireUnsynced(segment, 0, "begins at another offset than its predecessor ends");
+        if (opening.marksTruncation(false)) {
+          ExpectedEndMarker.raise(state.folder, ExpectedEndMarker.UNKNOWN);
+        }
         dropFrom(i, segment, 0, "does not go on where its predecessor ends");
         return;
       }

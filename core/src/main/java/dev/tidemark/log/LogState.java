@@ -111,11 +111,13 @@ final class LogState {
   void roll(long baseOffset) throws IOException {
     changed = true;
     segments.active().seal();
+    boolean followsGap = segments.active().endsBelow(baseOffset);
     flushes.noteSealed();
     if (!snapshots.has(baseOffset)) {
       snapshots.take(baseOffset, producers);
     }
     startSegment(baseOffset);
+    SegmentMarkers.onRolled(this, followsGap);
     LOG.info(
         "[Log partition={}, dir={}] Rolled new log segment at offset {}",
         id,

@@ -86,6 +86,9 @@ final class LogStatus {
 
   /** Fails the log and returns {@code cause} for the caller to throw. */
   IOException failed(String operation, IOException cause) {
+    if (CorruptLog.isLoss(cause) && !isClosedOrFailed()) {
+      SegmentMarkers.onLoss(log.state());
+    }
     damaged |= failure == null && cause instanceof CorruptLog;
     fail(operation + " failed, " + cause.getMessage());
     return cause;
@@ -107,8 +110,11 @@ final class LogStatus {
     }
   }
 
-  /** Reports a failed read, which leaves the log writable, and returns {@code cause}. */
+  /** Reports a failed read and returns {@code cause}. Only a lost file fails the log. */
   IOException readFailed(IOException cause) {
+    if (CorruptLog.isLoss(cause)) {
+      return failed("read", cause);
+    }
     if (listener != null && !(cause instanceof CorruptLog)) {
       listener.onReadFailed(log);
     }

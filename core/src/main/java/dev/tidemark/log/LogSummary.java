@@ -103,6 +103,18 @@ public final class LogSummary {
     return found + (activeIsToCome ? 1 : 0) == segments.size();
   }
 
+  /**
+   * Marks the segments of a summary from a clean shutdown, so that recovery misses those that are
+   * gone even if an earlier release wrote the log. Blocks.
+   */
+  public void markSegmentsIn(Directory folder) throws IOException {
+    for (SegmentSummary segment : segments) {
+      if (segments.size() > 1 && segment.size() > 0) {
+        SegmentMarkers.create(folder, SegmentMarkers.SEGMENT, segment.baseOffset());
+      }
+    }
+  }
+
   private boolean holds(long baseOffset, long bytes) {
     for (SegmentSummary segment : segments) {
       if (segment.baseOffset() == baseOffset) {

@@ -75,6 +75,11 @@ public final class PartitionLog implements AutoCloseable {
     return new PartitionLog(state);
   }
 
+  /** For a resumed log whose files were checked, as {@link #open} does by itself. Blocks. */
+  public void markSegments() {
+    SegmentMarkers.complete(state);
+  }
+
   /** False of an {@link #empty} log until its directory exists. */
   public boolean hasDirectory() {
     return !(state.folder instanceof NewLogDirectory awaited) || awaited.isCreated();

@@ -117,7 +117,7 @@ final class Segment {
     closeWhenUnpinned = false;
     LogFile opened = file;
     if (opened == null) {
-      if (unseen) {
+      if (unseen || size > 0) {
         checkUnchanged();
       }
       opened = folder.open(name(), OpenMode.READ_WRITE);
@@ -127,15 +127,25 @@ final class Segment {
     return opened;
   }
 
-  /** A file that was remembered and not looked at since must be as it was left. */
+  /** Opening a file that is gone would create an empty one in its place. */
   private void checkUnchanged() throws IOException {
     long bytes = folder.exists(name()) ? folder.size(name()) : 0;
-    if (bytes != size) {
-      throw new CorruptLog(
+    if (unseen && bytes != size) {
+      String message =
           "%s has %d bytes, %d were there when the broker last ran: it was changed or lost meanwhile; if no other replica has the records, restore it from a copy"
-              .formatted(path(), bytes, size));
+              .formatted(path(), bytes, size);
+      throw bytes < size ? CorruptLog.ofLoss(message) : new CorruptLog(message);
     }
+    requireAllOf(bytes);
     unseen = false;
+  }
+
+  void requireAllOf(long fileBytes) throws CorruptLog {
+    if (fileBytes < size) {
+      throw CorruptLog.ofLoss(
+          "%s has %d of its %d bytes: it was deleted or shortened"
+              .formatted(path(), fileBytes, size));
+    }
   }
 
   /** False until the file of a new log's first segment is made, with its first records. */
@@ -397,6 +407,16 @@ final class Segment {
     return scanner.fault() == null ? end : -1;
   }
 
+  /** Whether its last batch ends before {@code offset}, which only a gap in the offsets causes. */
+  boolean endsBelow(long offset) throws IOException {
+    long end = baseOffset;
+    BatchScanner scanner = near(Math.max(0, offsetIndex().lastPosition()));
+    while (scanner.next()) {
+      end = scanner.header().lastOffset() + 1;
+    }
+    return end < offset;
+  }
+
   /** Forgets the indexes and all that was learned by them, before the file is walked again. */
   void startRebuild() throws IOException {
     clearIndexes();
@@ -452,6 +472,9 @@ final class Segment {
   /** Renames its files so that they count no more; returns the new names. */
   List<String> markDeleted() throws IOException {
     close();
+    if (!folder.exists(name() + FileNames.SWAP)) { // else a compacted segment takes its name
+      SegmentMarkers.delete(folder, baseOffset);
+    }
     List<String> deleted = new ArrayList<>();
     for (String suffix :
         List.of(FileNames.LOG, FileNames.OFFSET_INDEX, FileNames.TIME_INDEX, FileNames.TXN_INDEX)) {

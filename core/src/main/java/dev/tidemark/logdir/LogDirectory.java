@@ -258,6 +258,11 @@ public final class LogDirectory {
     return cleanStop && !takenBack.contains(id.folderName());
   }
 
+  /** Whether no power loss lies between the last use of a partition's directory and this start. */
+  boolean hasAllWritesOf(LogId id) {
+    return (cleanStop || sameBoot) && !takenBack.contains(id.folderName());
+  }
+
   /** What is known of a partition whose disk failed in this run; see {@link #remember}. */
   public LogOpening reopening(LogId id) {
     LogDirCheckpoint.Entry entry = known.of(id);

@@ -69,6 +69,10 @@ public final class LogOpener {
                 folder.cleanStop(),
                 Math.max(known.recoveryPoint(), syncedEnd(left, folder)),
                 known.logStartOffset());
+    // An entry without a summary may be that of a log that was never recovered after a power loss.
+    if (folder.hasAllWritesOf(assigned.id()) && (known == null || left != null)) {
+      opening = opening.withAllWrites();
+    }
     boolean survived =
         left != null && (folder.isSameBoot() || folder.cleanStop()) && folder.holds(assigned.id());
     LogSummary summary = survived ? left : null;
@@ -133,9 +137,13 @@ public final class LogOpener {
         Opened resumed =
             resume(assigned, opening.directory(), left, opening.opening().cleanStop(), clock);
         if (resumed.log() != null) {
+          resumed.log().markSegments();
           syncIfAsked(resumed.log());
         }
         return resumed;
+      }
+      if (left != null && opening.opening().cleanStop()) {
+        left.markSegmentsIn(opening.directory());
       }
       // A sync may have failed, and only a rewrite makes the kernel try its pages again.
       boolean hadFailed = ExpectedEndMarker.read(opening.directory()) > 0;

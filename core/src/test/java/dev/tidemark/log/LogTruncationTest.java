@@ -191,4 +191,16 @@ class LogTruncationTest {
     log.append(Batches.marker(9, 0, false, 1, nowMs), 2, AppendOrigin.COORDINATOR);
     assertThat(log.abortedTransactions(0, 2)).containsExactly(new AbortedTxn(9, 0, 1, 2));
   }
+
+  @Test
+  void aRollAfterATruncationIntoAGapIsNotTakenForAShortenedSegment() throws Exception {
+    PartitionLog log = fixture.open();
+    log.appendReplicated(fixture.replicated(0, 1, "a"));
+    log.appendReplicated(fixture.replicated(10, 1, "b"));
+    log.truncateTo(5);
+    log.roll();
+    log.appendReplicated(fixture.replicated(5, 2, "c"));
+
+    assertThat(LogFixture.bases(fixture.openAfterCleanStop(log))).containsExactly(0L, 5L);
+  }
 }

@@ -8,6 +8,7 @@ import static dev.tidemark.sim.scenario.Slot.NUMBER;
 import static dev.tidemark.sim.scenario.Slot.PEERS;
 import static dev.tidemark.sim.scenario.Slot.UNIT;
 
+import dev.tidemark.env.Directory;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.sim.stage.ReplicaStage;
 import java.io.IOException;
@@ -56,6 +57,7 @@ final class FaultSteps {
               "mend the disk under BROKER",
               (play, said) -> play.stage().breakDisk(play.broker(said.number(BROKER)), false)),
           Step.of("tear NUMBER bytes off NAME of BROKER", FaultSteps::tear),
+          Step.of("delete the file NAME of BROKER", FaultSteps::deleteFile),
           Step.of(
               "damage the first record of BROKER",
               (play, said) -> play.stage().damage(down(play, said))),
@@ -111,6 +113,17 @@ final class FaultSteps {
   /** What a write leaves that a crash has interrupted. */
   private static void tear(Play play, Phrase.Said said) throws IOException {
     play.stage().tear(down(play, said), said.one(NAME), said.number(NUMBER));
+  }
+
+  /** Also while the broker runs, which can still read a file that it has open. */
+  private static void deleteFile(Play play, Phrase.Said said) throws IOException {
+    ClusterNode node = play.stage().node(play.broker(said.number(BROKER)));
+    Directory partition = node.folder().directory(play.stage().folderName());
+    if (!partition.exists(said.one(NAME))) {
+      throw new Mistake("broker %d has no file %s".formatted(node.id(), said.one(NAME)));
+    }
+    partition.delete(said.one(NAME));
+    partition.sync();
   }
 
   private static void restore(Play play, Phrase.Said said) {

@@ -430,7 +430,7 @@ public final class ReplicaStage {
     }
   }
 
-  private String folderName() {
+  public String folderName() {
     return plan.topic() + "-0";
   }
 

@@ -1,0 +1,58 @@
+package dev.tidemark.log;
+
+import dev.tidemark.env.Directory;
+import dev.tidemark.env.Directory.OpenMode;
+import dev.tidemark.env.LogFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/**
+ * How far the batches in a segment file reach.
+ *
+ * @param offset exclusive; {@link Long#MAX_VALUE} if damaged bytes hide it, which is a matter for
+ *     recovery or the scrubber
+ * @param isTorn the file ends inside a batch
+ */
+record SegmentEnd(long offset, boolean isTorn) {
+  private static final SegmentEnd UNKNOWN = new SegmentEnd(Long.MAX_VALUE, false);
+
+  /** Reads only the file's last pages if it reaches {@code expectedOffset}. Changes nothing. */
+  static SegmentEnd of(Directory folder, long baseOffset, long expectedOffset) throws IOException {
+    try (LogFile file = folder.open(FileNames.of(baseOffset, FileNames.LOG), OpenMode.READ)) {
+      int indexed = lastIndexedPosition(folder, baseOffset);
+      if (indexed > 0 && scan(file, baseOffset, indexed).offset == expectedOffset) {
+        return new SegmentEnd(expectedOffset, false);
+      }
+      return scan(file, baseOffset, 0);
+    }
+  }
+
+  private static int lastIndexedPosition(Directory folder, long baseOffset) throws IOException {
+    String name = FileNames.of(baseOffset, FileNames.OFFSET_INDEX);
+    if (!folder.exists(name)) {
+      return 0;
+    }
+    try (LogFile index = folder.open(name, OpenMode.READ)) {
+      ByteBuffer entry = ByteBuffer.allocate(OffsetIndex.ENTRY_BYTES);
+      long position = (index.size() / entry.capacity() - 1) * entry.capacity();
+      return position >= 0 && index.read(entry, position) == entry.capacity()
+          ? entry.getInt(Integer.BYTES)
+          : 0;
+    }
+  }
+
+  private static SegmentEnd scan(LogFile file, long baseOffset, int position) throws IOException {
+    BatchScanner scanner = new BatchScanner(file, position, file.size(), BatchScanner.NEAR_BYTES);
+    long offset = baseOffset;
+    while (scanner.next()) {
+      offset = scanner.header().lastOffset() + 1;
+    }
+    return scanner.fault() == null || scanner.isTorn()
+        ? new SegmentEnd(offset, scanner.isTorn())
+        : UNKNOWN;
+  }
+
+  boolean isBelow(long nextBaseOffset) {
+    return offset < nextBaseOffset;
+  }
+}

@@ -1,0 +1,114 @@
+package dev.tidemark.log;
+
+import dev.tidemark.env.Directory;
+import java.io.IOException;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Empty files that say which segments a log must have, so that a lost one does not pass for
+ * retention or compaction. A marker is created after its segment and deleted before it. Names in a
+ * directory become durable in order, so no crash leaves a marker alone, and none needs a sync. A
+ * log that has never rolled has none. See docs/decisions/0020-a-damaged-replica-is-copied-anew.md.
+ */
+final class SegmentMarkers {
+  private static final Logger LOG = LoggerFactory.getLogger(SegmentMarkers.class);
+
+  /** Before a base offset: this segment exists, and its predecessor reaches it. */
+  static final String SEGMENT = FileNames.TIDEMARKS + "segment-";
+
+  /** Before a base offset: the predecessor ends earlier, as after a truncation into a gap. */
+  static final String GAP = FileNames.TIDEMARKS + "gap-";
+
+  /** Before a base offset: found too short after a kill. A later start might blame a power loss. */
+  static final String SHORT = FileNames.TIDEMARKS + "short-";
+
+  private SegmentMarkers() {}
+
+  static String name(String kind, long baseOffset) {
+    return kind + FileNames.of(baseOffset, "");
+  }
+
+  static void create(Directory folder, String kind, long baseOffset) throws IOException {
+    folder.open(name(kind, baseOffset), Directory.OpenMode.READ_WRITE).close();
+  }
+
+  static void delete(Directory folder, long baseOffset) throws IOException {
+    folder.delete(name(SEGMENT, baseOffset));
+    folder.delete(name(GAP, baseOffset));
+  }
+
+  /** The base offsets of the markers of one kind. */
+  static NavigableSet<Long> among(Iterable<String> names, String kind) {
+    NavigableSet<Long> offsets = new TreeSet<>();
+    for (String name : names) {
+      long offset =
+          name.startsWith(kind) ? FileNames.offsetIn(name.substring(kind.length()), "") : -1;
+      if (offset >= 0) {
+        offsets.add(offset);
+      }
+    }
+    return offsets;
+  }
+
+  /** Marks the segment that a roll has just created. */
+  static void onRolled(LogState state, boolean followsGap) throws IOException {
+    long baseOffset = state.segments.active().baseOffset();
+    if (state.segments.count() == 2) {
+      create(state.folder, SEGMENT, state.segments.first().baseOffset());
+    }
+    if (followsGap) {
+      create(state.folder, GAP, baseOffset);
+    }
+    create(state.folder, SEGMENT, baseOffset);
+  }
+
+  /**
+   * Marks the segments of a log that was found whole, which an earlier release may have written.
+   */
+  static void complete(LogState state) {
+    if (state.segments.count() == 1) {
+      return;
+    }
+    try {
+      NavigableSet<Long> marked = among(state.folder.list(), SEGMENT);
+      for (int i = 0; i < state.segments.count(); i++) {
+        long baseOffset = state.segments.get(i).baseOffset();
+        if (marked.contains(baseOffset)) {
+          continue;
+        }
+        if (i > 0
+            && SegmentEnd.of(state.folder, state.segments.get(i - 1).baseOffset(), baseOffset)
+                .isBelow(baseOffset)) {
+          create(state.folder, GAP, baseOffset);
+        }
+        create(state.folder, SEGMENT, baseOffset);
+      }
+    } catch (IOException e) {
+      warn(state, e);
+    }
+  }
+
+  /** Marks all that an open log has, so that reopening it finds the loss that a read has found. */
+  static void onLoss(LogState state) {
+    try {
+      for (int i = 0; i < state.segments.count(); i++) {
+        if (state.segments.get(i).size() > 0) {
+          create(state.folder, SEGMENT, state.segments.get(i).baseOffset());
+        }
+      }
+    } catch (IOException e) {
+      warn(state, e);
+    }
+  }
+
+  /** The log goes on: on a full disk, retention must still be able to free space. */
+  private static void warn(LogState state, IOException e) {
+    LOG.warn(
+        "The loss of a segment of {} may go unnoticed until the next start: {}",
+        state.id,
+        e.getMessage());
+  }
+}
