@@ -44,8 +44,11 @@ record LogFolder(List<Long> segments, List<Long> snapshots, boolean hasEpochs) {
     removeLeftovers(folder, names, new HashSet<>(segments));
     if (names.isEmpty()) {
       unsynced.create(FileNames.METADATA, metadataOf(id));
-    } else {
-      checkMetadata(id, folder, unsynced, names.contains(FileNames.METADATA));
+    } else if (topicIdIn(folder) == null) {
+      if (names.contains(FileNames.METADATA)) {
+        LOG.warn("{}/{} is damaged and is written anew", folder.path(), FileNames.METADATA);
+      }
+      unsynced.replace(FileNames.METADATA, metadataOf(id));
     }
     return new LogFolder(segments, snapshots, hasEpochs);
   }
@@ -96,35 +99,25 @@ record LogFolder(List<Long> segments, List<Long> snapshots, boolean hasEpochs) {
         || FileNames.offsetIn(name, FileNames.SNAPSHOT) >= 0;
   }
 
-  private static void checkMetadata(
-      LogId id, Directory folder, UnsyncedFiles unsynced, boolean exists) throws IOException {
-    if (exists) {
-      Uuid found = topicIdIn(folder.readAll(FileNames.METADATA));
-      if (found != null && !found.equals(id.topicId())) {
-        throw new IOException(
-            folder.path()
-                + " belongs to the topic id "
-                + found
-                + ", not to "
-                + id.topicId()
-                + " of "
-                + id
-                + ": the topic was deleted and created again, or the folder was copied."
-                + " Move the folder away to go on.");
-      }
-      if (found != null) {
-        return;
-      }
-      LOG.warn("{}/{} is damaged and is written anew", folder.path(), FileNames.METADATA);
+  /** Throws if the directory is another topic's. Nothing in it may be changed before this. */
+  static void requireOwnedBy(LogId id, Directory folder) throws IOException {
+    Uuid found = topicIdIn(folder);
+    if (found != null && !found.equals(id.topicId())) {
+      throw new IOException(
+          "%s belongs to the topic id %s, not to %s of %s. If the disk ignores case and another topic's name differs only in case, delete %s and choose another name. Otherwise the topic was deleted and created again, or the directory was copied: move the directory away."
+              .formatted(folder.path(), found, id.topicId(), id, id.topic()));
     }
-    unsynced.replace(FileNames.METADATA, metadataOf(id));
   }
 
   static byte[] metadataOf(LogId id) {
     return ("version: 0\n" + TOPIC_ID + id.topicId() + "\n").getBytes(StandardCharsets.UTF_8);
   }
 
-  private static @Nullable Uuid topicIdIn(byte[] file) {
+  private static @Nullable Uuid topicIdIn(Directory folder) throws IOException {
+    if (!folder.exists(FileNames.METADATA)) {
+      return null;
+    }
+    byte[] file = folder.readAll(FileNames.METADATA);
     for (String line : new String(file, StandardCharsets.UTF_8).split("\n", -1)) {
       if (line.startsWith(TOPIC_ID)) {
         try {

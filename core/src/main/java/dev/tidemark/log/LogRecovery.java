@@ -36,6 +36,7 @@ final class LogRecovery {
   static LogState open(
       LogId id, Directory folder, LogSettings settings, LogOpening opening, Clock clock)
       throws IOException {
+    LogFolder.requireOwnedBy(id, folder);
     if (opening.appendsSynced()) {
       folder.create();
       SyncedLogCheck.LastBatch last = SyncedLogCheck.run(folder);

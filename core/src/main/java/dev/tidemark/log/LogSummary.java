@@ -107,7 +107,8 @@ public final class LogSummary {
    * Marks the segments of a summary from a clean shutdown, so that recovery misses those that are
    * gone even if an earlier release wrote the log. Blocks.
    */
-  public void markSegmentsIn(Directory folder) throws IOException {
+  public void markSegmentsIn(LogId id, Directory folder) throws IOException {
+    LogFolder.requireOwnedBy(id, folder);
     for (SegmentSummary segment : segments) {
       if (segments.size() > 1 && segment.size() > 0) {
         SegmentMarkers.create(folder, SegmentMarkers.SEGMENT, segment.baseOffset());

@@ -136,7 +136,7 @@ public final class DirectoryDeletion {
     for (Deletion one : batch) {
       LogId id = one.id();
       try {
-        if (folder.holds(id)) {
+        if (folder.holds(id) && folder.confirmOwner(id)) {
           String name = one.isLeft() ? folder.renameForLeaving(id) : folder.renameForDeletion(id);
           namesByDelay.computeIfAbsent(one.delayMs(), ms -> new ArrayList<>()).add(name);
           LOG.info("Deleted the log of {}; its files go in a moment", id);

@@ -253,6 +253,40 @@ public final class LogDirectory {
     }
   }
 
+  /** Throws if a new partition's directory must not be created here. */
+  public void requireCreatable(LogId id) throws IOException {
+    requireFormatted();
+    String other = spelledOtherwise(id.folderName());
+    if (other != null) {
+      throw new IOException(
+          "%s collides with %s/%s, because that disk ignores case. Delete the topic %s and choose a name that differs in more than case"
+              .formatted(id.folderName(), directory.path(), other, id.topic()));
+    }
+  }
+
+  /** The entry that {@code name} leads to on a disk that ignores case; null if there is none. */
+  private @Nullable String spelledOtherwise(String name) throws IOException {
+    List<String> names = directory.exists(name) ? directory.list() : List.of();
+    return names.contains(name)
+        ? null
+        : names.stream().filter(name::equalsIgnoreCase).findFirst().orElse(null);
+  }
+
+  /**
+   * Whether the directory of a partition's name is that partition's. If not, the partition gives up
+   * its claim on the name. A directory whose topic id cannot be read goes by its exact name.
+   */
+  boolean confirmOwner(LogId id) throws IOException {
+    String name = id.folderName();
+    Uuid found = topicIdIn(name);
+    if (found == null ? spelledOtherwise(name) == null : found.equals(id.topicId())) {
+      return true;
+    }
+    LOG.warn("{}/{} belongs to another topic than {}; it stays", directory.path(), name, id);
+    partitionFolders.remove(name);
+    return false;
+  }
+
   /** The clean shutdown marker says nothing of a directory that was set aside at that time. */
   boolean wasClosedCleanly(LogId id) {
     return cleanStop && !takenBack.contains(id.folderName());
@@ -367,7 +401,7 @@ public final class LogDirectory {
    * interrupted write.
    */
   public void setAsideDamaged(LogId id) throws IOException {
-    if (holds(id)) {
+    if (holds(id) && confirmOwner(id)) {
       String renamed = rename(id.folderName(), id.topicId(), DAMAGED_SUFFIX);
       LOG.warn(
           "The damaged files of {} are now {}/{}, and stay until you delete them",

@@ -143,7 +143,7 @@ public final class LogOpener {
         return resumed;
       }
       if (left != null && opening.opening().cleanStop()) {
-        left.markSegmentsIn(opening.directory());
+        left.markSegmentsIn(assigned.id(), opening.directory());
       }
       // A sync may have failed, and only a rewrite makes the kernel try its pages again.
       boolean hadFailed = ExpectedEndMarker.read(opening.directory()) > 0;

@@ -157,7 +157,7 @@ final class NewLogs {
       PartitionLog log =
           PartitionLog.empty(
               id,
-              new NewLogDirectory(id, target, folder::requireFormatted),
+              new NewLogDirectory(id, target, () -> folder.requireCreatable(id)),
               port.settings(id.topic()),
               shard.inApplicationTime().clock());
       if (made.isEmpty()) {

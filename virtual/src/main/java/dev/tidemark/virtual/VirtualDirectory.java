@@ -35,7 +35,7 @@ final class VirtualDirectory implements Directory {
     VirtualFolder folder = root;
     for (String name : path.split("/", -1)) {
       if (!name.isEmpty()) {
-        VirtualFolder next = folder.folderIfAny(name);
+        VirtualFolder next = folder.folderIfAny(disk.spelling(folder, name));
         if (next == null) {
           throw new FileNotFoundException(path() + " does not exist");
         }
@@ -76,13 +76,13 @@ final class VirtualDirectory implements Directory {
   @Override
   public boolean exists(String name) throws IOException {
     VirtualFolder folder = folderIfAny();
-    return folder != null && folder.has(name);
+    return folder != null && folder.has(disk.spelling(folder, name));
   }
 
   @Override
   public boolean isDirectory(String name) throws IOException {
     VirtualFolder folder = folderIfAny();
-    return folder != null && folder.folderIfAny(name) != null;
+    return folder != null && folder.folderIfAny(disk.spelling(folder, name)) != null;
   }
 
   @Override
@@ -97,7 +97,7 @@ final class VirtualDirectory implements Directory {
     VirtualFolder folder = root;
     for (String name : path.split("/", -1)) {
       if (!name.isEmpty()) {
-        VirtualFolder next = folder.folderIfAny(name);
+        VirtualFolder next = folder.folderIfAny(disk.spelling(folder, name));
         if (next == null) {
           disk.faults().before(DiskFaults.Change.CREATE, path);
           next = new VirtualFolder();
@@ -153,8 +153,10 @@ final class VirtualDirectory implements Directory {
   }
 
   @Override
-  public void rename(String from, String to) throws IOException {
+  public void rename(String oldName, String newName) throws IOException {
     VirtualFolder folder = folder();
+    String from = disk.spelling(folder, oldName);
+    String to = disk.spelling(folder, newName);
     if (!folder.has(from)) {
       throw new FileNotFoundException(path + "/" + from + " does not exist");
     }
@@ -169,9 +171,10 @@ final class VirtualDirectory implements Directory {
   @Override
   public void delete(String name) throws IOException {
     VirtualFolder folder = folder();
-    if (folder.has(name)) {
+    String found = disk.spelling(folder, name);
+    if (folder.has(found)) {
       disk.faults().before(DiskFaults.Change.DELETE, path + "/" + name);
-      folder.remove(name);
+      folder.remove(found);
     }
   }
 

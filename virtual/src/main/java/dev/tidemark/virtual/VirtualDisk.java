@@ -27,6 +27,7 @@ public final class VirtualDisk {
   private @Nullable String evictingPrefix;
   private LongSupplier wallMs = () -> 0;
   private int life;
+  private boolean ignoresCase;
   private int openFiles;
   private int mostOpenFiles;
   private int slicesInUse;
@@ -41,6 +42,18 @@ public final class VirtualDisk {
   /** The top folder, for the life of the process that begins now. */
   public Directory root() {
     return new VirtualDirectory(this, root, "", life);
+  }
+
+  /** From now on a name also finds an entry that differs only in case, as on APFS and NTFS. */
+  public void ignoreCase() {
+    ignoresCase = true;
+  }
+
+  /** The name under which {@code folder} has that entry; {@code name} itself if it has none. */
+  String spelling(VirtualFolder folder, String name) {
+    return ignoresCase
+        ? folder.names().stream().filter(name::equalsIgnoreCase).findFirst().orElse(name)
+        : name;
   }
 
   public DiskFaults faults() {
