@@ -32,6 +32,8 @@ public enum FaultKind {
   LOST_REPLICA(Lane.MACHINES),
   /** The newest segment of a replica is shortened after a clean shutdown or a kill. */
   SHORTENED_REPLICA(Lane.MACHINES),
+  /** An old segment is removed or shortened after a clean shutdown, a kill or a power loss. */
+  LOST_SEGMENT(Lane.MACHINES),
   /** A replica's files fail under a running broker, and come back without their unsynced pages. */
   REMOUNT(Lane.MACHINES),
   /** Syncs of a node take up to half a second, reads and writes up to some milliseconds. */

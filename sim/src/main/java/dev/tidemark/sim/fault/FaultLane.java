@@ -159,6 +159,7 @@ final class FaultLane {
       case OUTAGE_AND_DISK_LOSS -> losingDisk().outage(one, mix.syncs(), durationMs);
       case REMOUNT -> damage.remount(one);
       case SHORTENED_REPLICA -> damage.shorten(one, durationMs);
+      case LOST_SEGMENT -> damage.loseOldSegment(one, durationMs);
       case NEVER_RETURNS -> throw new IllegalArgumentException(kind + " is not drawn in a lane");
       case BIT_ROT -> damage.rot(one, durationMs);
       case LOST_REPLICA -> damage.remove(one, durationMs);

@@ -127,7 +127,7 @@ public final class FaultMix {
     return switch (kind) {
       case POWER_LOSS, DISK_ERRORS -> syncs || committed.isWhole();
       case POWER_LOSS_ALL -> syncs;
-      case BIT_ROT, LOST_REPLICA, SHORTENED_REPLICA, REMOUNT -> committed.isWhole();
+      case BIT_ROT, LOST_REPLICA, SHORTENED_REPLICA, LOST_SEGMENT, REMOUNT -> committed.isWhole();
       case EMPTY_DISK, RESTORED_DISK, OUTAGE_AND_DISK_LOSS ->
           committed.isWhole()
               && isResting(FaultKind.Lane.LINKS)

@@ -103,6 +103,39 @@ final class ReplicaDamage {
     }
   }
 
+  void loseOldSegment(ClusterNode node, int durationMs) {
+    Runnable lose = () -> harm(node, name -> loseOldSegment(node.folder().directory(name)));
+    switch (stage.randomness.nextInt(3)) {
+      case 0 -> processes.stop(node, durationMs, lose);
+      case 1 -> {
+        processes.kill(List.of(node), durationMs);
+        lose.run();
+      }
+      default -> {
+        processes.powerLoss(List.of(node), durationMs);
+        lose.run();
+      }
+    }
+  }
+
+  private void loseOldSegment(Directory folder) throws IOException {
+    List<String> segments = folder.list().stream().filter(name -> name.endsWith(".log")).toList();
+    if (segments.size() < 2) {
+      return;
+    }
+    String name = segments.get(stage.randomness.nextInt(segments.size() - 1));
+    int bytes = (int) folder.size(name);
+    if (bytes == 0 || stage.randomness.chance(50)) {
+      folder.delete(name);
+      folder.sync();
+    } else {
+      try (LogFile file = folder.open(name, Directory.OpenMode.READ_WRITE)) {
+        file.truncate(stage.randomness.nextInt(bytes));
+        file.sync();
+      }
+    }
+  }
+
   void remount(ClusterNode node) {
     NodeInsight insight = node.insight();
     PartitionReplica replica =
