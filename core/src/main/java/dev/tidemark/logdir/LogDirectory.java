@@ -273,17 +273,21 @@ public final class LogDirectory {
   }
 
   /**
-   * Whether the directory of a partition's name is that partition's. If not, the partition gives up
-   * its claim on the name. A directory whose topic id cannot be read goes by its exact name.
+   * Whether the directory of a partition's name is that partition's. One whose topic id cannot be
+   * read goes by its exact name.
    */
   boolean confirmOwner(LogId id) throws IOException {
     String name = id.folderName();
     Uuid found = topicIdIn(name);
-    if (found == null ? spelledOtherwise(name) == null : found.equals(id.topicId())) {
+    if (id.topicId().equals(found)) {
+      return true;
+    }
+    if (spelledOtherwise(name) != null) {
+      partitionFolders.remove(name);
+    } else if (found == null) {
       return true;
     }
     LOG.warn("{}/{} belongs to another topic than {}; it stays", directory.path(), name, id);
-    partitionFolders.remove(name);
     return false;
   }
 
