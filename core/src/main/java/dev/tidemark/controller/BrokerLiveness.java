@@ -26,11 +26,13 @@ final class BrokerLiveness {
 
   private final long minSessionMs;
   private final long maxSessionMs;
+  private final RecentRemovals removals;
   private final Map<Integer, Contact> contacts = new TreeMap<>();
   private final Map<Integer, Long> recoveringUntilMs = new TreeMap<>();
   private long inheritedLeaseEndMs;
 
-  BrokerLiveness(BrokerControlSettings settings) {
+  BrokerLiveness(BrokerControlSettings settings, RecentRemovals removals) {
+    this.removals = removals;
     this.minSessionMs = settings.sessionTimeoutMs();
     this.maxSessionMs = settings.maxSessionTimeoutMs();
   }
@@ -44,6 +46,10 @@ final class BrokerLiveness {
   void onActive(MetadataImage image, long nowMs) {
     contacts.clear();
     inheritedLeaseEndMs = nowMs + maxSessionMs;
+    for (RecentRemovals.UnregisteredBroker broker : removals.unregisteredBrokers()) {
+      contacts.put(
+          broker.id(), new Contact(broker.epoch(), maxSessionMs, nowMs, broker.leaseEndMs()));
+    }
     for (BrokerRegistration broker : image.cluster().brokers().values()) {
       // Also one that is fenced: the controller before may have fenced it without proof.
       long leaseEndMs = nowMs + Math.max(minSessionMs, RegisteredSession.timeoutMs(broker));
@@ -201,8 +207,8 @@ final class BrokerLiveness {
     return lowest;
   }
 
-  /** The broker was fenced, as the metadata up to {@code offset} say. */
-  void onFenced(int brokerId, long offset) {
+  /** The metadata up to {@code offset} fence the broker, or give one of its partitions away. */
+  void onDeposed(int brokerId, long offset) {
     Contact contact = contacts.get(brokerId);
     if (contact != null) {
       contact.neededOffset = offset;
@@ -210,12 +216,52 @@ final class BrokerLiveness {
   }
 
   /**
-   * Up to where a fenced broker must have applied the metadata before it may be unfenced: what was
-   * taken from it when it was fenced it must not think to lead when it is granted a lease again.
+   * Up to where a broker must have applied the metadata before it gets a lease, so that the lease
+   * covers no partition that another broker may lead. A new controller does not know what its
+   * predecessor has taken from whom, so it demands everything that is committed.
    */
   long neededOffset(int brokerId) {
     Contact contact = contacts.get(brokerId);
     return contact == null ? UNKNOWN : contact.neededOffset;
+  }
+
+  /**
+   * Tracks the progress of a broker whose heartbeat arrived at {@code arrivedMs}. True if it is
+   * unfenced and still lacks metadata that it lacked a whole session ago.
+   */
+  boolean checkStalled(BrokerRegistration broker, long committedOffset, long arrivedMs) {
+    Contact contact = contacts.get(broker.id());
+    if (contact == null) {
+      return false;
+    }
+    if (broker.fenced() || contact.metadataOffset >= contact.dueOffset) {
+      contact.dueOffset = committedOffset;
+      contact.dueSinceMs = arrivedMs;
+    }
+    return arrivedMs - contact.dueSinceMs >= maxSessionMs;
+  }
+
+  /** Whether some broker may serve, now or later, without having applied {@code offset}. */
+  boolean mayServeBefore(MetadataImage image, long offset, long nowMs) {
+    return contacts.keySet().stream()
+        .anyMatch(id -> appliedOffset(id) < offset && !hasStopped(image, id, nowMs));
+  }
+
+  /** Its lease has ended and its fencing has committed; until then a heartbeat could renew it. */
+  boolean hasStopped(MetadataImage image, int brokerId, long nowMs) {
+    BrokerRegistration broker = image.cluster().broker(brokerId);
+    return hasLeaseEnded(brokerId, nowMs) && (broker == null || broker.fenced());
+  }
+
+  /** Whether an incarnation with this id, other than that of {@code epoch}, may hold a lease. */
+  boolean isLeasedToAnother(int brokerId, long epoch, long nowMs) {
+    Contact contact = contacts.get(brokerId);
+    return contact != null && contact.epoch != epoch && nowMs < contact.leaseEndMs;
+  }
+
+  /** The registered brokers, and the unregistered ones that may still hold a lease. */
+  List<Integer> brokers() {
+    return List.copyOf(contacts.keySet());
   }
 
   /** A broker that wants to stop leads nothing any more; the first call counts. */
@@ -243,6 +289,8 @@ final class BrokerLiveness {
     long metadataOffset = UNKNOWN;
     long shutdownOffset = UNKNOWN;
     long neededOffset = UNKNOWN;
+    long dueOffset = Long.MIN_VALUE;
+    long dueSinceMs;
     long grantedMs = NEVER;
     long answeredMs = NEVER;
     boolean isLocal;

@@ -66,6 +66,13 @@ final class BrokerRegistering {
       if (!SyncedTopicsField.get(request).isEmpty()) {
         context.liveness().onRecovering(existing.id(), nowMs);
       }
+    } else if (context
+        .liveness()
+        .isLeasedToAnother(request.brokerId(), request.previousBrokerEpoch(), nowMs)) {
+      throw new Refusal(
+          Errors.DUPLICATE_BROKER_REGISTRATION,
+          "Broker %d was unregistered, but may serve until its lease ends: try again."
+              .formatted(request.brokerId()));
     }
     return decide(image, context, request, false, nextOffset);
   }

@@ -17,6 +17,7 @@ import java.util.function.LongSupplier;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.common.message.BrokerHeartbeatResponseData;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerRegistration;
@@ -89,7 +90,7 @@ final class ClusterControl {
     long nowMs = clock.monotonicMs();
     MetadataImage image = loop.image();
     context.liveness().onActive(image, nowMs);
-    context.handovers().onActive(image, context.index().leaderless(), nowMs);
+    context.handovers().onActive(image, context.index().leaderless(), context.liveness().brokers());
     context.floors().onActive(image);
     probes.forgetAll();
     for (BrokerRegistration broker : new TreeMap<>(image.cluster().brokers()).values()) {
@@ -207,50 +208,12 @@ final class ClusterControl {
           new OnStopped());
     }
     for (int id : context.handovers().brokers()) {
-      BrokerRegistration broker = loop.image().cluster().broker(id);
-      if (context.liveness().hasLeaseEnded(id, nowMs)) {
-        // Until the fencing has committed, a heartbeat can still renew the lease.
-        if (broker == null || broker.fenced()) {
-          context.handovers().onStopped(id);
-        }
-      } else if (isStuck(id, nowMs)) {
-        fenceStuck(id);
+      if (context.liveness().hasStopped(loop.image(), id, nowMs)) {
+        context.handovers().onStopped(id);
       }
     }
     electReady();
     scheduleCheck();
-  }
-
-  /** It goes on sending heartbeats, but does not apply what takes its partitions from it. */
-  private boolean isStuck(int brokerId, long nowMs) {
-    Long since = context.handovers().waitingSinceMs(brokerId);
-    BrokerRegistration broker = loop.image().cluster().broker(brokerId);
-    return since != null
-        && nowMs - since >= settings.maxSessionTimeoutMs()
-        && broker != null
-        && !broker.fenced();
-  }
-
-  private void fenceStuck(int brokerId) {
-    LOG.warn(
-        "Broker {} does not follow the metadata and is fenced; its partitions wait for its lease to end",
-        brokerId);
-    loop.decide(
-        image -> {
-          BrokerRegistration broker = image.cluster().broker(brokerId);
-          if (broker == null || broker.fenced()) {
-            return Decision.of(true);
-          }
-          return fenceUnproven(image, broker);
-        },
-        new Logged<>());
-  }
-
-  private Decision<Boolean> fenceUnproven(MetadataImage image, BrokerRegistration broker) {
-    MetadataDraft draft = context.draft(image);
-    return BrokerTransitions.fenceUnproven(draft, broker)
-        ? draft.decision(true)
-        : Decision.first(draft.records(), later -> fenceUnproven(later, broker));
   }
 
   /** Elects leaders for the partitions whose old ones have stopped. */
@@ -289,9 +252,7 @@ final class ClusterControl {
     Long next = context.liveness().nextSilenceMs(loop.image());
     long atMs = next == null ? Long.MAX_VALUE : next;
     for (int id : context.handovers().brokers()) {
-      Long since = context.handovers().waitingSinceMs(id);
-      long stuckMs = since == null ? Long.MAX_VALUE : since + settings.maxSessionTimeoutMs();
-      atMs = Math.min(atMs, Math.min(stuckMs, context.liveness().leaseEndMs(id)));
+      atMs = Math.min(atMs, context.liveness().leaseEndMs(id));
     }
     if (!context.handovers().ready().isEmpty()) {
       atMs = Math.min(atMs, nowMs + RETRY_MS);
@@ -311,6 +272,17 @@ final class ClusterControl {
     if (delta.clusterDelta() != null) {
       delta.clusterDelta().changedBrokers().keySet().forEach(this::noteFenced);
     }
+    PartitionDeltas.forEach(
+        delta,
+        (key, before, after) -> {
+          // The decision may fail between two batches, before the broker's fencing.
+          if (before != null
+              && after != null
+              && after.hasLeader()
+              && after.leader != before.leader) {
+            context.liveness().onDeposed(before.leader, loop.image().offset());
+          }
+        });
     noteShutdowns();
     acks.onCommitted();
     scheduleCheck();
@@ -320,7 +292,7 @@ final class ClusterControl {
     MetadataImage image = loop.image();
     BrokerRegistration broker = image.cluster().broker(brokerId);
     if (broker != null && broker.fenced()) {
-      context.liveness().onFenced(brokerId, image.provenance().lastContainedOffset());
+      context.liveness().onDeposed(brokerId, image.provenance().lastContainedOffset());
     }
   }
 
@@ -399,8 +371,7 @@ final class ClusterControl {
       BrokerRegistration broker = loop.image().cluster().broker(request.brokerId());
       boolean isCurrent = broker != null && broker.epoch() == request.brokerEpoch();
       // An older request may be a late copy from before the broker was unfenced.
-      boolean knowsFencing =
-          request.currentMetadataOffset() >= context.liveness().neededOffset(request.brokerId());
+      boolean knowsFencing = HeartbeatDecision.knowsSuccessors(context, request);
       if (isCurrent && wasFenced && broker.fenced() && request.wantFence() && knowsFencing) {
         // It does not want to lead, so it has stopped to.
         noteStopped(request.brokerId());
@@ -419,6 +390,16 @@ final class ClusterControl {
         return;
       }
       if (!answer.isFenced()) {
+        if (!HeartbeatDecision.knowsSuccessors(context, request)) {
+          // An error grants no lease, and makes brokers of every release try again soon.
+          reply.fail(
+              Errors.OFFSET_NOT_AVAILABLE.exception(
+                  "Broker %d gets no lease until it has applied metadata offset %d."
+                      .formatted(
+                          request.brokerId(),
+                          context.liveness().neededOffset(request.brokerId()))));
+          return;
+        }
         context.liveness().onAnswered(request.brokerId(), arrivedMs, clock.monotonicMs());
       }
       BrokerRegistration broker = loop.image().cluster().broker(request.brokerId());

@@ -1,6 +1,5 @@
 package dev.tidemark.controller;
 
-import dev.tidemark.env.Clock;
 import dev.tidemark.env.Shard;
 import dev.tidemark.metadata.BrokerControlSettings;
 import dev.tidemark.metadata.ConfigRules;
@@ -73,13 +72,12 @@ public final class Controller {
   private final ElectionAlarms alarms;
   private final TopicNames names = new TopicNames();
   private final TopicPlacement placement;
-  private final TopicCreation topicCreation;
+  private final DelayedTopicCreations topicCreations;
   private final TopicDeletion topicDeletion;
   private final PartitionAddition partitionAddition;
   private final ConfigAlteration configAlteration;
   private final ConfigEffects configEffects;
   private final DelayedElectLeaders electionAnswers;
-  private final Clock clock;
   private final Shard control;
   private Consumer<Leadership> leaderListener = now -> {};
   private List<ApiMessageAndVersion> bootstrapRecords = List.of();
@@ -98,14 +96,14 @@ public final class Controller {
     this.settings = settings;
     this.data = data;
     this.control = control;
-    this.clock = control.clock();
     EffectiveConfigs configs = new EffectiveConfigs(settings.nodeId(), settings.properties());
-    this.loop = new DecisionLoop(log, new Batches());
+    RecentRemovals removals = new RecentRemovals(brokerSettings, control.clock());
+    this.loop = new DecisionLoop(log, removals, new Batches());
     this.context =
         new ElectionContext(
             new PartitionPolicy(configs),
             new PartitionIndex(),
-            new BrokerLiveness(brokerSettings),
+            new BrokerLiveness(brokerSettings, removals),
             new LeadershipHandovers(),
             new MinIsrChanges(),
             new ReplicaReports(),
@@ -117,8 +115,10 @@ public final class Controller {
     this.balance = new LeaderBalance(loop, context, brokerSettings, control.timers());
     this.electionAnswers = new DelayedElectLeaders(control.timers());
     this.placement = new TopicPlacement(control.randomness().fork("placement"), settings);
-    this.topicCreation =
+    TopicCreation creation =
         new TopicCreation(control.randomness().fork("topic-ids"), names, placement, configs);
+    this.topicCreations =
+        new DelayedTopicCreations(loop, creation, removals, context.liveness(), control);
     this.topicDeletion = new TopicDeletion(settings.deleteTopicEnable());
     this.partitionAddition = new PartitionAddition(placement);
     this.configAlteration =
@@ -187,7 +187,8 @@ public final class Controller {
    * Takes a broker's heartbeat (KIP-631). The answer is given after a record that was appended
    * after now has committed; only an answer without an error that says the broker is not fenced
    * grants it a lease. Fails with Kafka's exceptions for BROKER_ID_NOT_REGISTERED,
-   * STALE_BROKER_EPOCH and NOT_CONTROLLER. A broker that sends {@code wantFence} serves as no
+   * STALE_BROKER_EPOCH and NOT_CONTROLLER, and with OFFSET_NOT_AVAILABLE while the broker may be
+   * unaware of a leader that has replaced it. A broker that sends {@code wantFence} serves as no
    * leader, and one that tells a metadata offset acts upon all metadata up to it. From folders that
    * it tells to be offline it serves nothing.
    */
@@ -218,8 +219,9 @@ public final class Controller {
     loop.decide(now -> DirectoryAssignment.decide(now, context, request), reply);
   }
 
+  /** Waits while a broker may still serve a deleted topic of one of the names. */
   public void createTopics(CreateTopicsRequestData request, Reply<CreateTopicsResponseData> reply) {
-    loop.decide(now -> topicCreation.decide(now, request), reply);
+    topicCreations.create(request, reply);
   }
 
   public void deleteTopics(DeleteTopicsRequestData request, Reply<DeleteTopicsResponseData> reply) {
@@ -350,9 +352,7 @@ public final class Controller {
       context.index().onMetadataUpdate(delta);
       context.lateReports().retain(context.index().leaderless());
       if (loop.isActive()) {
-        context
-            .handovers()
-            .onMetadataUpdate(delta, image, context.liveness()::isLocal, clock.monotonicMs());
+        context.handovers().onMetadataUpdate(delta, image, context.liveness()::isLocal);
       }
       data.execute(() -> view.publish(delta, image));
       if (loop.isActive()) {

@@ -68,6 +68,7 @@ final class DecisionLoop {
 
   private final MetadataLog log;
   private final Listener listener;
+  private final RecentRemovals removals;
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
   private volatile MetadataImage image = MetadataImage.EMPTY;
   private @Nullable MetadataDelta replayed = delta(MetadataImage.EMPTY);
@@ -81,8 +82,9 @@ final class DecisionLoop {
   private boolean isStarted;
   private boolean isReplayEnding;
 
-  DecisionLoop(MetadataLog log, Listener listener) {
+  DecisionLoop(MetadataLog log, RecentRemovals removals, Listener listener) {
     this.log = log;
+    this.removals = removals;
     this.listener = listener;
   }
 
@@ -223,7 +225,8 @@ final class DecisionLoop {
 
   /** Sums the log up; the image is that of its end, as nothing is in flight. */
   private void takeSnapshotIfDue() {
-    if (inFlight || !log.isSnapshotDue()) {
+    // A controller that starts from the snapshot could not wait for an unregistered broker's lease.
+    if (inFlight || !log.isSnapshotDue() || !removals.unregisteredBrokers().isEmpty()) {
       return;
     }
     MetadataImage now = image;
@@ -240,6 +243,7 @@ final class DecisionLoop {
     public void onCommit(MetadataBatch batch) {
       MetadataDelta starting = replayed;
       MetadataDelta delta = starting == null ? delta(image) : starting;
+      removals.onBatch(batch, delta);
       MetadataReplay.replay(delta, batch.records());
       if (starting == null) {
         MetadataLines.tell(batch.records(), image);
@@ -266,6 +270,7 @@ final class DecisionLoop {
       MetadataDelta delta = replayed == null ? delta(image) : delta(MetadataImage.EMPTY);
       MetadataReplay.replay(delta, everything.records());
       delta.finishSnapshot();
+      removals.onSnapshot(everything.lastOffset());
       if (replayed == null) {
         publish(delta, provenance(everything));
       } else {

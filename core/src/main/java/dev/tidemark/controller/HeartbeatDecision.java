@@ -16,9 +16,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What a heartbeat (KIP-631) makes of its broker: unfenced once it has applied its own
- * registration, and what was taken from it when it was fenced last; fenced when it asks for it, and
- * led to its stop: first it leaves all ISRs and its leaderships move, then, once all others know
- * the new leaders, it is told to stop.
+ * registration, and what was taken from it when it was fenced last; fenced when it asks for it or
+ * stops applying metadata, and led to its stop: first it leaves all ISRs and its leaderships move,
+ * then, once all others know the new leaders, it is told to stop.
  */
 final class HeartbeatDecision {
   private static final Logger LOG = LoggerFactory.getLogger(HeartbeatDecision.class);
@@ -80,16 +80,35 @@ final class HeartbeatDecision {
       return Decision.first(draft.records(), this::decide);
     }
     BrokerRegistration known = draft.registered(broker.id());
+    boolean isStalled = context.liveness().checkStalled(known, image.offset(), arrivedMs);
     if (known.fenced()) {
       wake(draft, known);
+    } else if (isStalled) {
+      LOG.warn(
+          "Broker {} does not follow the metadata and is fenced; its partitions wait for its lease to end",
+          broker.id());
+      return fenceStalled(draft);
     } else if (!proceed(draft, known)) {
       return Decision.first(draft.records(), this::decide);
     }
     if (draft.registered(broker.id()).fenced()) {
       return recorded(draft);
     }
-    context.liveness().onGrant(broker, arrivedMs);
+    if (knowsSuccessors(context, request)) {
+      context.liveness().onGrant(broker, arrivedMs);
+    }
     return broker.fenced() || hasReports ? electRest(draft) : recorded(draft);
+  }
+
+  /** The condition for a lease: the broker has applied every election that has replaced it. */
+  static boolean knowsSuccessors(ElectionContext context, BrokerHeartbeatRequestData request) {
+    return request.currentMetadataOffset() >= context.liveness().neededOffset(request.brokerId());
+  }
+
+  private Decision<Boolean> fenceStalled(MetadataDraft draft) {
+    return BrokerTransitions.fenceUnproven(draft, draft.registered(request.brokerId()))
+        ? recorded(draft)
+        : Decision.first(draft.records(), later -> fenceStalled(context.draft(later)));
   }
 
   private static Decision<Boolean> recorded(MetadataDraft draft) {
@@ -111,7 +130,7 @@ final class HeartbeatDecision {
         && !remainingDirectories(broker).isEmpty()
         && !context.handovers().isWaitedFor(broker.id()) // it may still think that it leads
         && isCaughtUp(broker, request)
-        && request.currentMetadataOffset() >= context.liveness().neededOffset(broker.id())) {
+        && knowsSuccessors(context, request)) {
       LOG.info("Broker {} has caught up and is unfenced", broker.id());
       BrokerTransitions.unfence(draft, broker);
     }

@@ -16,7 +16,7 @@ import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
-import org.jspecify.annotations.Nullable;
+import org.apache.kafka.metadata.Replicas;
 
 /**
  * Partitions that lost their leader while it may still serve: nobody is elected before the old
@@ -24,22 +24,20 @@ import org.jspecify.annotations.Nullable;
  * is proven to have stopped. So no two brokers ever serve one partition as its leader.
  *
  * <p>Every partition that is left without a leader gets here by itself, whatever the reason;
- * whoever has a proof calls {@link #onStopped}. A new active controller does not know who led a
- * partition that has no leader, so it waits for all that may have.
+ * whoever has a proof calls {@link #onStopped}. A new active controller waits for the last known
+ * leader. If the metadata name none it waits for all brokers, since the old leader may have been
+ * reassigned away.
  */
 final class LeadershipHandovers {
   private final Map<PartitionKey, Set<Integer>> waits = new HashMap<>();
 
-  /** What each broker is waited for, the oldest first. */
-  private final NavigableMap<Integer, LinkedHashMap<PartitionKey, Wait>> byBroker = new TreeMap<>();
+  /** The metadata offset that each broker must apply for each partition, the oldest first. */
+  private final NavigableMap<Integer, LinkedHashMap<PartitionKey, Long>> byBroker = new TreeMap<>();
 
   private final NavigableSet<PartitionKey> ready = new TreeSet<>();
 
   /** Of those that wait: any replica may lead once the wait is over, as somebody asked for. */
   private final Set<PartitionKey> uncleanWishes = new HashSet<>();
-
-  /** Until a broker has applied the metadata up to {@code offset}. */
-  private record Wait(long offset, long sinceMs) {}
 
   /** True while no leader may be elected; {@code stopped} are brokers known not to serve. */
   boolean isHeld(PartitionKey key, Set<Integer> stopped) {
@@ -54,12 +52,6 @@ final class LeadershipHandovers {
 
   boolean isWaitedFor(int brokerId) {
     return byBroker.containsKey(brokerId);
-  }
-
-  /** Since when the broker has not acknowledged; null if it is not waited for. */
-  @Nullable Long waitingSinceMs(int brokerId) {
-    Map<PartitionKey, Wait> keys = byBroker.get(brokerId);
-    return keys == null ? null : keys.values().iterator().next().sinceMs;
   }
 
   /** Partitions for which all that may have led them have stopped; they are to be elected now. */
@@ -85,7 +77,7 @@ final class LeadershipHandovers {
   }
 
   /** This node decides from now on. */
-  void onActive(MetadataImage image, Iterable<PartitionKey> leaderless, long nowMs) {
+  void onActive(MetadataImage image, Iterable<PartitionKey> leaderless, List<Integer> brokers) {
     waits.clear();
     byBroker.clear();
     ready.clear();
@@ -97,17 +89,15 @@ final class LeadershipHandovers {
       if (state == null) {
         continue;
       }
-      int[] suspects = state.lastKnownElr.length > 0 ? state.lastKnownElr : state.replicas;
-      for (int broker : suspects) {
-        await(key, broker, new Wait(offset, nowMs));
-      }
+      List<Integer> suspects =
+          state.lastKnownElr.length > 0 ? Replicas.toList(state.lastKnownElr) : brokers;
+      suspects.forEach(broker -> await(key, broker, offset));
     }
   }
 
   /** {@code needsNoWait} tells brokers that follow the metadata at once. */
-  void onMetadataUpdate(
-      MetadataDelta delta, MetadataImage image, IntPredicate needsNoWait, long nowMs) {
-    Wait wait = new Wait(image.provenance().lastContainedOffset(), nowMs);
+  void onMetadataUpdate(MetadataDelta delta, MetadataImage image, IntPredicate needsNoWait) {
+    long offset = image.provenance().lastContainedOffset();
     PartitionDeltas.forEach(
         delta,
         (key, before, after) -> {
@@ -115,17 +105,17 @@ final class LeadershipHandovers {
             forget(key);
           } else if (before != null && before.hasLeader() && !needsNoWait.test(before.leader)) {
             Probe.OLD_LEADER_AWAITED.reached();
-            await(key, before.leader, wait);
+            await(key, before.leader, offset);
           }
         });
   }
 
   /** The broker has applied the metadata up to {@code offset} and acts upon it. */
   void onAcknowledged(int brokerId, long offset) {
-    Map<PartitionKey, Wait> keys = byBroker.get(brokerId);
+    Map<PartitionKey, Long> keys = byBroker.get(brokerId);
     while (keys != null && !keys.isEmpty()) {
-      Map.Entry<PartitionKey, Wait> oldest = keys.entrySet().iterator().next();
-      if (oldest.getValue().offset > offset) {
+      Map.Entry<PartitionKey, Long> oldest = keys.entrySet().iterator().next();
+      if (oldest.getValue() > offset) {
         return;
       }
       release(oldest.getKey(), brokerId);
@@ -137,9 +127,9 @@ final class LeadershipHandovers {
     onAcknowledged(brokerId, Long.MAX_VALUE);
   }
 
-  private void await(PartitionKey key, int brokerId, Wait wait) {
+  private void await(PartitionKey key, int brokerId, long offset) {
     waits.computeIfAbsent(key, any -> new TreeSet<>()).add(brokerId);
-    byBroker.computeIfAbsent(brokerId, any -> new LinkedHashMap<>()).put(key, wait);
+    byBroker.computeIfAbsent(brokerId, any -> new LinkedHashMap<>()).put(key, offset);
     ready.remove(key);
   }
 
@@ -162,7 +152,7 @@ final class LeadershipHandovers {
   }
 
   private void dropFromBroker(PartitionKey key, int brokerId) {
-    Map<PartitionKey, Wait> keys = byBroker.get(brokerId);
+    Map<PartitionKey, Long> keys = byBroker.get(brokerId);
     if (keys != null) {
       keys.remove(key);
       if (keys.isEmpty()) {

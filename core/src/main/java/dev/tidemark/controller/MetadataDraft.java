@@ -202,14 +202,13 @@ final class MetadataDraft {
     }
 
     @Override
-    public boolean mayServe(int brokerId, Uuid directory) {
+    public boolean mayServe(int brokerId) {
+      // A failed log directory proves nothing: a replica that moves there serves from its old one.
       BrokerRegistration committed = image.cluster().broker(brokerId);
-      if (committed == null || committed.fenced() || stopped.contains(brokerId)) {
-        return false;
-      }
-      BrokerRegistration broker = broker(brokerId);
-      return !context.liveness().isLocal(brokerId)
-          && (broker == null || isOnline(broker, directory));
+      return committed != null
+          && !committed.fenced()
+          && !stopped.contains(brokerId)
+          && !context.liveness().isLocal(brokerId);
     }
 
     /** The process that decides looks after its own folders. */

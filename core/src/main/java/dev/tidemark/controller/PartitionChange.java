@@ -35,8 +35,8 @@ final class PartitionChange {
     /** The broker is unfenced, not shutting down, and the folder is online there. */
     boolean isActive(int brokerId, Uuid directory);
 
-    /** It is not proven that the broker has stopped to serve what lies in its folder. */
-    boolean mayServe(int brokerId, Uuid directory);
+    /** It is not proven that the broker has stopped serving. */
+    boolean mayServe(int brokerId);
 
     /** An earlier leader of this partition may still serve, so that none may be elected yet. */
     boolean isHeld();
@@ -358,7 +358,7 @@ final class PartitionChange {
   }
 
   private boolean committedLeaderMayServe() {
-    return base.leader != NOBODY && facts.mayServe(base.leader, directory(base.leader));
+    return base.leader != NOBODY && facts.mayServe(base.leader);
   }
 
   private Uuid directory(int replica) {

@@ -14,13 +14,13 @@ final class Leaderships {
 
   /**
    * True when somebody waits for this broker to say that it has applied the change: it has given up
-   * a leadership, or another broker, which stops, has.
+   * a leadership, another broker that stops has, or a topic is deleted whose name may be reused.
    */
   static boolean isAwaited(MetadataDelta delta, MetadataImage image, int brokerId) {
     if (delta.topicsDelta() == null) {
       return false;
     }
-    if (isAnyStopping(image)) {
+    if (isAnyStopping(image) || !delta.topicsDelta().deletedTopicIds().isEmpty()) {
       return true;
     }
     for (TopicDelta topic : delta.topicsDelta().changedTopics().values()) {

@@ -260,6 +260,7 @@ class BrokerHeartbeatTest {
     int inSecond = cluster.partition("t", 0).directory(1).equals(second) ? 0 : 1;
 
     cluster.answered(cluster.heartbeat(1).setOfflineLogDirs(List.of(second)));
+    cluster.beat(1); // acknowledges that it has lost the leadership
 
     assertThat(cluster.broker(1).directories()).containsExactly(ControlledCluster.folder(1));
     assertThat(cluster.partition("t", inSecond).leader).isEqualTo(2);

@@ -145,7 +145,7 @@ class ElectionAgainstKafkasTest {
     }
 
     @Override
-    public boolean mayServe(int brokerId, Uuid directory) {
+    public boolean mayServe(int brokerId) {
       return false;
     }
 

@@ -1,0 +1,125 @@
+package dev.tidemark.controller;
+
+import dev.tidemark.env.Clock;
+import dev.tidemark.metadata.BrokerControlSettings;
+import dev.tidemark.quorum.MetadataBatch;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.metadata.RemoveTopicRecord;
+import org.apache.kafka.common.metadata.UnregisterBrokerRecord;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.TopicDelta;
+import org.apache.kafka.metadata.BrokerRegistration;
+import org.apache.kafka.server.common.ApiMessageAndVersion;
+
+/**
+ * The topics and brokers that have left the metadata so recently that a lease may still cover them.
+ * Every node learns them from the log, active or not, so they survive a controller failover. Times
+ * are of the monotonic clock and count from when this node read the record, which errs on the safe
+ * side.
+ */
+final class RecentRemovals {
+  /** What {@link #deletionOffset} returns for a name that nobody can serve any more. */
+  static final long NONE = -1;
+
+  /** Beyond this many names, the oldest are treated like those that a snapshot hides. */
+  static final int MAX_TOPICS = 10_000;
+
+  /**
+   * A broker that does not apply a deletion is fenced within three sessions, and its lease ends
+   * within a fourth. The rest is a margin for controllers with another session timeout.
+   */
+  private static final int RETAINED_SESSIONS = 10;
+
+  private final Clock clock;
+  private final long sessionMs;
+
+  /** Oldest first. */
+  private final Map<String, Deletion> topics = new LinkedHashMap<>();
+
+  private final Map<Integer, UnregisteredBroker> brokers = new HashMap<>();
+
+  /** Stands for the deletions whose names are not known. */
+  private Deletion unnamed = new Deletion(NONE, Long.MIN_VALUE);
+
+  private record Deletion(long offset, long expiryMs) {}
+
+  /** An incarnation that may hold a lease until {@code leaseEndMs}. */
+  record UnregisteredBroker(int id, long epoch, long leaseEndMs) {}
+
+  RecentRemovals(BrokerControlSettings settings, Clock clock) {
+    this.clock = clock;
+    this.sessionMs = settings.standalone() ? 0 : settings.maxSessionTimeoutMs();
+  }
+
+  /** {@code delta} leads up to the batch, and does not contain it yet. */
+  void onBatch(MetadataBatch batch, MetadataDelta delta) {
+    for (ApiMessageAndVersion record : batch.records()) {
+      if (record.message() instanceof RemoveTopicRecord removal) {
+        onTopicDeleted(topicName(delta, removal.topicId()), batch.lastOffset());
+      } else if (record.message() instanceof UnregisterBrokerRecord removal) {
+        onUnregistered(
+            delta.clusterDelta() == null
+                ? delta.image().cluster().broker(removal.brokerId())
+                : delta.clusterDelta().broker(removal.brokerId()));
+      }
+    }
+  }
+
+  private static String topicName(MetadataDelta delta, Uuid topicId) {
+    TopicDelta changed =
+        delta.topicsDelta() == null ? null : delta.topicsDelta().changedTopic(topicId);
+    return changed == null ? delta.image().topics().getTopic(topicId).name() : changed.name();
+  }
+
+  void onTopicDeleted(String name, long offset) {
+    topics.remove(name);
+    topics.put(name, deletion(offset));
+    long nowMs = clock.monotonicMs();
+    for (Iterator<Deletion> oldest = topics.values().iterator(); oldest.hasNext(); ) {
+      Deletion one = oldest.next();
+      if (topics.size() <= MAX_TOPICS && one.expiryMs() > nowMs) {
+        return;
+      }
+      oldest.remove();
+      if (one.offset() > unnamed.offset()) {
+        unnamed = one;
+      }
+    }
+  }
+
+  /** A snapshot does not say which topics were deleted before it. */
+  void onSnapshot(long offset) {
+    unnamed = deletion(offset);
+  }
+
+  private Deletion deletion(long offset) {
+    return new Deletion(offset, clock.monotonicMs() + RETAINED_SESSIONS * sessionMs);
+  }
+
+  /** The metadata offset from which a broker knows that the last topic of this name is gone. */
+  long deletionOffset(String name) {
+    Deletion last = topics.getOrDefault(name, unnamed);
+    if (unnamed.offset() > last.offset()) {
+      last = unnamed;
+    }
+    return clock.monotonicMs() < last.expiryMs() ? last.offset() : NONE;
+  }
+
+  private void onUnregistered(BrokerRegistration broker) {
+    long leaseMs = sessionMs == 0 ? 0 : Math.max(sessionMs, RegisteredSession.timeoutMs(broker));
+    brokers.put(
+        broker.id(),
+        new UnregisteredBroker(broker.id(), broker.epoch(), clock.monotonicMs() + leaseMs));
+  }
+
+  /** The unregistered brokers whose lease may still run. */
+  List<UnregisteredBroker> unregisteredBrokers() {
+    brokers.values().removeIf(broker -> clock.monotonicMs() >= broker.leaseEndMs());
+    return List.copyOf(brokers.values());
+  }
+}
