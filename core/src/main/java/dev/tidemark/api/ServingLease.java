@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The leader's lease as requests meet it. Each data shard has one.
  *
- * <p>Whoever meets a lapsed lease waits for {@link LeaderLease#renewalWaitMs}, or until the
- * metadata say that others lead.
+ * <p>Whoever meets a lapsed lease waits for {@link LeaderLease#renewalWaitMs} and for a controller
+ * election, or until the metadata say that others lead.
  */
 public final class ServingLease implements MetadataListener {
   private final LeaderLease lease;
@@ -96,6 +96,7 @@ public final class ServingLease implements MetadataListener {
     private final RequestHandler handler;
     private final boolean tells;
     private final Consumer<Request> withoutLease;
+    private final long sinceMs = clock.monotonicMs();
     private Timers.@Nullable Timer timer;
 
     Waiting(
@@ -113,7 +114,16 @@ public final class ServingLease implements MetadataListener {
       }
       waiting.add(this);
       request.takesLonger();
-      timer = timers.schedule(lease.renewalWaitMs(clock.monotonicMs()), this::end);
+      timer = timers.schedule(lease.renewalWaitMs(sinceMs), this::onTimeout);
+    }
+
+    private void onTimeout() {
+      long leftMs = lease.electionWaitMs(sinceMs, clock.monotonicMs());
+      if (leftMs > 0) {
+        timer = timers.schedule(leftMs, this::end);
+      } else {
+        end();
+      }
     }
 
     /** Its time is over, or the lease is there. */

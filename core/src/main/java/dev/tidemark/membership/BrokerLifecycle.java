@@ -96,6 +96,7 @@ public final class BrokerLifecycle implements MetadataListener {
   private boolean isStartTold;
   private boolean inFlight;
   private boolean beatAgain;
+  private boolean hasController;
   private long lastAnswerMs;
   private @Nullable String lastTrouble;
   private Timers.@Nullable Timer next;
@@ -409,6 +410,10 @@ public final class BrokerLifecycle implements MetadataListener {
           public void onFailed(PeerConnection.Failure failure) {
             inFlight = false;
             rounds.onResponse(null);
+            if (failure == PeerConnection.Failure.REFUSED && hasController) {
+              hasController = false;
+              lease.onControllerElection();
+            }
             onNoAnswer();
           }
         });
@@ -435,6 +440,7 @@ public final class BrokerLifecycle implements MetadataListener {
     switch (error) {
       case NONE -> {
         lastAnswerMs = clock.monotonicMs();
+        hasController = true;
         onAcknowledged(response, sentMs, sentWallMs);
       }
       case STALE_BROKER_EPOCH, BROKER_ID_NOT_REGISTERED -> onUnknownHere(error);
@@ -518,6 +524,7 @@ public final class BrokerLifecycle implements MetadataListener {
 
   /** Whoever is active now has not heard of this broker yet. */
   private void onControllerChange() {
+    lease.onControllerElection();
     if (state == State.REGISTERING || state == State.RUNNING || state == State.FENCED) {
       schedule(0);
     }

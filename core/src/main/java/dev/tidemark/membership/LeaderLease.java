@@ -16,8 +16,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * wall clock that has got ahead of it by the margin ends the lease as well.
  */
 public final class LeaderLease {
-  /** Long enough for a controller election; the margin of Kafka's default session. */
+  /** Long enough to reconnect to the controller; the margin of Kafka's default session. */
   private static final long RENEWAL_WAIT_MS = 1_000;
+
+  /** Long enough for a controller election with the default timeouts, and a split vote. */
+  private static final long ELECTION_WAIT_MS = 3_000;
 
   private final Clock clock;
   private final boolean isNeeded;
@@ -26,6 +29,8 @@ public final class LeaderLease {
   private long grantedMs = Long.MIN_VALUE; // when the heartbeat was sent that it rests on
   private volatile Term term;
   private volatile long sessionEndMs = Long.MIN_VALUE;
+
+  private volatile long electionEndMs = Long.MIN_VALUE;
 
   private record Term(long endMs, long marginMs, long wallAheadMs) {}
 
@@ -77,6 +82,20 @@ public final class LeaderLease {
     return Math.max(marginMs(), Math.min(sessionLeftMs, RENEWAL_WAIT_MS));
   }
 
+  /**
+   * How much longer a request that has waited since {@code sinceMs} waits for the next controller;
+   * 0 if no election is under way. That controller gives this broker a whole session, so a client
+   * would find no other leader.
+   */
+  public long electionWaitMs(long sinceMs, long nowMs) {
+    return Math.max(nowMs, Math.min(electionEndMs, sinceMs + ELECTION_WAIT_MS)) - nowMs;
+  }
+
+  /** The active controller is gone, or another has been elected. */
+  void onControllerElection() {
+    electionEndMs = clock.monotonicMs() + ELECTION_WAIT_MS;
+  }
+
   /** {@code action} runs on shard 0 each time the lease is granted after it was not held. */
   public void whenGranted(Runnable action) {
     onGranted.add(action);
@@ -102,6 +121,7 @@ public final class LeaderLease {
     long leaseMs = BrokerControlSettings.leaseMs(sessionMs);
     if (sentMs >= grantedMs) {
       grantedMs = sentMs;
+      electionEndMs = Long.MIN_VALUE;
       sessionEndMs = sentMs + sessionMs;
       long endMs = sentMs + leaseMs;
       term = new Term(endMs, isNeeded ? sessionMs - leaseMs : 0, sentWallMs - sentMs);

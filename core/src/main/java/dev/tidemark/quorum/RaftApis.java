@@ -78,6 +78,20 @@ final class RaftApis {
                                 && part.currentLeader().leaderEpoch() == known.epoch())));
   }
 
+  /** True for a Fetch response that names a later epoch, or the leader that is not known yet. */
+  static boolean revealsElection(ApiMessage response, LeaderAndEpoch known) {
+    return response instanceof FetchResponseData fetched
+        && fetched.responses().stream()
+            .flatMap(topic -> topic.partitions().stream())
+            .map(FetchResponseData.PartitionData::currentLeader)
+            .anyMatch(
+                leader ->
+                    leader.leaderEpoch() > known.epoch()
+                        || (leader.leaderEpoch() == known.epoch()
+                            && leader.leaderId() >= 0
+                            && known.leaderId().isEmpty()));
+  }
+
   /** Moves the records of a response out of the frame it came in. */
   static void keep(ApiMessage response) {
     if (response instanceof FetchResponseData fetched) {

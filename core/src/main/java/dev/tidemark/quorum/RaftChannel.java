@@ -4,6 +4,7 @@ import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Timers;
 import dev.tidemark.protocol.PeerConnection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -11,7 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -21,6 +24,7 @@ import org.apache.kafka.raft.NetworkChannel;
 import org.apache.kafka.raft.RaftRequest;
 import org.apache.kafka.raft.RaftResponse;
 import org.apache.kafka.raft.RaftUtil;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Raft's requests to other nodes. Raft has one request under way to each node; when it makes
@@ -29,9 +33,12 @@ import org.apache.kafka.raft.RaftUtil;
  *
  * <p>While its leader does not answer raft asks other nodes who leads, each as soon as the one
  * before has named the same one or none, over and over. So it hears of such an answer a moment
- * later.
+ * later. A Fetch request that gets no response at all starts a {@link LeaderSearch}.
  */
 final class RaftChannel implements NetworkChannel {
+  /** A Fetch response is overdue this long after it could have been sent. */
+  private static final long OVERDUE_MS = 200;
+
   private final Dialer dialer;
   private final Timers timers;
   private final Supplier<LeaderAndEpoch> knownLeader;
@@ -40,9 +47,12 @@ final class RaftChannel implements NetworkChannel {
   private final String clientId;
   private final long timeoutMs;
   private final long retryMs;
+  private final QuorumSettings settings;
   private final Map<String, PeerConnection> peers = new LinkedHashMap<>();
   private final Set<Integer> destinations = new TreeSet<>();
   private Predicate<ApiMessage> isDropped = response -> false;
+  private Supplier<List<QuorumVoter>> voters = List::of;
+  private @Nullable LeaderSearch search;
   private int correlationId;
 
   RaftChannel(
@@ -52,6 +62,7 @@ final class RaftChannel implements NetworkChannel {
       Supplier<LeaderAndEpoch> knownLeader,
       QuorumSettings settings) {
     this.knownLeader = knownLeader;
+    this.settings = settings;
     this.dialer = dialer;
     this.timers = timers;
     this.outbox = outbox;
@@ -64,6 +75,11 @@ final class RaftChannel implements NetworkChannel {
   /** Raft sees such responses as failed requests. */
   void dropResponsesIf(Predicate<ApiMessage> condition) {
     isDropped = condition;
+  }
+
+  /** A search asks these as well as the bootstrap servers. */
+  void searchAmong(Supplier<List<QuorumVoter>> knownVoters) {
+    voters = knownVoters;
   }
 
   /** The node ids that raft has sent requests to; negative for bootstrap servers. */
@@ -91,37 +107,88 @@ final class RaftChannel implements NetworkChannel {
 
   private void leave(
       RaftRequest.Outbound request, CompletableFuture<RaftResponse.Inbound> answered) {
-    ApiKeys api = ApiKeys.forId(request.data().apiKey());
+    cancelSearch();
+    Call call = new Call(request, answered);
+    if (request.data() instanceof FetchRequestData fetch) {
+      // Only the leader holds a request back, and a bootstrap server may be the silent one.
+      long heldMs = knownLeader.get().isLeader(request.destination().id()) ? fetch.maxWaitMs() : 0;
+      call.ownSearch =
+          new LeaderSearch(
+              timers,
+              fetch,
+              heldMs + OVERDUE_MS,
+              timeoutMs,
+              () -> connectToAllBut(request.destination()),
+              call::onSearchResponse);
+      search = call.ownSearch;
+    }
     peer(request.destination())
-        .send(
-            api,
-            RaftApis.sentVersion(api),
-            request.data(),
-            timeoutMs,
-            new PeerConnection.Answer() {
-              @Override
-              public void onResponse(ApiMessage response) {
-                RaftApis.keep(response);
-                if (isDropped.test(response)) {
-                  end(RaftUtil.errorResponse(api, Errors.BROKER_NOT_AVAILABLE));
-                } else if (RaftApis.tellsNothingNew(response, knownLeader.get())) {
-                  var unused = timers.schedule(retryMs, () -> end(response));
-                } else {
-                  end(response);
-                }
-              }
+        .send(call.api, RaftApis.sentVersion(call.api), request.data(), timeoutMs, call);
+  }
 
-              @Override
-              public void onFailed(PeerConnection.Failure failure) {
-                end(RaftUtil.errorResponse(api, Errors.BROKER_NOT_AVAILABLE));
-              }
+  private List<PeerConnection> connectToAllBut(Node silent) {
+    return Stream.concat(
+            settings.bootstrapServers().stream(),
+            voters.get().stream().flatMap(voter -> Stream.ofNullable(voter.address())))
+        .distinct()
+        .filter(address -> !address.equals(settings.address()))
+        .filter(address -> !address.equals(new QuorumAddress(silent.host(), silent.port())))
+        .map(
+            address -> new PeerConnection(dialer, timers, clientId, address.host(), address.port()))
+        .toList();
+  }
 
-              private void end(ApiMessage response) {
-                answered.complete(
-                    new RaftResponse.Inbound(
-                        request.correlationId(), response, request.destination()));
-              }
-            });
+  private void cancelSearch() {
+    if (search != null) {
+      search.cancel();
+      search = null;
+    }
+  }
+
+  /** One request. Raft gets the first response that ends it. */
+  private final class Call implements PeerConnection.Answer {
+    private final RaftRequest.Outbound request;
+    private final ApiKeys api;
+    private final CompletableFuture<RaftResponse.Inbound> answered;
+    private @Nullable LeaderSearch ownSearch;
+
+    Call(RaftRequest.Outbound request, CompletableFuture<RaftResponse.Inbound> answered) {
+      this.request = request;
+      this.api = ApiKeys.forId(request.data().apiKey());
+      this.answered = answered;
+    }
+
+    @Override
+    public void onResponse(ApiMessage response) {
+      RaftApis.keep(response);
+      if (isDropped.test(response)) {
+        end(RaftUtil.errorResponse(api, Errors.BROKER_NOT_AVAILABLE));
+      } else if (RaftApis.tellsNothingNew(response, knownLeader.get())) {
+        var unused = timers.schedule(retryMs, () -> end(response));
+      } else {
+        end(response);
+      }
+    }
+
+    void onSearchResponse(ApiMessage response) {
+      if (RaftApis.revealsElection(response, knownLeader.get()) && !isDropped.test(response)) {
+        RaftApis.keep(response);
+        end(response);
+      }
+    }
+
+    @Override
+    public void onFailed(PeerConnection.Failure failure) {
+      end(RaftUtil.errorResponse(api, Errors.BROKER_NOT_AVAILABLE));
+    }
+
+    private void end(ApiMessage response) {
+      if (ownSearch != null) {
+        ownSearch.cancel();
+      }
+      answered.complete(
+          new RaftResponse.Inbound(request.correlationId(), response, request.destination()));
+    }
   }
 
   private PeerConnection peer(Node node) {
@@ -139,6 +206,7 @@ final class RaftChannel implements NetworkChannel {
 
   @Override
   public void close() {
+    cancelSearch();
     peers.values().forEach(PeerConnection::close);
     peers.clear();
   }

@@ -136,6 +136,7 @@ final class RaftNode {
             RaftSettings.config(settings.timeouts()));
     this.standalone = new StandaloneVoterGuard(client, settings);
     channel.dropResponsesIf(standalone::isForeign);
+    channel.searchAmong(voters::voters);
   }
 
   /** Takes part from now on; runs the first turn, in which a lone voter comes to lead. */

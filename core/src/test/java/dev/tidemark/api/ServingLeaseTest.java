@@ -117,6 +117,19 @@ class ServingLeaseTest {
   }
 
   @Test
+  void duringAControllerElectionARequestWaitsForThreeSeconds() {
+    granted.renew(3_000);
+    granted.lose();
+    receive(listOffsets(), 1);
+    shard.advance(900);
+    granted.beginElection();
+    shard.advance(2_099);
+    assertThat(handled).isEmpty();
+    shard.advance(1);
+    assertThat(handled).hasSize(1);
+  }
+
+  @Test
   void afterAShortSessionHasExpiredARequestWaitsOnlyForTheMargin() {
     granted.renew(3_000);
     shard.advance(2_900);

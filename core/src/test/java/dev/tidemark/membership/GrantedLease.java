@@ -28,6 +28,11 @@ public final class GrantedLease {
     lease.grant(clock.monotonicMs(), clock.wallMs(), grantedSessionMs);
   }
 
+  /** As if the controller had been found dead. */
+  public void beginElection() {
+    lease.onControllerElection();
+  }
+
   /** As if the connection to the controller had broken. */
   public void lose() {
     lease.lose();

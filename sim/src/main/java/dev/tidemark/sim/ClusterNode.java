@@ -39,6 +39,11 @@ public final class ClusterNode {
   private static final long NS_PER_MS = 1_000_000;
   private static final long RESTART_NS = 1_000_000_000;
   static final String CLUSTER = "cluster";
+  private static final String UNSET = "(unset)";
+
+  /** Configs that give a node the shipped session and heartbeat interval. */
+  static final Map<String, String> SHIPPED_TIMEOUTS =
+      Map.of("broker.session.timeout.ms", UNSET, "broker.heartbeat.interval.ms", UNSET);
 
   private final int id;
   private final String roles;
@@ -105,6 +110,7 @@ public final class ClusterNode {
     properties.put("broker.session.timeout.ms", "9000");
     properties.put("broker.heartbeat.interval.ms", "2000");
     properties.putAll(more);
+    properties.values().removeIf(UNSET::equals);
     this.voters = roles.contains("controller") ? voters : new InitialVoters.Unknown();
     format();
   }

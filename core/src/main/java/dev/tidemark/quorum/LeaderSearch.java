@@ -1,0 +1,82 @@
+package dev.tidemark.quorum;
+
+import dev.tidemark.env.Timers;
+import dev.tidemark.protocol.PeerConnection;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/**
+ * Asks all other controllers who leads while a Fetch request is overdue.
+ *
+ * <p>Raft has one request in flight, and after its timeout tries a random bootstrap server, which
+ * may be the silent one again. Only voters are notified of an election, so a broker would find the
+ * new leader after its session there has expired.
+ */
+final class LeaderSearch {
+  /** Between two requests to one controller. */
+  static final long INTERVAL_MS = 100;
+
+  private final Timers timers;
+  private final FetchRequestData fetch;
+  private final long timeoutMs;
+  private final Consumer<ApiMessage> onResponse;
+  private final List<PeerConnection> peers = new ArrayList<>();
+  private Timers.Timer timer;
+
+  /**
+   * Begins after {@code delayMs}, with copies of {@code fetch}, and goes on until it is cancelled.
+   *
+   * @param connect is called then, for the connections that this search owns
+   */
+  LeaderSearch(
+      Timers timers,
+      FetchRequestData fetch,
+      long delayMs,
+      long timeoutMs,
+      Supplier<List<PeerConnection>> connect,
+      Consumer<ApiMessage> onResponse) {
+    this.timers = timers;
+    this.fetch = fetch;
+    this.timeoutMs = timeoutMs;
+    this.onResponse = onResponse;
+    this.timer =
+        timers.schedule(
+            delayMs,
+            () -> {
+              peers.addAll(connect.get());
+              ask();
+            });
+  }
+
+  private void ask() {
+    FetchRequestData copy = fetch.duplicate().setMaxWaitMs(0);
+    for (PeerConnection peer : peers) {
+      if (peer.unanswered() == 0) {
+        peer.send(ApiKeys.FETCH, RaftApis.sentVersion(ApiKeys.FETCH), copy, timeoutMs, new Asked());
+      }
+    }
+    timer = timers.schedule(INTERVAL_MS, this::ask);
+  }
+
+  void cancel() {
+    timer.cancel();
+    peers.forEach(PeerConnection::close);
+  }
+
+  private final class Asked implements PeerConnection.Answer {
+    @Override
+    public void onResponse(ApiMessage response) {
+      onResponse.accept(response);
+    }
+
+    @Override
+    public void onFailed(PeerConnection.Failure failure) {
+      // That controller is asked again in the next round.
+    }
+  }
+}
