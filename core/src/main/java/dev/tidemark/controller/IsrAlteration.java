@@ -81,7 +81,7 @@ final class IsrAlteration {
     }
     checkEpochs(key, state, asked);
     if (RenewedLeadership.isAskedFor(asked)) {
-      return renew(key, state);
+      return renew(key, state, RenewedLeadership.isIntact(asked));
     }
     boolean isOld = asked.partitionEpoch() < state.partitionEpoch;
     // An ISR that is news to the leader counts with the floor that it does not know yet.
@@ -124,6 +124,14 @@ final class IsrAlteration {
       throw outdated(key, state, asked);
     }
     PartitionChange change = draft.change(key);
+    if (state.leader == leaderId) {
+      if (RenewedLeadership.isIntact(asked) && change.needsLeadersVote()) {
+        throw new Refusal(
+            Errors.OPERATION_NOT_ATTEMPTED,
+            "%s could elect nobody without the vote of broker %d.".formatted(key, leaderId));
+      }
+      change.excludeFromElection(RenewedLeadership.isolatedPeers(asked));
+    }
     if (!change.withdraw(leaderId)) {
       throw new Refusal(
           Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE, "No other replica of %s may lead.".formatted(key));
@@ -146,13 +154,13 @@ final class IsrAlteration {
   }
 
   /**
-   * The leader's log was closed meanwhile and may lack what was not synced. Others that have it all
-   * lead then; it leads on, in a new epoch, where there are none.
+   * The leader's log was closed meanwhile. If it may lack what was not synced, others that have it
+   * all lead. It leads on, in a new epoch, if it is intact or there are none.
    */
   private AlterPartitionResponseData.PartitionData renew(
-      PartitionKey key, PartitionRegistration state) {
+      PartitionKey key, PartitionRegistration state, boolean isIntact) {
     PartitionChange change = draft.change(key);
-    if (state.isr.length > 1 || state.elr.length > 0 || change.commitSlack() > 0) {
+    if (!isIntact && (state.isr.length > 1 || state.elr.length > 0 || change.commitSlack() > 0)) {
       change.stopUncleanly(leaderId);
     } else {
       change.renewEpoch();

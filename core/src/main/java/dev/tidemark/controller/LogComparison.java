@@ -98,6 +98,16 @@ final class LogComparison {
             && !isLiveBranch(other, own, commonEnd));
   }
 
+  /** Whether the replica's log diverges from another one that is shown to be the live branch. */
+  boolean isDeadBranch(int replica) {
+    ReplicaReport own = report(replica);
+    return reports.keySet().stream()
+        .filter(other -> !isOffline(other))
+        .anyMatch(
+            other ->
+                report(other).commonEndOffset(own) < own.logEndOffset() && covers(other, replica));
+  }
+
   private boolean isLiveBranch(int replica, ReplicaReport rival, long divergingOffset) {
     ReplicaReport report = report(replica);
     // The last leader may have been restored from a backup.

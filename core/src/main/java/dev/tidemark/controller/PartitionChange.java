@@ -200,6 +200,26 @@ final class PartitionChange {
     return true;
   }
 
+  /** Under quorum commit: too few other members run to elect a successor. */
+  boolean needsLeadersVote() {
+    return commitSlack() > 0
+        && !facts.allowsUncleanElection()
+        && otherMembers().stream().filter(this::isActive).count() <= commitSlack();
+  }
+
+  /** Takes followers out of ISR and ELR, unless those that remain could elect nobody. */
+  void excludeFromElection(List<Integer> followers) {
+    if (without(otherMembers(), followers).size() > commitSlack()) {
+      both(otherMembers(), followers).forEach(this::stopUncleanly);
+    }
+  }
+
+  private List<Integer> otherMembers() {
+    return replicas.stream()
+        .filter(id -> id != leader && (isr.contains(id) || elr.contains(id)))
+        .toList();
+  }
+
   /** What the leader proposes; the leader is in it. */
   void setIsr(List<Integer> proposed, LeaderRecoveryState proposedRecovery) {
     replaceIsr(proposed, List.of());

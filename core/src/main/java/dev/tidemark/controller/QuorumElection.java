@@ -1,7 +1,6 @@
 package dev.tidemark.controller;
 
 import dev.tidemark.metadata.ReplicaReport;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -59,13 +58,14 @@ final class QuorumElection {
     }
     boolean isLastResort =
         partition.logs().missing().isEmpty() && members.stream().noneMatch(this::qualifies);
-    return isLastResort ? highest(logs.values(), lostHighWatermark()) : LeaderChoice.NOBODY;
+    return isLastResort
+        ? highest(List.copyOf(logs.keySet()), lostHighWatermark())
+        : LeaderChoice.NOBODY;
   }
 
   /** The best active replica as far as is known, whether or not it has all committed records. */
   LeaderChoice chooseUncleanly() {
-    List<ReplicaReport> present =
-        logs.keySet().stream().filter(partition::isActive).map(this::log).toList();
+    List<Integer> present = logs.keySet().stream().filter(partition::isActive).toList();
     if (present.isEmpty()) {
       return partition.replicas().stream()
           .filter(id -> partition.isActive(id) && facts.report(id) == null)
@@ -125,8 +125,15 @@ final class QuorumElection {
         .orElse(0);
   }
 
-  /** An active replica whose log is as good as the highest of {@code rivals}. */
-  private LeaderChoice highest(Collection<ReplicaReport> rivals, long minEndOffset) {
+  /**
+   * An active replica whose log is as good as the highest of {@code replicas}. A power loss can
+   * take the marker that committed a log's records, so a higher epoch alone does not decide.
+   */
+  private LeaderChoice highest(List<Integer> replicas, long minEndOffset) {
+    LogComparison comparison = partition.logs();
+    List<Integer> live = replicas.stream().filter(id -> !comparison.isDeadBranch(id)).toList();
+    List<Integer> candidates = live.isEmpty() ? replicas : live;
+    List<ReplicaReport> rivals = candidates.stream().map(this::log).toList();
     ReplicaReport best = rivals.stream().max(POSITION).orElse(null);
     if (best == null) {
       return LeaderChoice.NOBODY;
@@ -141,7 +148,7 @@ final class QuorumElection {
         emptyEnd >= best.logEndOffset()
             ? log -> log.highWatermark() >= emptyEnd
             : log -> POSITION.compare(log, best) == 0;
-    return logs.keySet().stream()
+    return candidates.stream()
         .filter(partition::isActive)
         .filter(id -> isHighest.test(log(id)) && log(id).logEndOffset() >= minEndOffset)
         // Of equal logs the one that has seen the last deletion, so that it is not undone.

@@ -65,9 +65,18 @@ public final class ClusterPartitionCalls implements LedPartitionCalls, MetadataL
     view.addListener(this);
   }
 
-  /** Its reply is the next leader epoch, in which another broker may lead, or none. */
   @Override
   public void renew(LogId id, Reply<Integer> reply) {
+    renew(id, true, reply);
+  }
+
+  @Override
+  public void renewAfterLoss(LogId id, Reply<Integer> reply) {
+    renew(id, false, reply);
+  }
+
+  /** The reply is the next leader epoch, in which another broker may lead, or none. */
+  private void renew(LogId id, boolean isIntact, Reply<Integer> reply) {
     PartitionRegistration state = state(id);
     if (state == null || state.leader != nodeId) {
       reply.fail(new NotLeaderOrFollowerException(id + " is not led by this broker"));
@@ -76,7 +85,7 @@ public final class ClusterPartitionCalls implements LedPartitionCalls, MetadataL
     int before = state.leaderEpoch;
     send(
         ApiKeys.ALTER_PARTITION,
-        renewal(id, state),
+        renewal(id, state, isIntact),
         response -> errorOf((AlterPartitionResponseData) response),
         reply::fail,
         new Accepted(
@@ -92,15 +101,19 @@ public final class ClusterPartitionCalls implements LedPartitionCalls, MetadataL
   }
 
   @Override
-  public void withdraw(Map<LogId, Integer> fetchedEpochs, Consumer<List<LogId>> whenAnswered) {
-    List<LogId> ids = List.copyOf(fetchedEpochs.keySet());
+  public void withdraw(Map<LogId, WithdrawalRequest> replicas, Consumer<List<LogId>> whenAnswered) {
+    List<LogId> ids = List.copyOf(replicas.keySet());
     AlterPartitionRequestData request =
         new AlterPartitionRequestData().setBrokerId(nodeId).setBrokerEpoch(ownEpoch.getAsLong());
-    fetchedEpochs.forEach(
-        (id, epoch) -> {
+    replicas.forEach(
+        (id, asked) -> {
           AlterPartitionRequestData.TopicData topic =
-              renewal(id, requireNonNull(state(id))).topics().get(0);
-          topic.partitions().get(0).setLeaderEpoch(epoch).setNewIsrWithEpochs(List.of());
+              renewal(id, requireNonNull(state(id)), asked.mayBeIntact()).topics().get(0);
+          AlterPartitionRequestData.PartitionData partition = topic.partitions().get(0);
+          partition.setLeaderEpoch(asked.fetchedEpoch()).setNewIsrWithEpochs(List.of());
+          if (!asked.isolatedPeers().isEmpty()) {
+            RenewedLeadership.putIsolatedPeers(partition, asked.isolatedPeers());
+          }
           request.topics().add(topic);
         });
     channel.send(
@@ -130,7 +143,8 @@ public final class ClusterPartitionCalls implements LedPartitionCalls, MetadataL
         .toList();
   }
 
-  private AlterPartitionRequestData renewal(LogId id, PartitionRegistration state) {
+  private AlterPartitionRequestData renewal(
+      LogId id, PartitionRegistration state, boolean isIntact) {
     AlterPartitionRequestData.PartitionData partition =
         RenewedLeadership.ask(
             new AlterPartitionRequestData.PartitionData()
@@ -142,6 +156,9 @@ public final class ClusterPartitionCalls implements LedPartitionCalls, MetadataL
                         new AlterPartitionRequestData.BrokerState()
                             .setBrokerId(nodeId)
                             .setBrokerEpoch(ownEpoch.getAsLong()))));
+    if (isIntact) {
+      RenewedLeadership.markIntact(partition);
+    }
     return new AlterPartitionRequestData()
         .setBrokerId(nodeId)
         .setBrokerEpoch(ownEpoch.getAsLong())

@@ -12,17 +12,19 @@ import org.apache.kafka.common.Uuid;
  * the data shard, after the metadata that holds the change.
  */
 public interface LedPartitionCalls {
-  /** Asks for a new leader epoch, which is the reply. */
+  /** Asks for a new leader epoch, which is the reply, for a log that has lost no record. */
   void renew(LogId partition, Reply<Integer> reply);
+
+  /** The same for a log that may have; another replica leads in that epoch if one can. */
+  void renewAfterLoss(LogId partition, Reply<Integer> reply);
 
   /**
    * Asks to take replicas of this broker out of ISR and ELR. The metadata show whether that was
    * done.
    *
-   * @param fetchedEpochs by replica, the last leader epoch in which it had a role; -1 for none
    * @param whenAnswered gets the replicas that stay because no other could lead
    */
-  void withdraw(Map<LogId, Integer> fetchedEpochs, Consumer<List<LogId>> whenAnswered);
+  void withdraw(Map<LogId, WithdrawalRequest> replicas, Consumer<List<LogId>> whenAnswered);
 
   /** Notes the data folder that the partition lies in from now on. */
   void assign(LogId partition, Uuid directoryId, Reply<Uuid> reply);

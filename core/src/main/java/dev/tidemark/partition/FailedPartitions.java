@@ -86,7 +86,7 @@ public final class FailedPartitions {
     /** A log cannot be reopened because its files are damaged. */
     void onDamaged(LogId id);
 
-    /** Asks for a new leader epoch; another in-sync replica may lead in it. */
+    /** Asks for a new leader epoch for a log that has lost no record. */
     void renew(LogId id, Reply<Integer> reply);
 
     /** A partition that served serves no more. */
@@ -452,6 +452,7 @@ public final class FailedPartitions {
             if (failure instanceof CorruptLog) {
               LOG.error("{} stays offline: {}", one.id(), failure.getMessage());
               if (failed.remove(one.id().folderName(), one)) {
+                withdrawOffline(one);
                 port.onDamaged(one.id());
               }
             }
@@ -477,7 +478,11 @@ public final class FailedPartitions {
     LOG.debug("{} could not be opened again: {}", one.id(), why);
     if (failed.containsValue(one)) {
       partitions.addOffline(one.id(), why);
-      withdrawOffline(one);
+      if (one.served()) {
+        withdrawals.onReopenFailed(one.id());
+      } else {
+        withdrawals.onOffline(one.id());
+      }
     }
   }
 
@@ -497,8 +502,7 @@ public final class FailedPartitions {
       next.run();
       return;
     }
-    port.renew(
-        one.id(),
+    Reply<Integer> renewed =
         new Reply<>() {
           @Override
           public void succeed(Integer leaderEpoch) {
@@ -512,7 +516,12 @@ public final class FailedPartitions {
             LogCloser.closeUnneeded(log);
             next.run();
           }
-        });
+        };
+    if (withdrawals.mayBeIntact(one.id())) {
+      port.renew(one.id(), renewed);
+    } else {
+      withdrawals.renewAfterLoss(one.id(), renewed);
+    }
   }
 
   private void serve(Failed one, PartitionLog log, int before) {

@@ -3,6 +3,7 @@ package dev.tidemark.partition;
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.LogId;
 import dev.tidemark.membership.LedPartitionCalls;
+import dev.tidemark.membership.WithdrawalRequest;
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.TopicConfigs;
@@ -18,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Resigns leaderships that are stuck below min ISR because no follower reaches this broker, while
- * enough of them reach the controller to go on without it. Owned by the data shard.
+ * Resigns leaderships that are stuck below min ISR because too few followers reach this broker,
+ * while enough others reach the controller to go on without it. Owned by the data shard.
  */
 public final class IsolatedLeaders {
   private static final Logger LOG = LoggerFactory.getLogger(IsolatedLeaders.class);
@@ -59,7 +60,7 @@ public final class IsolatedLeaders {
   private void check() {
     long nowMs = shard.clock().monotonicMs();
     Map<LogId, Long> isolated = new HashMap<>();
-    Map<LogId, Integer> resigning = new LinkedHashMap<>();
+    Map<LogId, WithdrawalRequest> resigning = new LinkedHashMap<>();
     partitions.forEachLeader(
         leader -> {
           if (!leader.isStopped() && leader.isBelowMinimum()) {
@@ -69,7 +70,7 @@ public final class IsolatedLeaders {
     isolatedSinceMs = isolated;
     if (!resigning.isEmpty()) {
       LOG.warn(
-          "No follower has fetched from this broker for {} ms, though they reach the controller. It resigns as the leader of {} partitions; check the network between the brokers",
+          "Too few followers have fetched from this broker for {} ms, though they reach the controller. It resigns as the leader of {} partitions; check the network between the brokers",
           timeoutMs,
           resigning.size());
       calls.withdraw(resigning, irreplaceable -> {});
@@ -81,7 +82,7 @@ public final class IsolatedLeaders {
       PartitionLeader leader,
       long nowMs,
       Map<LogId, Long> isolated,
-      Map<LogId, Integer> resigning) {
+      Map<LogId, WithdrawalRequest> resigning) {
     LogId id = leader.log().id();
     PartitionRegistration state = view.partition(id.topicId(), id.partition());
     if (state == null) {
@@ -104,7 +105,15 @@ public final class IsolatedLeaders {
       isolated.put(id, sinceMs);
       // The second half of the timeout gives a follower that has just started time to connect.
       if (nowMs - sinceMs >= timeoutMs / 2) {
-        resigning.put(id, state.leaderEpoch);
+        // A follower on this side would be elected first, and be just as stuck.
+        List<Integer> peers =
+            Arrays.stream(state.replicas)
+                .filter(
+                    broker ->
+                        broker != state.leader && isUnfenced(broker) && !cutOff.contains(broker))
+                .boxed()
+                .toList();
+        resigning.put(id, new WithdrawalRequest(state.leaderEpoch, false, peers));
       }
     }
   }

@@ -6,6 +6,8 @@ import dev.tidemark.log.ExpectedEndMarker;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.membership.LedPartitionCalls;
+import dev.tidemark.membership.WithdrawalRequest;
+import dev.tidemark.metadata.Reply;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaWithdrawals {
   private static final long RETRY_MS = 500;
   private static final int MAX_PER_REQUEST = 5_000;
+
+  /** After this long a failed leader gives up its vote, so that an operator can elect another. */
+  private static final long MAX_REOPEN_MS = 300_000;
 
   private final int nodeId;
   private final Timers timers;
@@ -41,6 +46,11 @@ final class ReplicaWithdrawals {
 
     /** The controller keeps it, because it would elect no other. */
     boolean isIrreplaceable;
+
+    /**
+     * It failed while open, so its end is known, and nothing shows yet that it has lost records.
+     */
+    boolean mayBeIntact;
   }
 
   ReplicaWithdrawals(int nodeId, Timers timers, ReplicaRoles roles, LedPartitionCalls calls) {
@@ -52,13 +62,38 @@ final class ReplicaWithdrawals {
 
   /** The replica's log takes no more appends, and may reopen shorter. */
   void onFailed(LogId id, int leaderEpoch) {
+    boolean isFirst = !pending.containsKey(id);
     Withdrawal withdrawal = add(id);
     withdrawal.fetchedEpoch = Math.max(withdrawal.fetchedEpoch, leaderEpoch);
+    if (isFirst && roles.isLed(id) && roles.commitConfig(id).isQuorum()) {
+      withdrawal.mayBeIntact = true;
+      timers.schedule(MAX_REOPEN_MS, () -> withdrawal.mayBeIntact = false);
+    }
+  }
+
+  /** An attempt to reopen a log that has served failed, which says nothing about its records. */
+  void onReopenFailed(LogId id) {
+    boolean mayBeIntact = mayBeIntact(id);
+    onOfflineAfterServing(id);
+    add(id).mayBeIntact = mayBeIntact;
+  }
+
+  /** Whether the replica leads under quorum commit and, once admitted, has all that it held. */
+  boolean mayBeIntact(LogId id) {
+    Withdrawal withdrawal = pending.get(id);
+    return withdrawal != null && withdrawal.mayBeIntact && roles.isLed(id);
+  }
+
+  /** Asks for the next leader epoch of a reopened log that may have lost records. */
+  void renewAfterLoss(LogId id, Reply<Integer> reply) {
+    calls.renewAfterLoss(id, reply);
   }
 
   /** The replica's log cannot be opened. */
   void onOffline(LogId id) {
-    add(id).isOffline = true;
+    Withdrawal withdrawal = add(id);
+    withdrawal.isOffline = true;
+    withdrawal.mayBeIntact = false;
   }
 
   /**
@@ -68,7 +103,7 @@ final class ReplicaWithdrawals {
   void onOfflineAfterServing(LogId id) {
     Withdrawal withdrawal = add(id);
     PartitionRegistration state = roles.state(id);
-    withdrawal.isOffline = true;
+    onOffline(id);
     if (withdrawal.fetchedEpoch < 0 && state != null) {
       withdrawal.fetchedEpoch = state.leaderEpoch;
     }
@@ -88,8 +123,12 @@ final class ReplicaWithdrawals {
   void admit(PartitionLog log) throws IOException {
     long expectedEnd = ExpectedEndMarker.read(log.folder());
     Withdrawal withdrawal = pending.get(log.id());
+    boolean isShort = log.logEndOffset() < expectedEnd;
+    if (isShort && withdrawal != null) {
+      withdrawal.mayBeIntact = false;
+    }
     boolean isSuspect =
-        log.logEndOffset() < expectedEnd || (withdrawal != null && withdrawal.isOffline);
+        isShort || (withdrawal != null && withdrawal.isOffline && !mayBeIntact(log.id()));
     boolean isIrreplaceable = withdrawal != null && withdrawal.isIrreplaceable;
     if (isSuspect && !isIrreplaceable && roles.isReplicated(log.id()) && !isWithdrawn(log.id())) {
       Probe.INCOMPLETE_REPLICA_HELD_BACK.reached();
@@ -143,11 +182,11 @@ final class ReplicaWithdrawals {
 
   private void send() {
     timer = null;
-    Map<LogId, Integer> due = new LinkedHashMap<>();
+    Map<LogId, WithdrawalRequest> due = new LinkedHashMap<>();
     pending.forEach(
         (id, withdrawal) -> {
           if (due.size() < MAX_PER_REQUEST && isDue(id, withdrawal)) {
-            due.put(id, withdrawal.fetchedEpoch);
+            due.put(id, new WithdrawalRequest(withdrawal.fetchedEpoch, mayBeIntact(id), List.of()));
           }
         });
     if (!due.isEmpty()) {

@@ -7,6 +7,7 @@ import dev.tidemark.log.LogSettings;
 import dev.tidemark.logdir.AssignedLog;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.membership.LedPartitionCalls;
+import dev.tidemark.membership.WithdrawalRequest;
 import dev.tidemark.metadata.Reply;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;
@@ -39,8 +40,13 @@ class AssignmentCorrectionsTest {
         new LedPartitionCalls() {
           @Override
           public void withdraw(
-              Map<LogId, Integer> fetchedEpochs, Consumer<List<LogId>> whenAnswered) {
-            throw new AssertionError(fetchedEpochs);
+              Map<LogId, WithdrawalRequest> replicas, Consumer<List<LogId>> whenAnswered) {
+            throw new AssertionError(replicas);
+          }
+
+          @Override
+          public void renewAfterLoss(LogId partition, Reply<Integer> reply) {
+            throw new AssertionError(partition);
           }
 
           @Override
