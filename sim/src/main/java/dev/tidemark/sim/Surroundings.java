@@ -3,6 +3,7 @@ package dev.tidemark.sim;
 import dev.tidemark.virtual.NodeClock;
 import dev.tidemark.virtual.SeededRandomness;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * What a seed draws for a whole run: how far the nodes are from each other, and the sizes and times
@@ -14,9 +15,16 @@ import java.util.Map;
  * @param sessionMs after so long without a heartbeat a broker is fenced
  * @param lagMs after so long a follower that is behind leaves the ISR
  * @param maxDistanceMs no link takes longer
+ * @param prefersDefaults a short session is left unset, which gives the shipped mix of 3 s and 9 s
  */
 record Surroundings(
-    boolean syncs, int segmentBytes, int fetchBytes, int sessionMs, int lagMs, int maxDistanceMs) {
+    boolean syncs,
+    int segmentBytes,
+    int fetchBytes,
+    int sessionMs,
+    int lagMs,
+    int maxDistanceMs,
+    boolean prefersDefaults) {
   private static final int PERCENT_SYNCS = 33;
 
   /** The largest batch of a writer has to fit. */
@@ -48,11 +56,20 @@ record Surroundings(
         isFar ? LARGE_FETCH_BYTES : 1 + randomness.nextInt(MAX_SMALL_FETCH_BYTES),
         randomness.chance(50) ? SHORT_SESSION_MS : SESSION_MS,
         randomness.chance(50) ? SHORT_LAG_MS : LAG_MS,
-        isFar ? FAR_MS : 0);
+        isFar ? FAR_MS : 0,
+        randomness.chance(50));
   }
 
   /** The nodes' {@code server.properties}. */
   Map<String, String> settings() {
+    Map<String, String> settings = new TreeMap<>(explicitSettings());
+    if (prefersDefaults && sessionMs == SHORT_SESSION_MS) {
+      settings.putAll(ClusterNode.SHIPPED_TIMEOUTS);
+    }
+    return settings;
+  }
+
+  private Map<String, String> explicitSettings() {
     return Map.of(
         "replica.lag.time.max.ms",
         String.valueOf(lagMs),
