@@ -2,6 +2,8 @@ package dev.tidemark.sim.check;
 
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.node.NodeInsight;
+import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.sim.ClusterNode;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -135,8 +137,8 @@ final class RecoveredLogs {
   }
 
   /**
-   * A node has opened a log; nothing was appended since. Recovery may complete a compaction, so
-   * only the end of a {@code compacted} log is compared.
+   * A node has opened a log; at most an epoch marker was appended since. Recovery may complete a
+   * compaction, so only the end of a {@code compacted} log is compared.
    */
   void onOpened(ClusterNode node, PartitionLog log, boolean compacted) {
     Before before = ended.remove(new Place(node.id(), log.id()));
@@ -145,6 +147,11 @@ final class RecoveredLogs {
     List<BatchChain.Link> now = before == null ? null : batches(log);
     if (before == null || now == null) {
       return;
+    }
+    long end = log.logEndOffset();
+    if (endsWithOwnMarker(node, log, before.batches, now)) {
+      end--;
+      now = now.subList(0, now.size() - 1);
     }
     long start = Math.max(log.logStartOffset(), before.startOffset);
     start = compacted ? Math.max(start, before.safeEndOffset) : start;
@@ -159,7 +166,6 @@ final class RecoveredLogs {
             .toList();
     int count = now.size();
     boolean isPrefix = count <= had.size() && now.equals(had.subList(0, count));
-    long end = log.logEndOffset();
     boolean isEnough =
         (before.lostPower || lostPages) ? end >= before.syncedEndOffset : count == had.size();
     noteLost(log.id(), end, before.batches, node.id());
@@ -175,6 +181,22 @@ final class RecoveredLogs {
                   summary(now),
                   before.lostPower ? "loss of power" : "kill"));
     }
+  }
+
+  /** A leader under quorum commit appends its marker in the event in which it serves again. */
+  private static boolean endsWithOwnMarker(
+      ClusterNode node, PartitionLog log, List<BatchChain.Link> had, List<BatchChain.Link> now) {
+    NodeInsight insight = node.insight();
+    if (insight == null
+        || now.isEmpty()
+        || !(insight.replica(log.id().topic(), log.id().partition())
+            instanceof PartitionLeader leader)) {
+      return false;
+    }
+    BatchChain.Link last = now.get(now.size() - 1);
+    return last.leaderEpoch() == leader.leaderEpoch()
+        && last.baseOffset() == last.lastOffset()
+        && had.stream().allMatch(batch -> batch.leaderEpoch() < leader.leaderEpoch());
   }
 
   /** What was deleted by request may be there or not. */
