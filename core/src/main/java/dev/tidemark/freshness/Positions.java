@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds and verifies positions in a replica's log. Only batch headers can verify one: in a log that
- * was copied after compaction, the epoch cache has epochs start too late.
+ * was copied after an earlier release compacted it, the epoch cache has epochs start too late.
  */
 public final class Positions {
   private Positions() {}

@@ -1,0 +1,126 @@
+package dev.tidemark.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.tidemark.logdir.InitialVoters;
+import dev.tidemark.logdir.LogDirectories;
+import dev.tidemark.virtual.SeededRandomness;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDir;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * A deposed leader moves its replica to its other log directory while it truncates its uncommitted
+ * tail. The seed draws the timing, the lengths, and whether the broker is killed meanwhile.
+ */
+class MovesDuringFailoverTest {
+  private static final String TOPIC = "events";
+  private static final List<Integer> BROKERS = List.of(1, 2, 3);
+  private static final int CONTROLLER = 4;
+  private static final int ROUNDS = 4;
+
+  private final List<String> acknowledged = new ArrayList<>();
+  private SeededRandomness randomness;
+  private ClusterDriver driver;
+
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, 4 * Long.getLong("tidemark.rounds", 1));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void allReplicasEndWithTheAcknowledgedRecords(long seed) throws IOException {
+    randomness = new SeededRandomness(seed);
+    driver = new ClusterDriver(seed, BROKERS.size());
+    for (int id : BROKERS) {
+      addLogDirectory(driver.broker(id));
+    }
+    driver.runForMs(20_000);
+    driver.create(TOPIC, BROKERS);
+    write(1, "first");
+
+    int moves = 0;
+    for (int round = 0; round < ROUNDS; round++) {
+      int deposed = driver.state(TOPIC).leader;
+      String source = logDirectoryOf(deposed);
+      depose(deposed, round);
+      moveAndHeal(deposed, source.equals("/data") ? "/other" : "/data");
+
+      assertThat(driver.isr(TOPIC)).hasSameElementsAs(BROKERS);
+      for (int id : BROKERS) {
+        assertThat(driver.read(id, TOPIC)).as("broker %d", id).isEqualTo(acknowledged);
+      }
+      moves += logDirectoryOf(deposed).equals(source) ? 0 : 1;
+    }
+    assertThat(moves).isPositive();
+  }
+
+  private void addLogDirectory(ClusterNode node) throws IOException {
+    node.stop();
+    driver.await(node::isStopped);
+    node.setLogDirs(List.of("data", "other"), List.of());
+    LogDirectories.format(
+        node.logDirectories(),
+        ClusterNode.CLUSTER,
+        node.id(),
+        new InitialVoters.Unknown(),
+        randomness,
+        node.machine().clock());
+    node.start();
+  }
+
+  private String logDirectoryOf(int id) {
+    return driver.hasDirectory(id, TOPIC) ? "/data" : "/other";
+  }
+
+  private void write(int leader, String value) {
+    assertThat(driver.produceAll(leader, TOPIC, value)).isEqualTo(Errors.NONE);
+    acknowledged.add(value);
+  }
+
+  private void depose(int leader, int round) {
+    for (int other = 1; other <= CONTROLLER; other++) {
+      if (other != leader) {
+        driver.cut(leader, other);
+      }
+    }
+    for (int i = randomness.nextInt(4); i >= 0; i--) {
+      var unused = driver.produce(leader, TOPIC, 1, 1_000, "uncommitted");
+    }
+    driver.await(() -> BROKERS.stream().anyMatch(id -> id != leader && driver.leads(id, TOPIC)));
+    driver.runForMs(2_000);
+    for (int i = randomness.nextInt(8); i >= 0; i--) {
+      write(driver.state(TOPIC).leader, round + "." + i);
+    }
+  }
+
+  private void moveAndHeal(int id, String target) {
+    driver.slowDown(id, randomness.nextInt(2_000_000));
+    driver.heal();
+    driver.await(() -> driver.follows(id, TOPIC, driver.state(TOPIC).leader));
+    driver.runForMs(randomness.nextInt(1_000));
+    AlterReplicaLogDir dir = new AlterReplicaLogDir().setPath(target);
+    dir.topics().add(new AlterReplicaLogDirTopic().setName(TOPIC).setPartitions(List.of(0)));
+    AlterReplicaLogDirsRequestData request = new AlterReplicaLogDirsRequestData();
+    request.dirs().add(dir);
+    var unused =
+        driver.send(id, ApiKeys.ALTER_REPLICA_LOG_DIRS, (short) 2, request, response -> response);
+    if (randomness.chance(25)) {
+      driver.runForMs(randomness.nextInt(5_000));
+      driver.broker(id).kill();
+      driver.hangUp(id);
+      driver.broker(id).start();
+    }
+    driver.runForMs(20_000);
+    driver.slowDown(id, 0);
+    driver.runForMs(20_000);
+  }
+}
