@@ -157,21 +157,24 @@ transaction.remove.expired.transaction.cleanup.interval.ms=2000000000
     return lines.stream().sorted().toList();
   }
 
+  static KafkaConsumer<String, String> committedReader(String bootstrap) {
+    return new KafkaConsumer<>(
+        Map.of(
+            "bootstrap.servers",
+            bootstrap,
+            "isolation.level",
+            "read_committed",
+            "fetch.max.wait.ms",
+            10),
+        new StringDeserializer(),
+        new StringDeserializer());
+  }
+
   /** The values below the last stable offset. */
   private static List<String> readCommitted(String bootstrap, TopicPartition partition)
       throws Exception {
     List<String> values = new ArrayList<>();
-    try (var consumer =
-        new KafkaConsumer<>(
-            Map.of(
-                "bootstrap.servers",
-                bootstrap,
-                "isolation.level",
-                "read_committed",
-                "fetch.max.wait.ms",
-                10),
-            new StringDeserializer(),
-            new StringDeserializer())) {
+    try (var consumer = committedReader(bootstrap)) {
       consumer.assign(List.of(partition));
       consumer.seek(partition, 0);
       long end = consumer.endOffsets(List.of(partition)).get(partition);

@@ -23,11 +23,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -120,17 +118,7 @@ class UpgradeFixturesTest {
                 Map.of("bootstrap.servers", bootstrap, "transactional.id", "new"),
                 new StringSerializer(),
                 new StringSerializer());
-        var consumer =
-            new KafkaConsumer<>(
-                Map.of(
-                    "bootstrap.servers",
-                    bootstrap,
-                    "isolation.level",
-                    "read_committed",
-                    "fetch.max.wait.ms",
-                    10),
-                new StringDeserializer(),
-                new StringDeserializer())) {
+        var consumer = SecondReleaseState.committedReader(bootstrap)) {
       producer.initTransactions();
       producer.beginTransaction();
       var unused = producer.send(new ProducerRecord<>(partition.topic(), 0, "key", "committed"));

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -74,5 +75,32 @@ class TransactionsOnBrokersTest {
         .map(String::valueOf)
         .containsExactly("0:first", "0:(abort)", "0:(commit)");
     assertThat(stage.replica(1).lastStableOffset()).isEqualTo(3);
+  }
+
+  @Test
+  void aWriteThatWaitsForItsLastMarkersDelaysNoOtherProducerAndThenSucceeds() {
+    TransactionClient other = begin("other", true);
+    TransactionClient waiting = begin("waiting", true);
+    write(waiting, "first");
+    stage.settle();
+    holdMarkers(true);
+    succeeds(waiting.end(true));
+
+    Write next = write(waiting, "next");
+    stage.cluster.scheduler.runForMs(10);
+    Write unrelated = write(other, "unrelated");
+    stage.cluster.scheduler.runForMs(20);
+
+    assertThat(unrelated.isAnswered()).isTrue();
+    assertThat(unrelated.error()).isEqualTo(Errors.NONE);
+    assertThat(next.isPending()).isTrue();
+    holdMarkers(false);
+    stage.await("the response", next::isAnswered);
+    assertThat(next.error()).isEqualTo(Errors.NONE);
+  }
+
+  private void holdMarkers(boolean hold) {
+    ClusterNode coordinator = stage.node(2);
+    coordinator.onDataShard(() -> coordinator.insight().transactions().holdMarkers(hold));
   }
 }
