@@ -112,30 +112,26 @@ final class RaftChannel implements NetworkChannel {
     if (request.data() instanceof FetchRequestData fetch) {
       // Only the leader holds a request back, and a bootstrap server may be the silent one.
       long heldMs = knownLeader.get().isLeader(request.destination().id()) ? fetch.maxWaitMs() : 0;
-      call.ownSearch =
-          new LeaderSearch(
-              timers,
-              fetch,
-              heldMs + OVERDUE_MS,
-              timeoutMs,
-              () -> connectToAllBut(request.destination()),
-              call::onSearchResponse);
-      search = call.ownSearch;
+      call.search(fetch, heldMs + OVERDUE_MS);
     }
     peer(request.destination())
         .send(call.api, RaftApis.sentVersion(call.api), request.data(), timeoutMs, call);
   }
 
   private List<PeerConnection> connectToAllBut(Node silent) {
-    return Stream.concat(
-            settings.bootstrapServers().stream(),
-            voters.get().stream().flatMap(voter -> Stream.ofNullable(voter.address())))
+    return Stream.concat(settings.bootstrapServers().stream(), voterAddresses())
         .distinct()
         .filter(address -> !address.equals(settings.address()))
         .filter(address -> !address.equals(new QuorumAddress(silent.host(), silent.port())))
         .map(
             address -> new PeerConnection(dialer, timers, clientId, address.host(), address.port()))
         .toList();
+  }
+
+  private Stream<QuorumAddress> voterAddresses() {
+    return voters.get().stream()
+        .flatMap(voter -> Stream.ofNullable(voter.address()))
+        .filter(address -> !address.equals(settings.address()));
   }
 
   private void cancelSearch() {
@@ -179,7 +175,35 @@ final class RaftChannel implements NetworkChannel {
 
     @Override
     public void onFailed(PeerConnection.Failure failure) {
-      end(RaftUtil.errorResponse(api, Errors.BROKER_NOT_AVAILABLE));
+      ApiMessage error = RaftUtil.errorResponse(api, Errors.BROKER_NOT_AVAILABLE);
+      if (request.data() instanceof FetchRequestData fetch
+          && !answered.isDone()
+          && isBeyondBootstrapServers()) {
+        search(fetch, 0);
+        var unused = timers.schedule(OVERDUE_MS, () -> end(error));
+      } else {
+        end(error);
+      }
+    }
+
+    /** Without a leader Raft tries only the bootstrap servers, which may all have been replaced. */
+    private boolean isBeyondBootstrapServers() {
+      return search == ownSearch
+          && knownLeader.get().leaderId().isEmpty()
+          && !voterAddresses().allMatch(settings.bootstrapServers()::contains);
+    }
+
+    void search(FetchRequestData fetch, long delayMs) {
+      cancelSearch();
+      ownSearch =
+          new LeaderSearch(
+              timers,
+              fetch,
+              delayMs,
+              timeoutMs,
+              () -> connectToAllBut(request.destination()),
+              this::onSearchResponse);
+      search = ownSearch;
     }
 
     private void end(ApiMessage response) {

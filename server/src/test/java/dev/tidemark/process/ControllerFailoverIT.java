@@ -128,7 +128,7 @@ class ControllerFailoverIT {
             if (node.id() <= CONTROLLERS) {
               node.format(clusterId, String.join(",", voters));
             } else {
-              node.format(List.of("--cluster-id", clusterId, "--no-initial-controllers"));
+              node.format(List.of("--cluster-id", clusterId));
             }
             return true;
           });
