@@ -39,6 +39,7 @@ final class CompactionLife {
   PartitionLog log;
   long firstDirty;
   private long checkpoint;
+  private int powerLossesAtOpening;
   private int values;
 
   /** Every record ever appended, by offset. */
@@ -94,7 +95,13 @@ final class CompactionLife {
   }
 
   PartitionLog open(boolean clean) throws IOException {
-    return PartitionLog.open(ID, folder(), settings, new LogOpening(clean, checkpoint, 0), clock);
+    LogOpening opening = new LogOpening(clean, checkpoint, 0);
+    boolean isSameBoot = disk.powerLosses() == powerLossesAtOpening;
+    PartitionLog opened =
+        PartitionLog.open(
+            ID, folder(), settings, isSameBoot ? opening.withAllWrites() : opening, clock);
+    powerLossesAtOpening = disk.powerLosses();
+    return opened;
   }
 
   void run(int steps) throws Exception {

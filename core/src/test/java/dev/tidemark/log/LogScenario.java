@@ -42,6 +42,7 @@ final class LogScenario {
   long startOffset;
   long mustSurvive;
   long checkpoint;
+  private int powerLossesAtOpening;
   private int epoch = 1;
   private @Nullable ByteBuffer pending;
   private @Nullable Long emptiedAt;
@@ -69,8 +70,13 @@ final class LogScenario {
   }
 
   PartitionLog open(boolean clean) throws IOException {
-    return PartitionLog.open(
-        ID, folder(), settings, new LogOpening(clean, checkpoint, startOffset), clock);
+    LogOpening opening = new LogOpening(clean, checkpoint, startOffset);
+    boolean isSameBoot = disk.powerLosses() == powerLossesAtOpening;
+    PartitionLog opened =
+        PartitionLog.open(
+            ID, folder(), settings, isSameBoot ? opening.withAllWrites() : opening, clock);
+    powerLossesAtOpening = disk.powerLosses();
+    return opened;
   }
 
   void run(int steps) throws Exception {
