@@ -5,10 +5,8 @@ import static java.util.Objects.requireNonNull;
 import dev.tidemark.env.Probe;
 import dev.tidemark.log.AppendResult;
 import dev.tidemark.log.EpochEnd;
-import dev.tidemark.log.FlushTask;
 import dev.tidemark.log.OffsetOutOfRange;
 import dev.tidemark.log.PartitionLog;
-import dev.tidemark.log.PreparedTruncation;
 import dev.tidemark.log.RefusedAppend;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -31,8 +29,7 @@ public final class PartitionFollower extends PartitionReplica {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionFollower.class);
   private static final long UNKNOWN = -1;
 
-  /** After a tail could not be kept, as on a disk that is full. */
-  private static final long CUT_AGAIN_MS = 1_000;
+  private final FollowerTruncation truncation = new FollowerTruncation(this);
 
   private final DurableLogStart durableStart = new DurableLogStart();
   private int leaderId;
@@ -42,16 +39,6 @@ public final class PartitionFollower extends PartitionReplica {
   private FollowerStep need;
   private FetchHold hold = FetchHold.NONE;
   private Runnable attention = () -> {};
-
-  /** While it awaits a cut: what is kept, and once that is done where the log is to end. */
-  private @Nullable TailRemoval removal;
-
-  private long cutOffset = UNKNOWN;
-
-  /** From the request to lower the checkpoint until the truncation is durable or cancelled. */
-  private boolean isTruncating;
-
-  private @Nullable Runnable whenTruncated;
 
   /** An answer of this leader epoch has shown that what is here is the leader's. */
   private boolean compared;
@@ -101,7 +88,7 @@ public final class PartitionFollower extends PartitionReplica {
       leaderId = newLeaderId;
       leaderHighWatermark = UNKNOWN;
       compared = false;
-      callOffCut();
+      truncation.cancel();
       need = needWith(newLeaderId);
       nameLeader();
       attention.run();
@@ -158,7 +145,7 @@ public final class PartitionFollower extends PartitionReplica {
     if (isStopped() || log().failure() != null) {
       return FollowerStep.NONE;
     }
-    if (isTruncating) {
+    if (truncation.isWriting()) {
       return FollowerStep.AWAIT_CUT;
     }
     if (need == FollowerStep.FETCH && heldEndOffset() < log().logEndOffset()) {
@@ -210,7 +197,10 @@ public final class PartitionFollower extends PartitionReplica {
    * @throws IOException when the disk failed; the log takes no more appends
    */
   public FollowerStep onAnswer(FetchPosition asked, LeaderAnswer answer) throws IOException {
-    if (!isCurrent(asked) || isTruncating || need != FollowerStep.FETCH || hold == FetchHold.HELD) {
+    if (!isCurrent(asked)
+        || truncation.isWriting()
+        || need != FollowerStep.FETCH
+        || hold == FetchHold.HELD) {
       Probe.OUTDATED_FETCH_ANSWER.reached();
       return step();
     }
@@ -254,7 +244,7 @@ public final class PartitionFollower extends PartitionReplica {
     long leaderStart = answer.logStartOffset();
     if ((!compared && !answer.epochVerified() && cannotBeCompared(leaderStart))
         || (hasRecords && isAllBelow(leaderStart, requireNonNull(records)))) {
-      beginAnewAt(leaderStart); // and then fetches these records again
+      truncation.truncateFullyAndStartAt(leaderStart); // and then fetches these records again
       return step();
     }
     compared = true;
@@ -348,9 +338,7 @@ public final class PartitionFollower extends PartitionReplica {
   @Override
   void onSynced() {
     advanceHighWatermark();
-    if (cutOffset >= 0) {
-      cutOnceSynced(cutOffset);
-    }
+    truncation.onSynced();
     if (syncsBeforeAcknowledging()) {
       attention.run();
     }
@@ -363,7 +351,7 @@ public final class PartitionFollower extends PartitionReplica {
       LOG.warn("[Partition {}] Broker {} tells no epoch at all", log().id(), leaderId);
       return FollowerStep.BACK_OFF; // not knowing is no divergence (KAFKA-9840)
     }
-    truncate(Divergence.truncationOffset(log(), leaders));
+    truncation.truncateTo(Divergence.truncationOffset(log(), leaders));
     if (need == FollowerStep.FETCH && isCurrent(asked)) {
       LOG.error(
           "[Partition {}] Broker {} tells that its log parts at {}, which leaves {} as it is",
@@ -376,181 +364,38 @@ public final class PartitionFollower extends PartitionReplica {
     return step();
   }
 
-  /** Cuts the log; if records go with that, only after they are kept. */
-  private void truncate(long offset) throws IOException {
-    Probe.FOLLOWER_TRUNCATES.reached();
-    if (offset < highWatermark()) {
-      Probe.FOLLOWER_TRUNCATES_BELOW_HIGH_WATERMARK.reached();
-      countTruncationBelowHighWatermark();
-      LOG.error(
-          "[Partition {}] Truncating to {} below the high watermark {}: the leader of epoch {} lacks"
-              + " committed records. All of them are kept; see 'tidemark lost-tail list'",
-          log().id(),
-          offset,
-          highWatermark(),
-          leaderEpoch());
-    }
-    if (offset >= log().logEndOffset()) {
-      log().truncateTo(offset); // only epochs go, of which no checkpoint knows
-      return;
-    }
+  /** A truncation has begun; nothing is fetched until it has ended. */
+  void awaitTruncation() {
     need = FollowerStep.AWAIT_CUT;
-    TailRemoval begun =
-        new TailRemoval(log(), offset, this, failure -> onTailKept(offset, failure));
-    removal = begun;
-    begun.proceed();
   }
 
-  private void onTailKept(long offset, @Nullable Throwable failure) {
-    if (failure != null) {
-      removal = null;
-      cutAgainLater(failure);
-      return;
-    }
-    cutOffset = offset;
-    cutOnceSynced(offset);
-  }
-
-  /** What is left is then durable whenever the truncation is. */
-  private void cutOnceSynced(long offset) {
-    if (log().syncedEndOffset() < log().logEndOffset()) {
-      startFlush();
-      return;
-    }
-    cutOffset = UNKNOWN;
-    afterLowering(
-        offset,
-        () -> {
-          PreparedTruncation prepared = removal == null ? null : removal.truncation();
-          removal = null; // from here on it is lost, even if the cut fails half way
-          return cut(offset, prepared);
-        });
-  }
-
-  private interface Cut {
-    FlushTask begin() throws IOException;
-  }
-
-  /** Lowers the checkpoint, and then truncates unless the leader epoch has changed meanwhile. */
-  private void afterLowering(long endOffset, Cut cut) {
-    need = FollowerStep.AWAIT_CUT;
-    isTruncating = true;
-    int epoch = leaderEpoch();
-    context()
-        .checkpoints()
-        .lower(
-            log(),
-            endOffset,
-            failure -> {
-              durableStart.onTruncated();
-              if (isStopped() || epoch != leaderEpoch()) {
-                endTruncation();
-              } else {
-                onLowered(cut, failure);
-              }
-            });
-  }
-
-  private void onLowered(Cut cut, @Nullable Throwable failure) {
-    if (failure != null) {
-      onCutFailed(failure);
-      return;
-    }
-    FlushTask sync;
-    try {
-      sync = cut.begin();
-    } catch (IOException e) {
-      onCutFailed(e);
-      return;
-    }
+  /** The log is shorter now. Fetching goes on once that is durable. */
+  void onTruncated() {
     need = FollowerStep.FETCH;
     setHighWatermark(withinLog(highWatermark()));
     deleteRemovedFiles();
-    context()
-        .background()
-        .run(
-            SYNCS,
-            sync,
-            (done, notSynced) -> {
-              sync.onDone(done, notSynced);
-              endTruncation();
-            });
   }
 
-  private void onCutFailed(Throwable failure) {
-    callOffCut();
-    cutAgainLater(failure);
-    endTruncation();
+  void onCheckpointLowered() {
+    durableStart.onTruncated();
   }
 
-  private void endTruncation() {
-    isTruncating = false;
-    Runnable waiting = whenTruncated;
-    whenTruncated = null;
-    if (waiting != null && !isStopped()) {
-      waiting.run();
-    }
-    if (!isStopped()) {
-      persistLogStart();
+  void onTruncationEnded() {
+    persistLogStart();
+    attention.run();
+  }
+
+  /** Fetches again after a truncation that failed, so that the leader can ask for it again. */
+  void onTruncationFailed() {
+    if (need == FollowerStep.AWAIT_CUT) {
+      need = FollowerStep.FETCH;
       attention.run();
     }
   }
 
-  /**
-   * Whether a truncation is under way, during which the log must not change hands. If so, {@code
-   * action} runs at its end, in place of any earlier one.
-   */
+  /** See {@link FollowerTruncation#defers}. */
   boolean defersUntilTruncated(@Nullable Runnable action) {
-    whenTruncated = isTruncating ? action : null;
-    return isTruncating;
-  }
-
-  /** The leader is asked anew then. */
-  private void cutAgainLater(Throwable failure) {
-    LOG.error(
-        "[Partition {}] What broker {} does not have cannot be cut off: {}",
-        log().id(),
-        leaderId,
-        failure.getMessage());
-    int epoch = leaderEpoch();
-    context()
-        .timers()
-        .schedule(
-            CUT_AGAIN_MS,
-            () -> {
-              if (need == FollowerStep.AWAIT_CUT && epoch == leaderEpoch()) {
-                need = FollowerStep.FETCH;
-                attention.run();
-              }
-            });
-  }
-
-  private void callOffCut() {
-    cutOffset = UNKNOWN;
-    if (removal != null) {
-      removal.cancel();
-      removal = null;
-    }
-  }
-
-  private FlushTask cut(long offset, @Nullable PreparedTruncation prepared) throws IOException {
-
-    long endBefore = log().logEndOffset();
-    FlushTask sync = log().beginTruncateTo(offset, prepared);
-    if (log().logEndOffset() < endBefore) {
-      events().onTruncated(log().id(), leaderEpoch(), log().logEndOffset(), endBefore);
-    }
-    return sync;
-  }
-
-  private void beginAnewAt(long leaderStartOffset) {
-    LOG.info(
-        "[Partition {}] Ends at {}, the leader starts at {}: begins anew there",
-        log().id(),
-        log().logEndOffset(),
-        leaderStartOffset);
-    // For a moment there is no segment at all, so the checkpoint must claim nothing.
-    afterLowering(0, () -> log().beginTruncateFullyAndStartAt(leaderStartOffset));
+    return truncation.defers(action);
   }
 
   /**
@@ -565,9 +410,9 @@ public final class PartitionFollower extends PartitionReplica {
     }
     need = FollowerStep.FETCH;
     if (log().logEndOffset() < startOffset) {
-      beginAnewAt(startOffset);
+      truncation.truncateFullyAndStartAt(startOffset);
     } else if (endOffset < log().logEndOffset()) {
-      truncate(endOffset);
+      truncation.truncateTo(endOffset);
     } else {
       return FollowerStep.BACK_OFF; // it is inside by now; if not, this must not become a storm
     }
@@ -588,7 +433,7 @@ public final class PartitionFollower extends PartitionReplica {
 
   @Override
   void onStopped() {
-    callOffCut();
+    truncation.cancel();
     need = FollowerStep.NONE;
   }
 

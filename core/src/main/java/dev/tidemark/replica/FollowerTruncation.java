@@ -1,0 +1,226 @@
+package dev.tidemark.replica;
+
+import dev.tidemark.env.Probe;
+import dev.tidemark.log.FlushTask;
+import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.PreparedTruncation;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Truncates a follower's log in an order that survives a crash at any point: keep the lost tail,
+ * sync the log, lower the checkpoint, truncate, sync again. Owned by the follower's shard.
+ */
+final class FollowerTruncation {
+  private static final Logger LOG = LoggerFactory.getLogger(FollowerTruncation.class);
+  private static final long NONE = -1;
+
+  /** The pause after a failure, such as a lost tail that does not fit on the disk. */
+  private static final long RETRY_MS = 1_000;
+
+  private final PartitionFollower follower;
+  private @Nullable TailRemoval removal;
+
+  /** Where the log is to end, while the truncation waits for a sync. */
+  private long offsetAfterSync = NONE;
+
+  private boolean isWriting;
+  private @Nullable Runnable deferred;
+
+  private interface LogChange {
+    FlushTask begin() throws IOException;
+  }
+
+  FollowerTruncation(PartitionFollower follower) {
+    this.follower = follower;
+  }
+
+  /** True from the request to lower the checkpoint until the truncation is durable or cancelled. */
+  boolean isWriting() {
+    return isWriting;
+  }
+
+  /**
+   * Whether a truncation is being written, during which the log must not change hands. If so,
+   * {@code action} runs at its end, in place of any earlier one.
+   */
+  boolean defers(@Nullable Runnable action) {
+    deferred = isWriting ? action : null;
+    return isWriting;
+  }
+
+  /** Keeps the records from {@code offset} on as a lost tail, and then removes them. */
+  void truncateTo(long offset) throws IOException {
+    PartitionLog log = follower.log();
+    Probe.FOLLOWER_TRUNCATES.reached();
+    if (offset < follower.highWatermark()) {
+      Probe.FOLLOWER_TRUNCATES_BELOW_HIGH_WATERMARK.reached();
+      follower.countTruncationBelowHighWatermark();
+      LOG.error(
+          "[Partition {}] Truncating to {} below the high watermark {}: the leader of epoch {} lacks"
+              + " committed records. All of them are kept; see 'tidemark lost-tail list'",
+          log.id(),
+          offset,
+          follower.highWatermark(),
+          follower.leaderEpoch());
+    }
+    if (offset >= log.logEndOffset()) {
+      log.truncateTo(offset); // only epochs go, of which no checkpoint knows
+      return;
+    }
+    follower.awaitTruncation();
+    TailRemoval begun =
+        new TailRemoval(log, offset, follower, failure -> onTailKept(offset, failure));
+    removal = begun;
+    begun.proceed();
+  }
+
+  /** Empties the log without keeping anything. */
+  void truncateFullyAndStartAt(long leaderStartOffset) {
+    PartitionLog log = follower.log();
+    LOG.info(
+        "[Partition {}] Ends at {}, the leader starts at {}: begins anew there",
+        log.id(),
+        log.logEndOffset(),
+        leaderStartOffset);
+    // For a moment there is no segment at all, so the checkpoint must claim nothing.
+    afterLowering(0, () -> log.beginTruncateFullyAndStartAt(leaderStartOffset));
+  }
+
+  /** Cancels a truncation that is not being written yet. */
+  void cancel() {
+    offsetAfterSync = NONE;
+    if (removal != null) {
+      removal.cancel();
+      removal = null;
+    }
+  }
+
+  void onSynced() {
+    if (offsetAfterSync != NONE) {
+      truncateOnceSynced(offsetAfterSync);
+    }
+  }
+
+  private void onTailKept(long offset, @Nullable Throwable failure) {
+    if (failure != null) {
+      removal = null;
+      retryLater(failure);
+      return;
+    }
+    offsetAfterSync = offset;
+    truncateOnceSynced(offset);
+  }
+
+  /** What is left is then durable whenever the truncation is. */
+  private void truncateOnceSynced(long offset) {
+    if (follower.log().syncedEndOffset() < follower.log().logEndOffset()) {
+      follower.startFlush();
+      return;
+    }
+    offsetAfterSync = NONE;
+    afterLowering(
+        offset,
+        () -> {
+          PreparedTruncation prepared = removal == null ? null : removal.truncation();
+          removal = null; // the tail stays listed even if the truncation fails half way
+          return truncateLog(offset, prepared);
+        });
+  }
+
+  private FlushTask truncateLog(long offset, @Nullable PreparedTruncation prepared)
+      throws IOException {
+    PartitionLog log = follower.log();
+    long endBefore = log.logEndOffset();
+    FlushTask sync = log.beginTruncateTo(offset, prepared);
+    if (log.logEndOffset() < endBefore) {
+      follower
+          .events()
+          .onTruncated(log.id(), follower.leaderEpoch(), log.logEndOffset(), endBefore);
+    }
+    return sync;
+  }
+
+  /** Lowers the checkpoint, and then truncates unless the leader epoch has changed meanwhile. */
+  private void afterLowering(long endOffset, LogChange change) {
+    follower.awaitTruncation();
+    isWriting = true;
+    int epoch = follower.leaderEpoch();
+    follower
+        .context()
+        .checkpoints()
+        .lower(
+            follower.log(),
+            endOffset,
+            failure -> {
+              follower.onCheckpointLowered();
+              if (follower.isStopped() || epoch != follower.leaderEpoch()) {
+                end();
+              } else if (failure != null) {
+                fail(failure);
+              } else {
+                write(change);
+              }
+            });
+  }
+
+  private void write(LogChange change) {
+    FlushTask sync;
+    try {
+      sync = change.begin();
+    } catch (IOException e) {
+      fail(e);
+      return;
+    }
+    follower.onTruncated();
+    follower
+        .context()
+        .background()
+        .run(
+            PartitionReplica.SYNCS,
+            sync,
+            (done, notSynced) -> {
+              sync.onDone(done, notSynced);
+              end();
+            });
+  }
+
+  private void fail(Throwable failure) {
+    cancel();
+    retryLater(failure);
+    end();
+  }
+
+  private void end() {
+    isWriting = false;
+    Runnable waiting = deferred;
+    deferred = null;
+    if (waiting != null && !follower.isStopped()) {
+      waiting.run();
+    }
+    if (!follower.isStopped()) {
+      follower.onTruncationEnded();
+    }
+  }
+
+  private void retryLater(Throwable failure) {
+    LOG.error(
+        "[Partition {}] What broker {} does not have cannot be truncated: {}",
+        follower.log().id(),
+        follower.leaderId(),
+        failure.getMessage());
+    int epoch = follower.leaderEpoch();
+    follower
+        .context()
+        .timers()
+        .schedule(
+            RETRY_MS,
+            () -> {
+              if (epoch == follower.leaderEpoch()) {
+                follower.onTruncationFailed();
+              }
+            });
+  }
+}
