@@ -194,6 +194,34 @@ tests:
               { summary: "b1 repaired damaged records, so its disk may be failing. Run: tidemark verify" }
       - { alertname: TidemarkReplicaRepaired, eval_time: 80m }
 
+  - name: ReplicasDiffer
+    interval: 1m
+    input_series:
+      - { series: 'tidemark_compare_replicas{instance="b1",state="no_majority"}', values: 0x9 1x10 }
+      - { series: 'tidemark_compare_replicas{instance="b2",state="repaired"}', values: 1x20 }
+    alert_rule_test:
+      - { alertname: TidemarkReplicasDiffer, eval_time: 12m }
+      - alertname: TidemarkReplicasDiffer
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: b1 }
+            exp_annotations:
+              { summary: "b1 leads a partition whose replicas differ or cannot be compared. Run: tidemark doctor" }
+
+  - name: ReplicaDiverged
+    interval: 1m
+    input_series:
+      - { series: 'tidemark_compare_found_differences_total{instance="b1"}', values: 0x9 1x80 }
+    alert_rule_test:
+      - { alertname: TidemarkReplicaDiverged, eval_time: 8m }
+      - alertname: TidemarkReplicaDiverged
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: b1 }
+            exp_annotations:
+              { summary: "b1 found a replica with other records than its peers. Run: tidemark doctor" }
+      - { alertname: TidemarkReplicaDiverged, eval_time: 80m }
+
   - name: HangingTransaction
     interval: 1m
     input_series:

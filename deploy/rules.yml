@@ -100,6 +100,19 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} repaired damaged records, so its disk may be failing. Run: tidemark verify"
 
+      - alert: TidemarkReplicasDiffer
+        expr: sum without (state) (tidemark_compare_replicas{state!="repaired"}) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} leads a partition whose replicas differ or cannot be compared. Run: tidemark doctor"
+
+      - alert: TidemarkReplicaDiverged
+        expr: increase(tidemark_compare_found_differences_total[1h]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} found a replica with other records than its peers. Run: tidemark doctor"
+
       - alert: TidemarkHangingTransaction
         expr: kafka_server_replicamanager_partitionswithlatetransactionscount > 0
         for: 5m

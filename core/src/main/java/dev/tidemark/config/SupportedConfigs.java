@@ -202,6 +202,8 @@ public final class SupportedConfigs {
       add(ConfigDefinition.ofLong("tidemark.scrub.bytes.per.second", 4_194_304L, 0));
   public static final ConfigDefinition<Long> TIDEMARK_SCRUB_INTERVAL_MS =
       add(ConfigDefinition.ofLong("tidemark.scrub.interval.ms", 86_400_000L, 1_000));
+  public static final ConfigDefinition<Long> TIDEMARK_REPLICA_COMPARE_INTERVAL_MS =
+      add(ConfigDefinition.ofLong("tidemark.replica.compare.interval.ms", 60_000L, 0));
 
   public static final ConfigDefinition<Integer> GROUP_CONSUMER_ASSIGNMENT_INTERVAL_MS =
       add(ConfigDefinition.ofInt("group.consumer.assignment.interval.ms", 0, 0));

@@ -10,10 +10,12 @@ final class FollowerGate extends ReadGate {
 
   private final PartitionFollower follower;
   private long missesInARow;
+  private int generation;
 
   FollowerGate(ReadGates gates, PartitionFollower follower) {
     super(gates, follower);
     this.follower = follower;
+    this.generation = follower.marks().generation();
   }
 
   LogId id() {
@@ -26,6 +28,10 @@ final class FollowerGate extends ReadGate {
 
   @Override
   void update() {
+    if (generation != follower.marks().generation() || follower.marks().differs()) {
+      generation = follower.marks().generation();
+      forgetPoints(); // the log may no longer hold what it had reached
+    }
     // After an unclean election, the high watermark here may cover records that the leader lacks.
     if (follower.matchesLeader()) {
       points(false).reach(follower.highWatermark());

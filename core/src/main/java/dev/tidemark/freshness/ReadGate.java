@@ -14,8 +14,8 @@ public abstract sealed class ReadGate implements HighWatermarkListener
   final ReadGates gates;
   final int leaderEpoch;
   private final PartitionReplica replica;
-  private final ReadPoints byLease = new ReadPoints();
-  private final ReadPoints byRound = new ReadPoints();
+  private ReadPoints byLease = new ReadPoints();
+  private ReadPoints byRound = new ReadPoints();
   private final Set<ReadWait> waiting = new LinkedHashSet<>();
 
   ReadGate(ReadGates gates, PartitionReplica replica) {
@@ -58,6 +58,11 @@ public abstract sealed class ReadGate implements HighWatermarkListener
 
   final ReadPoints points(boolean round) {
     return round ? byRound : byLease;
+  }
+
+  final void forgetPoints() {
+    byLease = new ReadPoints();
+    byRound = new ReadPoints();
   }
 
   final boolean isCurrent() {

@@ -6,8 +6,10 @@ import java.util.List;
 public final class CleanedSegment {
   private final List<CleaningPlan.Source> sources;
   private final SegmentSummary summary;
+  private final int truncations;
 
-  CleanedSegment(List<CleaningPlan.Source> sources, SegmentSummary summary) {
+  CleanedSegment(List<CleaningPlan.Source> sources, SegmentSummary summary, int truncations) {
+    this.truncations = truncations;
     this.sources = List.copyOf(sources);
     this.summary = summary;
   }
@@ -18,5 +20,9 @@ public final class CleanedSegment {
 
   SegmentSummary summary() {
     return summary;
+  }
+
+  int truncations() {
+    return truncations;
   }
 }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class Cleaner {
   private final CleaningPlan plan;
   private final CleanerBounds bounds;
+  private final Purge purge;
   private final BatchReader reader;
   private final OffsetMap map;
   private final KeyScan scan;
@@ -28,8 +29,9 @@ public final class Cleaner {
   private @Nullable SegmentRewrite rewrite;
   private @Nullable CleanedSegment ready;
 
-  Cleaner(CleaningPlan plan, CleanerBounds bounds) {
+  Cleaner(CleaningPlan plan, CleanerBounds bounds, Purge purge) {
     this.plan = plan;
+    this.purge = purge;
     this.bounds = bounds;
     this.reader = new BatchReader(bounds.ioBufferBytes());
     this.map = new OffsetMap(maxKeys(plan, bounds), bounds.loadFactor());
@@ -80,7 +82,14 @@ public final class Cleaner {
       }
       current =
           new SegmentRewrite(
-              plan, next, map, scan.endOffset(), reader, transactions, bounds.ioBufferBytes());
+              plan,
+              next,
+              map,
+              scan.endOffset(),
+              reader,
+              transactions,
+              purge,
+              bounds.ioBufferBytes());
       rewrite = current;
       finished = false;
       current.start();
@@ -128,6 +137,15 @@ public final class Cleaner {
     }
     ready = null;
     return segment;
+  }
+
+  /** The mark that the log has with the segment that is ready; to be asked between steps. */
+  public PurgeMark purgeMark() {
+    return purge.mark();
+  }
+
+  int truncations() {
+    return plan.truncations();
   }
 
   /** What was written so far. */

@@ -11,6 +11,7 @@ import java.util.Map;
  * @param sources the segments up to the end of the dirty section
  * @param aborted transactions with a marker anywhere in the log, by first offset
  * @param lastBatches what each producer appended last, by producer id
+ * @param truncations the log's count; a segment may grow back to the same size after one
  */
 record CleaningPlan(
     LogId id,
@@ -20,6 +21,7 @@ record CleaningPlan(
     List<Source> sources,
     List<AbortedTxn> aborted,
     Map<Long, LastBatch> lastBatches,
+    int truncations,
     long nowMs) {
 
   /** The aborted transactions with a marker in the range, in the order of their markers. */

@@ -46,7 +46,7 @@ public final class Compaction {
    * Begins to compact; the cleaner's steps run off this shard. The log must be synced up to {@link
    * DirtySection#mustBeSyncedTo}.
    */
-  public Cleaner clean(DirtySection section, CleanerBounds bounds) throws IOException {
+  public Cleaner clean(DirtySection section, CleanerBounds bounds, Purge purge) throws IOException {
     if (state.flushes.syncedEndOffset() < section.mustBeSyncedTo()) {
       throw new IllegalStateException(
           state.id
@@ -57,7 +57,15 @@ public final class Compaction {
     }
     use.touch();
     state.cleanEnd.begin(state.logEndOffset);
-    return new Cleaner(plan(section), bounds);
+    return new Cleaner(plan(section), bounds, purge);
+  }
+
+  /** The same for a log that no follower is copying. */
+  public Cleaner clean(DirtySection section, CleanerBounds bounds) throws IOException {
+    return clean(
+        section,
+        bounds,
+        new Purge(PurgeMark.read(state.folder, state.logEndOffset), Long.MAX_VALUE));
   }
 
   /**
@@ -82,7 +90,7 @@ public final class Compaction {
    * steps. If not, that it failed says nothing about the log: it is to be abandoned.
    */
   public boolean holdsSourcesOf(Cleaner cleaner) {
-    return holds(cleaner.unread());
+    return cleaner.truncations() == state.truncations && holds(cleaner.unread());
   }
 
   /**
@@ -170,6 +178,7 @@ public final class Compaction {
         sources,
         reader.abortedTransactions(state.segments.first().baseOffset(), state.logEndOffset),
         lastBatches,
+        state.truncations,
         state.clock.wallMs());
   }
 
@@ -182,7 +191,7 @@ public final class Compaction {
    */
   private boolean swapIn(CleanedSegment cleaned) throws IOException {
     int first = indexOf(cleaned.sources());
-    if (first < 0) {
+    if (first < 0 || cleaned.truncations() != state.truncations) {
       return false;
     }
     long base = cleaned.summary().baseOffset();

@@ -29,6 +29,7 @@ final class SegmentRewrite implements BatchFilter.Rules {
   private final long keysReadTo;
   private final BatchReader reader;
   private final CleanedTransactions transactions;
+  private final Purge purge;
   private final BatchFilter filter;
   private final Segment target;
   private final BatchHeader header = new BatchHeader();
@@ -46,7 +47,9 @@ final class SegmentRewrite implements BatchFilter.Rules {
       long keysReadTo,
       BatchReader reader,
       CleanedTransactions transactions,
+      Purge purge,
       int bufferBytes) {
+    this.purge = purge;
     this.plan = plan;
     this.sources = sources;
     this.map = map;
@@ -151,8 +154,9 @@ final class SegmentRewrite implements BatchFilter.Rules {
     target.unpin();
     SegmentSummary summary = target.summary();
     target.closeNow();
+    purge.persist(plan.folder(), plan.nowMs());
     plan.folder().sync();
-    return new CleanedSegment(sources, summary);
+    return new CleanedSegment(sources, summary, plan.truncations());
   }
 
   /** Removes what was written. */
@@ -168,10 +172,14 @@ final class SegmentRewrite implements BatchFilter.Rules {
   @Override
   public Fate fateOf(Batch batch) {
     horizonPassed =
-        batch.deleteHorizonMs().isPresent() && batch.deleteHorizonMs().getAsLong() <= plan.nowMs();
+        batch.deleteHorizonMs().isPresent()
+            && batch.deleteHorizonMs().getAsLong() <= plan.nowMs()
+            && purge.allows(batch.lastOffset());
     boolean emptyMarker = batch.isControl() && transactions.endsEmpty(batch);
     recordsGo = batch.isControl() ? emptyMarker && horizonPassed : transactions.isAborted(batch);
-    if (batch.isControl() && !recordsGo) {
+    if (batch.isControl() && recordsGo) {
+      purge.onRemoved(batch.lastOffset());
+    } else if (batch.isControl()) {
       keepAborted(batch);
     }
     if (isLastOfProducer(batch) || batch.lastOffset() == lastBatchOffset) {
@@ -214,6 +222,13 @@ final class SegmentRewrite implements BatchFilter.Rules {
     if (batch.isControl()) {
       return true;
     }
-    return map.get(key) <= offset && !(isTombstone && horizonPassed);
+    if (map.get(key) > offset) {
+      return false;
+    }
+    if (isTombstone && horizonPassed) {
+      purge.onRemoved(offset);
+      return false;
+    }
+    return true;
   }
 }

@@ -98,8 +98,9 @@ final class Truncation {
     if (active.txnIndex().truncate(offset)) {
       state.unsynced.noteWritten(active.txnIndex().name());
     }
+    LogFile file =
+        active.file(); // its first use checks it against the size that is about to change
     active.truncate(position, offset);
-    LogFile file = active.file();
     Directory folder = state.folder;
     state.flushes.beginNextWith(
         () -> {

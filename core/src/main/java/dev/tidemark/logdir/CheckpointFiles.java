@@ -106,12 +106,7 @@ final class CheckpointFiles {
     } else if (end == GONE) {
       known.remove(entry.id());
     } else {
-      known.put(
-          new LogDirCheckpoint.Entry(
-              entry.id(),
-              Math.min(entry.recoveryPoint(), end),
-              Math.min(entry.logStartOffset(), end),
-              Math.min(entry.highWatermark(), end)));
+      known.put(entry.limitedTo(end));
     }
   }
 
@@ -144,7 +139,8 @@ final class CheckpointFiles {
   private static boolean claimsMore(LogDirCheckpoint.Entry entry, long endOffset) {
     return entry.summary() != null
         || entry.recoveryPoint() > endOffset
-        || entry.highWatermark() > endOffset;
+        || entry.highWatermark() > endOffset
+        || entry.verifiedOffset() > endOffset;
   }
 
   private static boolean lowerCleaned(Map<LogId, Long> cleaned, Map<LogId, Long> endOffsets) {

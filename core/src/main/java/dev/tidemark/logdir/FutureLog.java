@@ -9,6 +9,7 @@ import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogOpening;
 import dev.tidemark.log.LogSettings;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.PurgeMark;
 import dev.tidemark.log.TailCopy;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -71,14 +72,14 @@ public final class FutureLog {
       append(step);
     }
     attempt.finish(log);
-    copyLostTails(source.folder());
+    copyOwnFiles(source.folder());
     log.close(true);
   }
 
-  /** What was lost of the partition before goes along. */
-  private void copyLostTails(Directory from) throws IOException {
+  /** The lost tails and the purge mark go along. */
+  private void copyOwnFiles(Directory from) throws IOException {
     for (String file : from.list()) {
-      if (TailCopy.isKept(file)) {
+      if (TailCopy.isKept(file) || file.equals(PurgeMark.FILE)) {
         copy(from, file);
       }
     }

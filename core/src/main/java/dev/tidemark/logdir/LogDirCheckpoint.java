@@ -9,6 +9,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -22,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  * topic was deleted and created again they would speak of the old one. Here an entry counts only
  * for the topic id it was written for, and all entries are of one moment.
  *
- * <p>The file: a version, the boot id of the kernel, the number of entries, the entries, and the
- * CRC-32C of all that. Numbers are big-endian; texts have a length of 2 bytes and are UTF-8.
+ * <p>The file: a version, the boot id of the kernel, the number of entries, the entries, their
+ * verified offsets (which 0.1.0 neither writes nor reads), and the CRC-32C of all that. Numbers are
+ * big-endian; texts have a length of 2 bytes and are UTF-8.
  */
 public final class LogDirCheckpoint {
   public static final String FILE = "tidemark-checkpoint";
@@ -63,13 +65,25 @@ public final class LogDirCheckpoint {
    * @param logStartOffset the lowest offset that may be read
    * @param highWatermark exclusive
    * @param summary what spares a look at the files, if they are as they were
+   * @param verifiedOffset the log has matched another replica below it; below the log start offset
+   *     if its first segments are lost
    */
   public record Entry(
       LogId id,
       long recoveryPoint,
       long logStartOffset,
       long highWatermark,
-      @Nullable LogSummary summary) {
+      @Nullable LogSummary summary,
+      long verifiedOffset) {
+    /** One of a log that has not been compared with another replica. */
+    public Entry(
+        LogId id,
+        long recoveryPoint,
+        long logStartOffset,
+        long highWatermark,
+        @Nullable LogSummary summary) {
+      this(id, recoveryPoint, logStartOffset, highWatermark, summary, logStartOffset);
+    }
 
     /** One whose next opening has to look at the files. */
     public Entry(LogId id, long recoveryPoint, long logStartOffset, long highWatermark) {
@@ -78,7 +92,22 @@ public final class LogDirCheckpoint {
 
     /** The same, but the next opening has to look at the files. */
     public Entry withoutSummary() {
-      return new Entry(id, recoveryPoint, logStartOffset, highWatermark);
+      return new Entry(id, recoveryPoint, logStartOffset, highWatermark, null, verifiedOffset);
+    }
+
+    /** What still holds of it once the log ends at {@code endOffset}. */
+    Entry limitedTo(long endOffset) {
+      return new Entry(
+          id,
+          Math.min(recoveryPoint, endOffset),
+          Math.min(logStartOffset, endOffset),
+          Math.min(highWatermark, endOffset),
+          null,
+          Math.min(verifiedOffset, endOffset));
+    }
+
+    private Entry withVerifiedOffset(long offset) {
+      return new Entry(id, recoveryPoint, logStartOffset, highWatermark, summary, offset);
     }
   }
 
@@ -122,6 +151,9 @@ public final class LogDirCheckpoint {
       LogSummary summary = file.get() == 0 ? null : LogSummary.read(file);
       known.put(new Entry(id, recoveryPoint, logStartOffset, highWatermark, summary));
     }
+    if (file.hasRemaining()) {
+      known.entries.replaceAll((name, entry) -> entry.withVerifiedOffset(file.getLong()));
+    }
     return known;
   }
 
@@ -140,16 +172,16 @@ public final class LogDirCheckpoint {
   /** Replaces the file; after a power loss the old or the new one is there. Blocks. */
   void write(Directory folder) throws IOException {
     int bytes = 2 * MAX_TEXT_BYTES;
-    for (Entry entry : entries.values()) {
+    List<Entry> all = List.copyOf(entries.values());
+    for (Entry entry : all) {
       LogSummary summary = entry.summary();
       bytes += MAX_TEXT_BYTES + (summary == null ? 0 : summary.sizeInBytes());
     }
     ByteBuffer file = ByteBuffer.allocate(bytes).putInt(VERSION);
     putText(file, bootId);
-    file.putInt(entries.size());
-    for (Entry entry : entries.values()) {
-      write(entry, file);
-    }
+    file.putInt(all.size());
+    all.forEach(entry -> write(entry, file));
+    all.forEach(entry -> file.putLong(entry.verifiedOffset()));
     file.putInt(crc(file, file.position()));
     byte[] content = new byte[file.flip().remaining()];
     file.get(content);

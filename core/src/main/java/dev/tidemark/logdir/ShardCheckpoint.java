@@ -23,6 +23,7 @@ public final class ShardCheckpoint {
   /** Lowerings that share a write, and whose truncations then share an event. */
   private static final int MAX_BATCH = 128;
 
+  private final LogDirectory folder;
   private final CheckpointFiles files;
   private final Share share;
   private final Background queues;
@@ -37,9 +38,20 @@ public final class ShardCheckpoint {
 
   /** {@code queues} are the directory's {@linkplain LogDirWork#shared shared ones}. */
   public ShardCheckpoint(LogDirectory folder, Share share, Background queues) {
+    this.folder = folder;
     this.files = folder.checkpoint();
     this.share = share;
     this.queues = queues;
+  }
+
+  /** What the checkpoint said of a log that has just been opened; null if nothing. */
+  public LogDirCheckpoint.@Nullable Entry known(LogId id) {
+    return folder.known(id);
+  }
+
+  /** Whether nothing changed the logs after the checkpoint that was read at startup. */
+  public boolean isOfCleanShutdown() {
+    return folder.cleanStop();
   }
 
   /** False until {@link #writeAll} has succeeded, and again after the file was lost. */

@@ -141,7 +141,8 @@ public final class Checkpoints {
         log.recoveryPoint(),
         log.logStartOffset(),
         partition.highWatermark(),
-        log.summary());
+        log.summary(),
+        partition.marks().verifiedOffset());
   }
 
   private void writeAll(LogDirectory folder, Round round) {

@@ -144,7 +144,7 @@ public final class LogCleaner {
         continue;
       }
       Candidate candidate = candidate(partition);
-      if (candidate == null && !isQuarantined(log.id()) && !changesWithTime(log)) {
+      if (candidate == null && !isLeftOut(log.id()) && !changesWithTime(log)) {
         all.remove();
       } else if (candidate != null && candidate.isBetterThan(best)) {
         best = candidate;
@@ -192,7 +192,7 @@ public final class LogCleaner {
 
   private @Nullable Candidate candidate(HostedReplica partition) {
     PartitionLog log = partition.log();
-    if (isQuarantined(log.id())) {
+    if (isLeftOut(log.id())) {
       return null;
     }
     try {
@@ -208,6 +208,11 @@ public final class LogCleaner {
       quarantine(log.id(), e);
       return null;
     }
+  }
+
+  /** A move to another log directory may have to start over after each pass. */
+  private boolean isLeftOut(LogId id) {
+    return isQuarantined(id) || logs.moves().isMoving(id);
   }
 
   private boolean isQuarantined(LogId id) {
@@ -254,7 +259,8 @@ public final class LogCleaner {
     PartitionLog log = one.partition().log();
     CleanerBounds bounds = settings.bounds();
     try {
-      Cleaner cleaner = log.compaction().clean(one.section(), bounds);
+      Cleaner cleaner =
+          log.compaction().clean(one.section(), bounds, one.partition().beginCompaction());
       running = cleaner;
       step(one, cleaner);
     } catch (IOException e) {
@@ -309,6 +315,7 @@ public final class LogCleaner {
     PartitionLog log = one.partition().log();
     try {
       if (log.compaction().adopt(cleaner.takeReady())) {
+        one.partition().marks().setPurgeMark(cleaner.purgeMark());
         deleteRemovedFiles(one.partition());
         return true;
       }

@@ -83,7 +83,8 @@ public final class ReplicationMonitor {
             || pages.stream().anyMatch(ShardMonitor.Page::hasMore),
         all(pages, ShardMonitor.Page::events).sorted(ReplicationHistory.OLDEST_FIRST).toList(),
         listed,
-        all(pages, ShardMonitor.Page::damage).toList());
+        all(pages, ShardMonitor.Page::damage).toList(),
+        all(pages, ShardMonitor.Page::differences).toList());
   }
 
   private static <T> Stream<T> all(

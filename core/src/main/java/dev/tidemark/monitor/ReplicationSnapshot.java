@@ -1,8 +1,10 @@
 package dev.tidemark.monitor;
 
+import dev.tidemark.compare.ReplicaDifference;
 import dev.tidemark.group.GroupStatus;
 import dev.tidemark.scrub.DamagedRange;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * One broker's view of replication. Component names, also of the nested records, are part of the
@@ -16,6 +18,7 @@ import java.util.List;
  * @param events the latest events, oldest first
  * @param groups the groups that it coordinates, if requested
  * @param damage what its scrubber has found and not repaired
+ * @param differences what comparisons have found in the partitions that it leads
  */
 public record ReplicationSnapshot(
     int brokerId,
@@ -26,10 +29,17 @@ public record ReplicationSnapshot(
     boolean hasMore,
     List<ReplicationEvent> events,
     List<GroupStatus> groups,
-    List<DamagedRange> damage) {
+    List<DamagedRange> damage,
+    List<ReplicaDifference> differences) {
+
+  public ReplicationSnapshot {
+    differences =
+        Objects.requireNonNullElse(differences, List.of()); // absent from earlier releases
+  }
+
   /** Returns this snapshot with the replicas of all its pages. */
   public ReplicationSnapshot withReplicas(List<ReplicaStatus> all) {
     return new ReplicationSnapshot(
-        brokerId, timestampMs, serving, summary, all, false, events, groups, damage);
+        brokerId, timestampMs, serving, summary, all, false, events, groups, damage, differences);
   }
 }

@@ -1,5 +1,7 @@
 package dev.tidemark.monitor;
 
+import dev.tidemark.compare.ReplicaComparer;
+import dev.tidemark.compare.ReplicaDifference;
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
@@ -32,6 +34,7 @@ public final class ShardMonitor {
   private final Partitions partitions;
   private final ReplicationHistory history;
   private @Nullable Scrubber scrubber;
+  private @Nullable ReplicaComparer comparer;
 
   /** The shard's part of a {@link ReplicationSnapshot}. */
   record Page(
@@ -41,7 +44,8 @@ public final class ShardMonitor {
       List<ReplicaStatus> replicas,
       boolean hasMore,
       List<ReplicationEvent> events,
-      List<DamagedRange> damage) {}
+      List<DamagedRange> damage,
+      List<ReplicaDifference> differences) {}
 
   public ShardMonitor(int brokerId, Shard shard, Share share, Partitions partitions) {
     this.brokerId = brokerId;
@@ -53,7 +57,8 @@ public final class ShardMonitor {
   /**
    * Records elections and ISR changes from now on; call it after old metadata has been replayed.
    */
-  public void watch(MetadataView view, Scrubber newScrubber) {
+  public void watch(MetadataView view, Scrubber newScrubber, ReplicaComparer newComparer) {
+    comparer = newComparer;
     scrubber = newScrubber;
     view.addListener(history);
   }
@@ -63,6 +68,9 @@ public final class ShardMonitor {
     history.visit(visitor);
     if (scrubber != null) {
       scrubber.visit(visitor);
+    }
+    if (comparer != null) {
+      comparer.visit(visitor);
     }
   }
 
@@ -79,7 +87,8 @@ public final class ShardMonitor {
         selected.stream().limit(PAGE_SIZE).map(this::status).toList(),
         selected.size() > PAGE_SIZE,
         history.eventsSince(query.eventsSinceMs()),
-        scrubber == null || query.after() != null ? List.of() : scrubber.damage());
+        scrubber == null || query.after() != null ? List.of() : scrubber.damage(),
+        comparer == null || query.after() != null ? List.of() : comparer.differences());
   }
 
   private List<PartitionReplica> select(SnapshotQuery query) {

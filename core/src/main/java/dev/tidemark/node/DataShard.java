@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.tidemark.acl.Authorization;
 import dev.tidemark.api.ServingLease;
 import dev.tidemark.api.records.RecordAccess;
+import dev.tidemark.compare.ReplicaComparer;
 import dev.tidemark.config.AuthorizerConfigs;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.SupportedConfigs;
@@ -15,6 +16,7 @@ import dev.tidemark.freshness.LeadershipProof;
 import dev.tidemark.freshness.ReadGates;
 import dev.tidemark.log.LogId;
 import dev.tidemark.membership.ClusterPartitionCalls;
+import dev.tidemark.membership.LedPartitionCalls;
 import dev.tidemark.membership.ShardStatus;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.TopicConfigs;
@@ -115,6 +117,16 @@ final class DataShard {
     int nodeId = config.nodeId();
     LongSupplier brokerEpoch = node.membership::brokerEpoch;
     ShardMembership membership = new ShardMembership(config, node.membership, shards, view);
+    LedPartitionCalls calls = new ClusterPartitionCalls(nodeId, brokerEpoch, view, membership);
+    ReplicaComparer comparer =
+        new ReplicaComparer(
+            config,
+            shard,
+            partitions,
+            view,
+            dialer,
+            calls,
+            (id, offset) -> storage().scrubber().suspect(id, offset));
     Replication replication =
         new Replication(
             nodeId,
@@ -125,7 +137,8 @@ final class DataShard {
             membership,
             brokerEpoch,
             config.replication(config.cluster().interBrokerListener()),
-            node.throttles);
+            node.throttles,
+            comparer);
     ShardStorage storage =
         new ShardStorage(
             node.storage,
@@ -133,7 +146,8 @@ final class DataShard {
             partitions,
             new TopicConfigs(nodeId, config.texts(), config.producerIdExpirationMs()),
             replication,
-            new ClusterPartitionCalls(nodeId, brokerEpoch, view, membership),
+            comparer,
+            calls,
             dialer,
             new StorageOwner());
     if (!config.cluster().isAlone()) {
@@ -164,6 +178,10 @@ final class DataShard {
         shard, partitions, selector, gates, () -> replication.newSession(partitions));
   }
 
+  boolean isWired() {
+    return wired != null;
+  }
+
   private Wired wired() {
     return requireNonNull(wired, "the shard has not started");
   }
@@ -185,7 +203,7 @@ final class DataShard {
                         .verify(id, producerId, epoch, written, mode, result),
                 done,
                 ShardCalls::rethrow));
-    monitor.watch(view, storage().scrubber());
+    monitor.watch(view, storage().scrubber(), storage().comparer());
   }
 
   /** Registers its own APIs, and hands the others to the registry of shard 0. */

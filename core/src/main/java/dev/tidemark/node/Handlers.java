@@ -41,6 +41,7 @@ import dev.tidemark.api.group.OffsetFetchHandler;
 import dev.tidemark.api.group.SyncGroupHandler;
 import dev.tidemark.api.group.TxnOffsetCommitHandler;
 import dev.tidemark.api.transaction.MarkerWriter;
+import dev.tidemark.compare.CompareHandler;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.env.LogLevels;
 import dev.tidemark.env.Shard;
@@ -171,7 +172,10 @@ final class Handlers {
             new LostTailHandler(
                 new SnapshotHandler(
                     new CheckHandler(
-                        new DescribeLogDirsHandler(router, dirs, moves, data.timers()),
+                        new CompareHandler(
+                            new DescribeLogDirsHandler(router, dirs, moves, data.timers()),
+                            shards.map(shard -> shard.storage().comparer().followerCalls()),
+                            shards.local().replication()::servesFollowersOn),
                         shards.map(shard -> shard.storage().scrubber()),
                         data.background()),
                     monitor,

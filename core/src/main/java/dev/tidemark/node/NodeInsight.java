@@ -1,5 +1,6 @@
 package dev.tidemark.node;
 
+import dev.tidemark.compare.ReplicaDifference;
 import dev.tidemark.log.LogId;
 import dev.tidemark.monitor.ReplicationMonitor;
 import dev.tidemark.replica.HostedReplica;
@@ -86,6 +87,19 @@ public final class NodeInsight {
   /** Its transaction coordinator, once it is ready. */
   public TransactionCoordinator transactions() {
     return data.services().transactions().coordinator();
+  }
+
+  /** What its leaders have found by comparing replicas. */
+  public List<ReplicaDifference> differences() {
+    return data.all().stream()
+        .filter(DataShard::isWired)
+        .flatMap(shard -> shard.storage().comparer().differences().stream())
+        .toList();
+  }
+
+  /** How many bytes comparisons have read here. */
+  public long comparedBytes() {
+    return data.all().stream().mapToLong(shard -> shard.storage().comparer().bytesRead()).sum();
   }
 
   /** How often periodic work has looked at a partition. */

@@ -1,5 +1,6 @@
 package dev.tidemark.node;
 
+import dev.tidemark.compare.ReplicaComparer;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.LogCleanerConfig;
 import dev.tidemark.config.SupportedConfigs;
@@ -47,6 +48,7 @@ final class ShardStorage {
   private final Maintenance maintenance;
   private final LogCleaner cleaner;
   private final Scrubber scrubber;
+  private final ReplicaComparer comparer;
   private @Nullable ReplicaReporter reporter;
   private @Nullable Runnable whenViewCaughtUp;
   private boolean stopped;
@@ -76,6 +78,7 @@ final class ShardStorage {
       Partitions partitions,
       TopicConfigs topicConfigs,
       Replication replication,
+      ReplicaComparer comparer,
       LedPartitionCalls calls,
       Dialer dialer,
       Owner owner) {
@@ -87,6 +90,7 @@ final class ShardStorage {
     this.partitions = partitions;
     this.topicConfigs = topicConfigs;
     this.calls = calls;
+    this.comparer = comparer;
     this.owner = owner;
     shard.requireCurrent();
     int nodeId = config.nodeId();
@@ -128,6 +132,10 @@ final class ShardStorage {
   /** Other shards may call only {@link HostedLogs#isOffline} on it. */
   HostedLogs logs() {
     return logs;
+  }
+
+  ReplicaComparer comparer() {
+    return comparer;
   }
 
   Scrubber scrubber() {
@@ -194,6 +202,7 @@ final class ShardStorage {
     if (config.cluster().isAlone()) {
       return; // no other replica could be elected
     }
+    comparer.start();
     SyncedTopics synced =
         new SyncedTopics(
             shard.timers(), logs, partitions, view, topics -> node.onSyncedTopics(index, topics));
@@ -219,6 +228,7 @@ final class ShardStorage {
     maintenance.stop();
     cleaner.stop();
     scrubber.stop();
+    comparer.stop();
     List<PartitionLog> unclean = logs.stop();
     beforeRolesEnd.run();
     List<PartitionLog> open = new ArrayList<>();

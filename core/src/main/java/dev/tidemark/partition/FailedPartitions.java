@@ -410,7 +410,12 @@ public final class FailedPartitions {
       if (log.hasDirectory()) {
         folder.remember(
             new LogDirCheckpoint.Entry(
-                id, log.recoveryPoint(), log.logStartOffset(), replica.highWatermark()));
+                id,
+                log.recoveryPoint(),
+                log.logStartOffset(),
+                replica.highWatermark(),
+                null,
+                replica.marks().verifiedOffset()));
       }
       partitions.takeOffline(id, log.failure() + "; it is being opened again");
       port.wentOffline(id);

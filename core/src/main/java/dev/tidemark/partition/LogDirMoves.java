@@ -232,7 +232,7 @@ public final class LogDirMoves implements LogDirMoveAccess {
             });
   }
 
-  boolean isMoving(LogId id) {
+  public boolean isMoving(LogId id) {
     return moves.containsKey(id);
   }
 

@@ -1,7 +1,9 @@
 package dev.tidemark.partition;
 
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.logdir.LogDirCheckpoint;
 import dev.tidemark.logdir.ShardCheckpoint;
+import dev.tidemark.replica.ReplicaMarks;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,5 +25,24 @@ record ReplicaCheckpoints(ShardCheckpoint file, Partitions partitions)
   public void persistLogStart(PartitionLog log, Runnable done) {
     partitions.noteChanged(log.id());
     partitions.checkpointRequests().add(done);
+  }
+
+  @Override
+  public void restore(PartitionLog log, ReplicaMarks marks) {
+    LogDirCheckpoint.Entry known = file.known(log.id());
+    if (known == null) {
+      return;
+    }
+    // After a crash, retention may have moved the start since the checkpoint.
+    boolean hasLostStart =
+        known.verifiedOffset() < known.logStartOffset()
+            || (file.isOfCleanShutdown()
+                && known.summary() != null
+                && known.logStartOffset() < log.logStartOffset());
+    if (hasLostStart) {
+      marks.onStartLost(Math.min(known.verifiedOffset(), known.logStartOffset()));
+    } else {
+      marks.restoreVerifiedOffset(known.verifiedOffset());
+    }
   }
 }

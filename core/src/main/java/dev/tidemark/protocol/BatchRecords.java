@@ -58,6 +58,17 @@ public final class BatchRecords {
 
   /** Visits the keys of the batch that begins at {@code position}; it must be whole and valid. */
   public static void forEachKey(ByteBuffer buffer, int position, KeyVisitor visitor) {
+    forEachRecord(buffer, position, (offset, key, value) -> visitor.onKey(offset, key));
+  }
+
+  /** Receives a record; key and value are null if it has none. */
+  @FunctionalInterface
+  public interface RecordVisitor {
+    void onRecord(long offset, @Nullable ByteBuffer key, @Nullable ByteBuffer value);
+  }
+
+  /** As {@link #forEachKey}, with the values. */
+  public static void forEachRecord(ByteBuffer buffer, int position, RecordVisitor visitor) {
     BatchHeader header = new BatchHeader().wrap(buffer, position);
     ByteBuffer one =
         buffer.duplicate().limit(position + (int) header.sizeInBytes()).position(position).slice();
@@ -65,7 +76,7 @@ public final class BatchRecords {
     try (CloseableIterator<Record> records = batch.streamingIterator(Codecs.buffers())) {
       while (records.hasNext()) {
         Record record = records.next();
-        visitor.onKey(record.offset(), record.key());
+        visitor.onRecord(record.offset(), record.key(), record.value());
       }
     }
   }

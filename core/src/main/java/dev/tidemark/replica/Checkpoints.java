@@ -19,6 +19,9 @@ public interface Checkpoints {
    */
   void lower(PartitionLog log, long endOffset, Consumer<@Nullable Throwable> done);
 
+  /** Gives a log that has just been opened what the checkpoint knows of its comparisons. */
+  default void restore(PartitionLog log, ReplicaMarks marks) {}
+
   /**
    * Runs {@code done} on the shard once the log's current start offset survives a crash. The
    * default is for owners that keep no checkpoint.

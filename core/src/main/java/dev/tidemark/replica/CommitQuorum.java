@@ -90,16 +90,18 @@ final class CommitQuorum {
         .noneMatch(follower -> follower.isInMaximalIsr() && follower.endOffset() < endOffset);
   }
 
+  /** Whether a follower below the high watermark is close enough for {@link #admitsOrAwaits}. */
+  boolean isNear(ReplicaProgress follower, long nowMs) {
+    return !draining
+        && follower.wasCaughtUpSince(nowMs - Math.min(JOIN_LAG_MS, context.lag().timeMaxMs()));
+  }
+
   /**
    * Whether a follower below the high watermark may join the ISR. Under load a slow follower never
    * reaches it, so it joins as one of those that may lack records. If the slack is used up, the
    * high watermark waits for it briefly.
    */
-  boolean admitsOrAwaits(ReplicaProgress follower, long highWatermark, long nowMs) {
-    if (draining
-        || !follower.wasCaughtUpSince(nowMs - Math.min(JOIN_LAG_MS, context.lag().timeMaxMs()))) {
-      return false;
-    }
+  boolean admitsOrAwaits(ReplicaProgress follower, long highWatermark) {
     if (lacking(highWatermark, follower) <= slack) {
       return true;
     }

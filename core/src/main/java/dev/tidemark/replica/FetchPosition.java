@@ -10,6 +10,7 @@ package dev.tidemark.replica;
  * @param lastFetchedEpoch the epoch of its last record, -1 without one
  * @param logStartOffset its log start offset
  * @param highWatermark the high watermark it knows
+ * @param verifiedOffset see {@link ReplicaMarks#verifiedOffset}
  */
 public record FetchPosition(
     int leaderId,
@@ -17,4 +18,5 @@ public record FetchPosition(
     long fetchOffset,
     int lastFetchedEpoch,
     long logStartOffset,
-    long highWatermark) {}
+    long highWatermark,
+    long verifiedOffset) {}

@@ -1,7 +1,9 @@
 package dev.tidemark.replica;
 
 import dev.tidemark.log.EpochEnd;
+import dev.tidemark.log.EpochStart;
 import dev.tidemark.log.LogRead;
+import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  *     that was asked for; then there are no records. Also with OFFSET_OUT_OF_RANGE: what was asked
  *     for lies below the log start, and the follower has records that were never here
  * @param read the records, null with an error or a divergence
+ * @param epochs those of the records; empty if the follower knows them
+ * @param purged null unless the follower may have missed tombstones or markers
  */
 public record FollowerAnswer(
     Errors error,
@@ -22,12 +26,14 @@ public record FollowerAnswer(
     long logStartOffset,
     long logEndOffset,
     @Nullable EpochEnd diverging,
-    @Nullable LogRead read) {
+    @Nullable LogRead read,
+    List<EpochStart> epochs,
+    @Nullable PurgeNotice purged) {
   static FollowerAnswer refused(Errors error) {
     return refused(error, null);
   }
 
   static FollowerAnswer refused(Errors error, @Nullable EpochEnd diverging) {
-    return new FollowerAnswer(error, -1, -1, -1, diverging, null);
+    return new FollowerAnswer(error, -1, -1, -1, diverging, null, List.of(), null);
   }
 }

@@ -2,9 +2,12 @@ package dev.tidemark.replica;
 
 import dev.tidemark.env.Probe;
 import dev.tidemark.log.EpochEnd;
+import dev.tidemark.log.EpochStart;
 import dev.tidemark.log.LogRead;
 import dev.tidemark.log.OffsetOutOfRange;
+import dev.tidemark.log.PurgeMark;
 import java.io.IOException;
+import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,16 +35,42 @@ final class FollowerReads {
           Divergence.of(leader.log(), fetch.fetchOffset(), fetch.lastFetchedEpoch());
       if (diverging != null) {
         Probe.FETCH_DIVERGES.reached();
-        return answer(diverging, null);
+        return answer(diverging, null, List.of(), null);
       }
       long end = leader.log().logEndOffset();
-      return answer(
-          null,
-          leader.log().read(fetch.fetchOffset(), fetch.maxBytes(), fetch.atLeastOneBatch(), end));
+      PurgeNotice notice = purgeNotice(fetch);
+      LogRead read =
+          leader.log().read(fetch.fetchOffset(), fetch.maxBytes(), fetch.atLeastOneBatch(), end);
+      return answer(null, read, AnnouncedEpochs.of(leader, fetch, read), notice);
     } catch (OffsetOutOfRange e) {
       Probe.FETCH_OUT_OF_RANGE.reached();
       return FollowerAnswer.refused(Errors.OFFSET_OUT_OF_RANGE, divergingOutside(fetch));
     }
+  }
+
+  private @Nullable PurgeNotice purgeNotice(FollowerFetch fetch) throws IOException {
+    // Only committed records are compacted, so a follower that keeps up needs no look at the mark.
+    if (fetch.fetchOffset() >= Math.max(leader.highWatermark(), leader.epochStartOffset())) {
+      return null;
+    }
+    PurgeMark mark = leader.marks().purgeMark();
+    return fetch.fetchOffset() < mark.endOffset()
+        ? new PurgeNotice(mark, inSync.isCounted(fetch.replicaId()))
+        : null;
+  }
+
+  long lowestFetchOffset() {
+    long sinceMs = leader.context().clock().monotonicMs() - leader.context().lag().timeMaxMs();
+    long lowest = leader.log().logEndOffset();
+    for (int brokerId : inSync.replicas()) {
+      long endOffset = leader.followerEndOffset(brokerId);
+      if (endOffset >= 0
+          && leader.context().brokers().isAlive(brokerId)
+          && leader.lastFetchMs(brokerId) >= sinceMs) {
+        lowest = Math.min(lowest, endOffset);
+      }
+    }
+    return lowest;
   }
 
   @Nullable EpochEnd divergingOutside(FollowerFetch fetch) {
@@ -69,13 +98,19 @@ final class FollowerReads {
     return Errors.NONE;
   }
 
-  private FollowerAnswer answer(@Nullable EpochEnd diverging, @Nullable LogRead read) {
+  private FollowerAnswer answer(
+      @Nullable EpochEnd diverging,
+      @Nullable LogRead read,
+      List<EpochStart> epochs,
+      @Nullable PurgeNotice notice) {
     return new FollowerAnswer(
         Errors.NONE,
         leader.highWatermark(),
         leader.log().logStartOffset(),
         leader.log().logEndOffset(),
         diverging,
-        read);
+        read,
+        epochs,
+        notice);
   }
 }

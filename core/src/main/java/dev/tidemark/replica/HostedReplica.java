@@ -1,6 +1,9 @@
 package dev.tidemark.replica;
 
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.Purge;
+import dev.tidemark.log.PurgeMark;
+import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +26,7 @@ public final class HostedReplica {
   private static final Logger LOG = LoggerFactory.getLogger(HostedReplica.class);
 
   private final PartitionLog log;
+  private final ReplicaMarks marks;
   private final ReplicaContext context;
   private final RoleListener listener;
   private @Nullable PartitionReplica role;
@@ -43,6 +47,8 @@ public final class HostedReplica {
       ReplicaContext context,
       RoleListener listener) {
     this.log = log;
+    this.marks = new ReplicaMarks(log);
+    context.checkpoints().restore(log, marks);
     this.context = context;
     this.highWatermark = checkpointedHighWatermark;
     this.listener = listener;
@@ -50,6 +56,21 @@ public final class HostedReplica {
 
   public PartitionLog log() {
     return log;
+  }
+
+  public ReplicaMarks marks() {
+    return marks;
+  }
+
+  /**
+   * Returns what a pass of the cleaner may purge. Every purge makes a copy that is still below the
+   * mark start over, so none happens under a running copy. Brokers that are down hold nothing back.
+   */
+  public Purge beginCompaction() throws IOException {
+    marks.onCompaction(highWatermark());
+    PurgeMark mark = marks.purgeMark();
+    long limit = leader == null ? log.logEndOffset() : leader.lowestFetchOffset();
+    return new Purge(mark, limit < mark.endOffset() ? 0 : limit);
   }
 
   /** The role it has now; null before the first metadata and after {@link #stop}. */
@@ -130,7 +151,7 @@ public final class HostedReplica {
     SeenLeader before = role instanceof PartitionFollower follower ? follower.leaderBefore() : null;
     endRole();
     PartitionLeader next =
-        new PartitionLeader(log, committed, highWatermark, minInSyncReplicas, before, context);
+        new PartitionLeader(marks, committed, highWatermark, minInSyncReplicas, before, context);
     leader = next;
     begin(next);
     // Of partitions without followers there may be thousands that all begin at a start.
@@ -165,7 +186,7 @@ public final class HostedReplica {
     endRole();
     PartitionFollower follower =
         new PartitionFollower(
-            log, committed.leaderId(), committed.leaderEpoch(), highWatermark, context);
+            marks, committed.leaderId(), committed.leaderEpoch(), highWatermark, context);
     begin(follower);
     LOG.info(
         "[Partition {}] Follows broker {} in leader epoch {} from offset {} with high watermark {}",

@@ -4,6 +4,7 @@ import dev.tidemark.env.Probe;
 import dev.tidemark.log.LogId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,6 +47,7 @@ final class InSyncSet {
   private final LogId id;
   private final ReplicaContext context;
   private final Owner owner;
+  private final Predicate<FollowerProof> comparisons;
   private int leaderEpoch;
   private int partitionEpoch;
   private int minIsrCap;
@@ -69,7 +71,9 @@ final class InSyncSet {
   private long refusedUntilMs = Long.MIN_VALUE;
   private long requiredLogStart;
 
-  InSyncSet(LogId id, ReplicaContext context, Owner owner) {
+  /** {@code comparisons} has a follower compared, and returns false if comparisons are off. */
+  InSyncSet(LogId id, ReplicaContext context, Owner owner, Predicate<FollowerProof> comparisons) {
+    this.comparisons = comparisons;
     this.id = id;
     this.context = context;
     this.owner = owner;
@@ -224,6 +228,13 @@ final class InSyncSet {
     return null;
   }
 
+  /** Whether the follower may be in the ISR, or in the electorate of quorum commit. */
+  boolean isCounted(int brokerId) {
+    ReplicaProgress follower = progressOf(brokerId);
+    return follower != null
+        && (quorum == null ? follower.isInMaximalIsr() : quorum.isCounted(follower));
+  }
+
   /** True when fewer are in sync than min.insync.replicas asks for, of those there are at all. */
   boolean isBelowMinimum(int minInSyncReplicas) {
     return committed.size() < requiredSize(minInSyncReplicas);
@@ -333,7 +344,8 @@ final class InSyncSet {
 
   /**
    * Proposes a follower, if it may come in: it has reached the high watermark and the start of the
-   * leader's epoch, and its broker is unfenced with the registration under which it fetched.
+   * leader's epoch, its log is proven to match, and its broker is unfenced with the registration
+   * under which it fetched.
    */
   void maybeAdd(
       ReplicaProgress follower,
@@ -348,8 +360,7 @@ final class InSyncSet {
         && follower.endOffset() >= epochStartOffset
         && leaderEndOffset - follower.endOffset() <= context.lag().offsetsMax()
         && isEligible(follower)
-        && (follower.endOffset() >= highWatermark
-            || (quorum != null && quorum.admitsOrAwaits(follower, highWatermark, nowMs)))) {
+        && isNearAndProven(follower, highWatermark, nowMs)) {
       List<Integer> wanted = new ArrayList<>(committed);
       wanted.add(follower.brokerId());
       Probe.ISR_GROWS.reached();
@@ -361,6 +372,21 @@ final class InSyncSet {
           follower);
       transitionToProposed(wanted);
     }
+  }
+
+  private boolean isNearAndProven(ReplicaProgress follower, long highWatermark, long nowMs) {
+    if (follower.endOffset() >= highWatermark) {
+      return isProven(follower);
+    }
+    return quorum != null
+        && quorum.isNear(follower, nowMs)
+        && isProven(follower)
+        && quorum.admitsOrAwaits(follower, highWatermark);
+  }
+
+  /** If it is not, this starts the comparison that may prove it. */
+  private boolean isProven(ReplicaProgress follower) {
+    return follower.proof().admits(follower.endOffset()) || !comparisons.test(follower.proof());
   }
 
   /**

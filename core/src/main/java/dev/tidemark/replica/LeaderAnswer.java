@@ -1,7 +1,9 @@
 package dev.tidemark.replica;
 
 import dev.tidemark.log.EpochEnd;
+import dev.tidemark.log.EpochStart;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param epochVerified the leader could check the last fetched epoch although it ends at its log
  *     start
  * @param finalEnd the leader appends nothing more in its epoch
+ * @param epochs those that the leader has announced for the records, if any
+ * @param purged null unless this log may have missed tombstones or markers
  */
 public record LeaderAnswer(
     Errors error,
@@ -27,7 +31,9 @@ public record LeaderAnswer(
     @Nullable EpochEnd diverging,
     @Nullable ByteBuffer records,
     boolean epochVerified,
-    boolean finalEnd) {
+    boolean finalEnd,
+    List<EpochStart> epochs,
+    @Nullable PurgeNotice purged) {
 
   /** A response without flags. */
   public LeaderAnswer(
@@ -37,7 +43,17 @@ public record LeaderAnswer(
       long logEndOffset,
       @Nullable EpochEnd diverging,
       @Nullable ByteBuffer records) {
-    this(error, highWatermark, logStartOffset, logEndOffset, diverging, records, false, false);
+    this(
+        error,
+        highWatermark,
+        logStartOffset,
+        logEndOffset,
+        diverging,
+        records,
+        false,
+        false,
+        List.of(),
+        null);
   }
 
   public static LeaderAnswer failed(Errors error) {

@@ -2,11 +2,12 @@ package dev.tidemark.replica;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.tidemark.env.Directory;
 import dev.tidemark.env.Probe;
 import dev.tidemark.log.AppendResult;
 import dev.tidemark.log.EpochEnd;
 import dev.tidemark.log.OffsetOutOfRange;
-import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.PurgeMark;
 import dev.tidemark.log.RefusedAppend;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -28,6 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class PartitionFollower extends PartitionReplica {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionFollower.class);
   private static final long UNKNOWN = -1;
+  private static final long ADOPT_RETRY_MS = 1_000;
 
   private final FollowerTruncation truncation = new FollowerTruncation(this);
 
@@ -38,6 +40,7 @@ public final class PartitionFollower extends PartitionReplica {
   private @Nullable SeenLeader named;
   private FollowerStep need;
   private FetchHold hold = FetchHold.NONE;
+  private boolean isAdoptingMark;
   private Runnable attention = () -> {};
 
   /** An answer of this leader epoch has shown that what is here is the leader's. */
@@ -50,12 +53,12 @@ public final class PartitionFollower extends PartitionReplica {
    * @param knownHighWatermark what this replica knew in the role before, or the checkpoint's
    */
   public PartitionFollower(
-      PartitionLog log,
+      ReplicaMarks marks,
       int leaderId,
       int leaderEpoch,
       long knownHighWatermark,
       ReplicaContext context) {
-    super(log, leaderEpoch, knownHighWatermark, context);
+    super(marks, leaderEpoch, knownHighWatermark, context);
     this.leaderId = leaderId;
     this.need = needWith(leaderId);
     nameLeader();
@@ -108,7 +111,23 @@ public final class PartitionFollower extends PartitionReplica {
 
   /** Whether a Fetch response in this epoch has shown that the log is a prefix of the leader's. */
   public boolean matchesLeader() {
-    return compared;
+    return compared && !marks().differs();
+  }
+
+  /** Whether records are being removed, so that the log is about to be another. */
+  public boolean isTruncating() {
+    return need == FollowerStep.AWAIT_CUT || truncation.isWriting();
+  }
+
+  /**
+   * Removes the records from {@code offset} on, which a majority of the replicas has shown to be
+   * wrong, and keeps them as a lost tail. The replica must be outside ISR and ELR.
+   */
+  public void discardFrom(long offset) throws IOException {
+    if (!isStopped() && !isTruncating() && log().failure() == null) {
+      truncation.truncateTo(offset);
+      attention.run();
+    }
   }
 
   /** Applies a high watermark of the current leader epoch that came with a read point. */
@@ -145,7 +164,7 @@ public final class PartitionFollower extends PartitionReplica {
     if (isStopped() || log().failure() != null) {
       return FollowerStep.NONE;
     }
-    if (truncation.isWriting()) {
+    if (truncation.isWriting() || isAdoptingMark) {
       return FollowerStep.AWAIT_CUT;
     }
     if (need == FollowerStep.FETCH && heldEndOffset() < log().logEndOffset()) {
@@ -176,7 +195,8 @@ public final class PartitionFollower extends PartitionReplica {
         log().logEndOffset(),
         log().latestEpoch(),
         durableStart.offset(),
-        highWatermark());
+        highWatermark(),
+        marks().verifiedOffset());
   }
 
   private boolean isCurrent(FetchPosition asked) {
@@ -199,6 +219,7 @@ public final class PartitionFollower extends PartitionReplica {
   public FollowerStep onAnswer(FetchPosition asked, LeaderAnswer answer) throws IOException {
     if (!isCurrent(asked)
         || truncation.isWriting()
+        || isAdoptingMark
         || need != FollowerStep.FETCH
         || hold == FetchHold.HELD) {
       Probe.OUTDATED_FETCH_ANSWER.reached();
@@ -216,7 +237,7 @@ public final class PartitionFollower extends PartitionReplica {
       return onError(answer.error());
     }
     noteLeaderEnd(answer.logEndOffset(), false);
-    return diverging != null ? onDiverging(asked, diverging) : onRecords(answer);
+    return diverging != null ? onDiverging(asked, diverging) : onRecords(asked, answer);
   }
 
   private FollowerStep onError(Errors error) {
@@ -238,16 +259,28 @@ public final class PartitionFollower extends PartitionReplica {
     }
   }
 
-  private FollowerStep onRecords(LeaderAnswer answer) throws IOException {
+  private FollowerStep onRecords(FetchPosition asked, LeaderAnswer answer) throws IOException {
     ByteBuffer records = answer.records();
     boolean hasRecords = records != null && records.hasRemaining();
     long leaderStart = answer.logStartOffset();
+    if (hasRecords && !AnnouncedEpochs.match(requireNonNull(records), asked, answer.epochs())) {
+      LOG.warn(
+          "[Partition {}] Dropped a Fetch response of broker {} with batches of other leader epochs than it had read. Its log was truncated meanwhile, or is damaged",
+          log().id(),
+          leaderId);
+      return FollowerStep.BACK_OFF;
+    }
+    PurgeNotice purged = answer.purged();
+    if (purged != null && !purged.mark().equals(marks().purgeMark())) {
+      return onMissedPurge(purged, leaderStart);
+    }
     if ((!compared && !answer.epochVerified() && cannotBeCompared(leaderStart))
         || (hasRecords && isAllBelow(leaderStart, requireNonNull(records)))) {
       truncation.truncateFullyAndStartAt(leaderStart); // and then fetches these records again
       return step();
     }
     compared = true;
+
     if (hasRecords && !append(requireNonNull(records))) {
       return log().failure() == null ? FollowerStep.BACK_OFF : step();
     }
@@ -259,6 +292,56 @@ public final class PartitionFollower extends PartitionReplica {
       noteLeaderEnd(answer.logEndOffset(), true);
     }
     return step();
+  }
+
+  /** This log may hold records that were deleted or aborted by what it can no longer fetch. */
+  private FollowerStep onMissedPurge(PurgeNotice purged, long leaderStartOffset) {
+    if (log().sizeInBytes() == 0) {
+      adopt(purged.mark());
+    } else if (purged.isCounted()) {
+      context().repairs().withdraw(log().id(), leaderEpoch());
+      return FollowerStep.BACK_OFF;
+    } else {
+      Probe.FOLLOWER_MISSED_PURGE.reached();
+      LOG.warn(
+          "[Partition {}] Ends at {}, but broker {} has removed tombstones or transaction markers up to {}. It is copied again from the start",
+          log().id(),
+          log().logEndOffset(),
+          leaderId,
+          purged.mark().endOffset());
+      truncation.truncateFullyAndStartAt(leaderStartOffset);
+    }
+    return step();
+  }
+
+  /** A copy lacks what its source has removed, which matters once it leads. */
+  private void adopt(PurgeMark mark) {
+    isAdoptingMark = true;
+    Directory directory = log().folder();
+    context()
+        .background()
+        .run(
+            SYNCS,
+            () -> {
+              mark.write(directory);
+              return mark;
+            },
+            (written, failure) -> {
+              if (written != null) {
+                marks().setPurgeMark(written);
+              } else {
+                LOG.error(
+                    "[Partition {}] Cannot begin to copy: {}", log().id(), String.valueOf(failure));
+              }
+              context()
+                  .timers()
+                  .schedule(
+                      written == null ? ADOPT_RETRY_MS : 0,
+                      () -> {
+                        isAdoptingMark = false;
+                        attention.run();
+                      });
+            });
   }
 
   /**
@@ -371,6 +454,7 @@ public final class PartitionFollower extends PartitionReplica {
 
   /** The log is shorter now. Fetching goes on once that is durable. */
   void onTruncated() {
+    marks().onTruncated();
     need = FollowerStep.FETCH;
     setHighWatermark(withinLog(highWatermark()));
     deleteRemovedFiles();

@@ -11,6 +11,7 @@ import dev.tidemark.log.RefusedAppend;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -50,15 +51,21 @@ public final class PartitionLeader extends PartitionReplica {
    * @param before what this replica last heard of the leader before, if it was its follower
    */
   public PartitionLeader(
-      PartitionLog log,
+      ReplicaMarks marks,
       CommittedPartition committed,
       long knownHighWatermark,
       int minInSyncReplicas,
       @Nullable SeenLeader before,
       ReplicaContext context) {
-    super(log, committed.leaderEpoch(), knownHighWatermark, context);
+    super(marks, committed.leaderEpoch(), knownHighWatermark, context);
+    PartitionLog log = marks.log();
     this.minInSyncReplicas = minInSyncReplicas;
-    this.inSync = new InSyncSet(log.id(), context, this::onInSyncSetChanged);
+    this.inSync =
+        new InSyncSet(
+            log.id(),
+            context,
+            this::onInSyncSetChanged,
+            follower -> context.repairs().compareBeforeJoining(this, follower));
     this.reads = new FollowerReads(this, inSync);
     this.logStart = new LeaderLogStart(log, inSync, context);
     beginEpoch(committed);
@@ -466,6 +473,27 @@ public final class PartitionLeader extends PartitionReplica {
     return inSync.holdersOf(offset);
   }
 
+  /** What is known of the log of each follower. */
+  public List<FollowerProof> followerProofs() {
+    return inSync.replicas().stream()
+        .map(inSync::progressOf)
+        .filter(Objects::nonNull)
+        .map(ReplicaProgress::proof)
+        .toList();
+  }
+
+  /** Whether {@code proof} is still that of its follower. */
+  public boolean isCurrent(FollowerProof proof) {
+    ReplicaProgress follower = inSync.progressOf(proof.brokerId());
+    return !isStopped() && follower != null && follower.proof().equals(proof);
+  }
+
+  /** Lets a follower join the ISR as soon as it has caught up. */
+  public void onProven(FollowerProof proof) {
+    proof.transitionToProven();
+    checkJoins();
+  }
+
   // --- what there is to tell ---
 
   /** The ISR that the controller has committed, as far as is known here. */
@@ -515,5 +543,10 @@ public final class PartitionLeader extends PartitionReplica {
   /** What this leader's election cost; null when nothing was known of the leader before. */
   public @Nullable ElectionLoss electionLoss() {
     return loss;
+  }
+
+  /** The log end offset of the slowest follower that is fetching, or the leader's own. */
+  long lowestFetchOffset() {
+    return reads.lowestFetchOffset();
   }
 }

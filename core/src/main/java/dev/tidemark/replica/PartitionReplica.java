@@ -1,5 +1,6 @@
 package dev.tidemark.replica;
 
+import dev.tidemark.env.Background;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Timers;
 import dev.tidemark.log.FlushTask;
@@ -29,6 +30,7 @@ public abstract sealed class PartitionReplica implements AutoCloseable
   public static final String SYNCS = "flush";
 
   private final PartitionLog log;
+  private final ReplicaMarks marks;
   private final ReplicaContext context;
   private ArrayList<HighWatermarkListener> listeners = new ArrayList<>(0);
   private @Nullable Traffic traffic;
@@ -39,8 +41,9 @@ public abstract sealed class PartitionReplica implements AutoCloseable
   private boolean stopped;
 
   PartitionReplica(
-      PartitionLog log, int leaderEpoch, long knownHighWatermark, ReplicaContext context) {
-    this.log = log;
+      ReplicaMarks marks, int leaderEpoch, long knownHighWatermark, ReplicaContext context) {
+    this.marks = marks;
+    this.log = marks.log();
     this.context = context;
     this.leaderEpoch = leaderEpoch;
     this.highWatermark = withinLog(knownHighWatermark);
@@ -48,6 +51,19 @@ public abstract sealed class PartitionReplica implements AutoCloseable
 
   public final PartitionLog log() {
     return log;
+  }
+
+  public final int brokerId() {
+    return context.brokerId();
+  }
+
+  public final ReplicaMarks marks() {
+    return marks;
+  }
+
+  /** The queues of this replica's log directory. */
+  public final Background background() {
+    return context.background();
   }
 
   final ReplicaContext context() {

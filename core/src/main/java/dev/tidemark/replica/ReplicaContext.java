@@ -23,4 +23,31 @@ public record ReplicaContext(
     Checkpoints checkpoints,
     LagRule lag,
     FollowerContacts contacts,
-    long lostTailMaxBytes) {}
+    long lostTailMaxBytes,
+    ReplicaRepairs repairs) {
+  /** A context in which no replica is compared or withdrawn. */
+  public ReplicaContext(
+      int brokerId,
+      Background background,
+      Timers timers,
+      Clock clock,
+      IsrProposals proposals,
+      BrokerRegistry brokers,
+      Checkpoints checkpoints,
+      LagRule lag,
+      FollowerContacts contacts,
+      long lostTailMaxBytes) {
+    this(
+        brokerId,
+        background,
+        timers,
+        clock,
+        proposals,
+        brokers,
+        checkpoints,
+        lag,
+        contacts,
+        lostTailMaxBytes,
+        ReplicaRepairs.NONE);
+  }
+}

@@ -20,12 +20,18 @@ final class ReplicaProgress {
   private long leaderEndAtLastFetch = Long.MAX_VALUE;
   private boolean inMaximalIsr;
   private boolean awaitsFencing;
+  private FollowerProof proof;
 
   /** The lag clock of an in-sync follower starts with the leader, or there would be no time. */
   ReplicaProgress(int brokerId, boolean inSync, long nowMs) {
     this.brokerId = brokerId;
     this.meter = new FollowerMeter(nowMs);
+    this.proof = new FollowerProof(brokerId);
     this.lastCaughtUpMs = inSync ? nowMs : NEVER;
+  }
+
+  FollowerProof proof() {
+    return proof;
   }
 
   FollowerMeter meter() {
@@ -72,6 +78,9 @@ final class ReplicaProgress {
   }
 
   void setInMaximalIsr(boolean value) {
+    if (inMaximalIsr && !value) {
+      proof.onLeftIsr();
+    }
     inMaximalIsr = value;
   }
 
@@ -82,6 +91,10 @@ final class ReplicaProgress {
    */
   void onFetch(FollowerFetch fetch, long leaderEndOffset, long nowMs) {
     awaitsFencing = false;
+    if (fetch.fetchOffset() < endOffset || fetch.brokerEpoch() != brokerEpoch) {
+      proof = new FollowerProof(brokerId);
+    }
+    proof.setVerifiedOffset(fetch.verifiedOffset());
     if (fetch.fetchOffset() >= leaderEndOffset) {
       lastCaughtUpMs = Math.max(lastCaughtUpMs, nowMs);
     } else if (fetch.fetchOffset() >= leaderEndAtLastFetch) {

@@ -16,6 +16,7 @@ import dev.tidemark.replica.Checkpoints;
 import dev.tidemark.replica.FollowerContacts;
 import dev.tidemark.replica.IsrProposals;
 import dev.tidemark.replica.ReplicaContext;
+import dev.tidemark.replica.ReplicaRepairs;
 import dev.tidemark.replica.RoleListener;
 import dev.tidemark.replica.fetch.FollowerFetcher;
 import dev.tidemark.replica.fetch.FollowerThrottle;
@@ -39,6 +40,7 @@ public final class Replication {
   private final ReplicationConfig settings;
   private final BrokerRegistry brokers;
   private final IsrProposals proposals;
+  private final ReplicaRepairs repairs;
   private final FollowerContacts contacts = new FollowerContacts();
   private final ReplicaContext shared;
   private final ReplicaFetchers fetchers;
@@ -59,7 +61,9 @@ public final class Replication {
       ControllerChannel channel,
       LongSupplier ownEpoch,
       ReplicationConfig settings,
-      SharedThrottles sharedThrottles) {
+      SharedThrottles sharedThrottles,
+      ReplicaRepairs repairs) {
+    this.repairs = repairs;
     this.nodeId = nodeId;
     this.shard = shard;
     this.share = share;
@@ -105,7 +109,8 @@ public final class Replication {
         checkpoints,
         settings.lag(),
         contacts,
-        settings.lostTailMaxBytes());
+        settings.lostTailMaxBytes(),
+        repairs);
   }
 
   private FollowerFetcher newFetcher(ReplicaFetchers.Source source) {

@@ -140,6 +140,17 @@ public final class Scrubber {
     }
   }
 
+  /**
+   * Looks for damage at an offset that could not be read, and then below it, from the log's start.
+   */
+  public void suspect(LogId id, long offset) {
+    if (pace.isOn() && suspects.stream().noneMatch(one -> one.id().equals(id))) {
+      suspects.add(new Range(id, offset, offset + 1));
+      suspects.add(new Range(id, 0, offset));
+      wake();
+    }
+  }
+
   private void beginPass() {
     List<Range> all = new ArrayList<>();
     partitions.lookAtEachReplica(

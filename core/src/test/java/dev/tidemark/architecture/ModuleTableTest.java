@@ -51,9 +51,10 @@ class ModuleTableTest {
       partition:      BASE logdir membership replication freshness
       maintenance:    BASE config logdir replication partition
       scrub:          BASE config logdir metrics network partition
-      monitor:        BASE controller group metrics network partition scrub
+      compare:        BASE config membership metrics network partition
+      monitor:        BASE compare controller group metrics network partition scrub
       api:            acl metadata controller config network logdir membership partition
-      api.access:     acl api network scrub
+      api.access:     acl api compare network scrub
       api.produce:    log metadata api network partition transaction
       api.fetch:      acl metadata api network partition
       api.records:    metadata freshness partition

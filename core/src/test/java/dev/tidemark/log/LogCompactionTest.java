@@ -447,4 +447,32 @@ class LogCompactionTest {
     }
     assertThat(LogFixture.bases(log)).containsExactly(0L, 3L, 6L, 8L);
   }
+
+  @Test
+  void aSegmentThatWasTruncatedAndGrewAgainIsNotReplacedByItsOldRecords() throws Exception {
+    append("a", "1");
+    append("b", "1");
+    log.roll();
+    log.flushAndWait();
+    Cleaner cleaner = log.compaction().clean(log.compaction().dirtySection(-1, 2), BOUNDS);
+    while (cleaner.step(1 << 20) == Cleaner.Progress.MORE) {
+      assertThat(log.compaction().holdsSourcesOf(cleaner)).isTrue();
+    }
+    log.truncateTo(1);
+    append("b", "2");
+    log.roll();
+    log.flushAndWait();
+    assertThat(log.compaction().adopt(cleaner.takeReady())).isFalse();
+    assertThat(records()).containsExactly("0 a=1", "1 b=2");
+  }
+
+  @Test
+  void aCompactedSegmentThatWasNeverReadCanBeEmptied() throws Exception {
+    append("a", "1");
+    append("a", "2");
+    compact();
+    log.truncateFullyAndStartAt(0);
+    append("b", "1");
+    assertThat(records()).containsExactly("0 b=1");
+  }
 }

@@ -10,6 +10,7 @@ import dev.tidemark.log.LogSettings;
 import dev.tidemark.virtual.DiskFaults;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
@@ -241,6 +242,7 @@ class PartitionFollowerTest {
     // KIP-279: own epochs 0 and 2, the leader's 0, 1 and 3
     ReplicaCluster cluster = new ReplicaCluster(2, 1).start();
     PartitionFollower follower = cluster.follower(2);
+    follower.onLeader(1, 3);
     follower.onAnswer(follower.position(), records(0, batch(0, 0, "a", "b")));
     follower.onAnswer(follower.position(), records(0, batch(2, 2, "c")));
     assertThat(follower.position().lastFetchedEpoch()).isEqualTo(2);
@@ -391,5 +393,23 @@ class PartitionFollowerTest {
     assertThat(heard[0]).isEqualTo(-1);
     cluster.fetch(2);
     assertThat(heard[0]).isEqualTo(2);
+  }
+
+  /** A deposed leader's successor may have records of an epoch that the deposed one never saw. */
+  @Test
+  void aBatchOfAnEarlierEpochThanWasAnnouncedIsRejected() throws Exception {
+    ReplicaCluster cluster = withOneRecordEverywhere();
+    PartitionFollower follower = cluster.follower(2);
+    follower.onLeader(1, 5);
+    for (int epoch : List.of(3, 5)) {
+      List<EpochStart> announced = List.of(new EpochStart(0, 0), new EpochStart(5, 1));
+      follower.onAnswer(
+          follower.position(),
+          new LeaderAnswer(
+              Errors.NONE, 1, 0, 2, null, batch(1, epoch, "b"), false, false, announced, null));
+      assertThat(cluster.end(2)).isEqualTo(epoch == 5 ? 2 : 1);
+    }
+    assertThat(follower.onAnswer(follower.position(), records(1, batch(2, 3, "c"))))
+        .isEqualTo(FollowerStep.BACK_OFF);
   }
 }

@@ -50,6 +50,6 @@ public final class SingleReplica {
     List<Integer> self = List.of(context.brokerId());
     CommittedPartition committed =
         new CommittedPartition(context.brokerId(), leaderEpoch, 0, self, self);
-    return new PartitionLeader(log, committed, 0, 1, null, context);
+    return new PartitionLeader(new ReplicaMarks(log), committed, 0, 1, null, context);
   }
 }

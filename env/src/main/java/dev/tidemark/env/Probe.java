@@ -20,6 +20,12 @@ public enum Probe {
   COLD_READ,
   /** A log begins anew at another offset. */
   LOG_BEGINS_ANEW,
+  /** A follower is copied again because it has missed tombstones or transaction markers. */
+  FOLLOWER_MISSED_PURGE,
+  /** Compaction has made two logs differ, so their live records are compared. */
+  LIVE_RECORDS_COMPARED,
+  /** A comparison finds that two replicas differ. */
+  REPLICA_DIFFERS,
   /** A replica that a start found damaged or missing is copied from its leader again. */
   DAMAGED_REPLICA_BEGINS_ANEW,
   /** A batch of an idempotent producer comes again and is not appended. */

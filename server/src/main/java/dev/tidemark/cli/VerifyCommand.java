@@ -5,6 +5,7 @@ import dev.tidemark.cli.survey.Survey;
 import dev.tidemark.cli.verify.ClusterVerification;
 import dev.tidemark.cli.verify.PartitionVerdict;
 import dev.tidemark.cli.verify.PartitionVerdict.Status;
+import dev.tidemark.compare.ReplicaDifference;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +25,12 @@ import picocli.CommandLine.Parameters;
       "Exits with 1 if a replica is damaged, differs or cannot be read."
     })
 final class VerifyCommand implements Callable<Integer> {
-  record Report(boolean ok, long bytesRead, List<PartitionVerdict> partitions) {}
+  /** {@code repaired}: replicas that differed within the last day, and match again. */
+  record Report(
+      boolean ok,
+      long bytesRead,
+      List<PartitionVerdict> partitions,
+      List<ReplicaDifference> repaired) {}
 
   @Mixin BootstrapOptions bootstrap = new BootstrapOptions();
   @Mixin OutputOptions output = new OutputOptions();
@@ -59,15 +65,20 @@ final class VerifyCommand implements Callable<Integer> {
     }
     Survey survey = Survey.take(bootstrap.calls());
     survey.requireSnapshots("verify");
+    List<TopicPartition> selected = select(survey);
     List<PartitionVerdict> verdicts =
         new ClusterVerification(
-                bootstrap.caller(), survey, select(survey), bytesPerSecond, System.err::println)
+                bootstrap.caller(), survey, selected, bytesPerSecond, System.err::println)
             .run();
     Report report =
         new Report(
             verdicts.stream().allMatch(one -> one.status() == Status.OK),
             verdicts.stream().mapToLong(PartitionVerdict::bytesRead).sum(),
-            verdicts);
+            verdicts,
+            survey.differences().stream()
+                .filter(one -> one.state() == ReplicaDifference.State.REPAIRED)
+                .filter(one -> selected.contains(new TopicPartition(one.topic(), one.partition())))
+                .toList());
     output.print(report, () -> printText(report));
     return report.ok() ? ExitCodes.OK : ExitCodes.FAILURE;
   }
@@ -121,6 +132,9 @@ final class VerifyCommand implements Callable<Integer> {
       System.out.println();
       problems.print();
     }
+    for (ReplicaDifference one : report.repaired()) {
+      System.out.printf("%s-%d: %s%n", one.topic(), one.partition(), one.describe());
+    }
     System.out.printf(
         "Partitions: %d, of which %d are empty and %d have problems. Read %s.%n",
         report.partitions().size(),
@@ -130,7 +144,7 @@ final class VerifyCommand implements Callable<Integer> {
     if (!report.ok()) {
       System.out.println(
           "Brokers repair damage from another replica unless their scrubber is off; run this again."
-              + " If a problem stays, see docs/operations.md#when-a-replica-is-damaged.");
+              + " If a problem stays, see docs/operations.md#when-a-replica-is-damaged and #when-replicas-differ.");
     }
   }
 

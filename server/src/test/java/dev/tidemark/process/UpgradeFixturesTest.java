@@ -6,10 +6,12 @@ import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Shard;
 import dev.tidemark.server.BrokerProcess;
 import dev.tidemark.server.Embedding;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The current code serves all that the release stored, and takes writes on top of it. */
 class UpgradeFixturesTest {
@@ -72,6 +75,26 @@ class UpgradeFixturesTest {
           .as("replicas that were set aside and copied again")
           .noneMatch(name -> name.endsWith("-damaged") || name.endsWith("-stray"));
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void aReplicaThatHadDivergedIsRepairedAfterTheUpgrade(int node) throws Exception {
+    UpgradeFixture fixture = UpgradeFixture.SECOND_THREE_NODES_STOPPED;
+    fixture.unpack(root);
+    Path segment =
+        UpgradeFixture.logDirectory(root, node).resolve("ledger-0/00000000000000000000.log");
+    byte[] intact = Files.readAllBytes(segment);
+    ForgedBatch.writeInto(segment);
+    ports = FreePorts.take(UpgradeFixture.PORTS.size() + 1);
+    startAll(fixture);
+    Await.until("the repair", () -> startsWith(segment, intact));
+    assertThat(segment.resolveSibling("lost-tails")).exists();
+  }
+
+  private static boolean startsWith(Path file, byte[] bytes) throws IOException {
+    int mismatch = Arrays.mismatch(Files.readAllBytes(file), bytes);
+    return mismatch < 0 || mismatch == bytes.length;
   }
 
   /** Every election appends a marker to a majority partition, so a restart moves its end. */
@@ -165,6 +188,7 @@ class UpgradeFixturesTest {
       config.put("sasl.enabled.mechanisms", SecondReleaseState.MECHANISM.mechanismName());
     }
     config.put("node.id", "" + id);
+    config.put("tidemark.replica.compare.interval.ms", "200");
     config.put("log.dirs", UpgradeFixture.logDirectory(root, id).toString());
     config.put("listeners", clients);
     if (fixture.nodes > 1) {

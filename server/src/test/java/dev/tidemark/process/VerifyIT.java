@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.zip.CRC32C;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -33,7 +32,8 @@ class VerifyIT {
     cluster =
         NodeCluster.start(
             3,
-            "tidemark.scrub.interval.ms=1000\ntidemark.scrub.bytes.per.second=50000000\nlog.cleaner.backoff.ms=100\nlog.retention.check.interval.ms=200\nbroker.session.timeout.ms=9000");
+            // Brokers would otherwise repair the difference that verify is to find.
+            "tidemark.replica.compare.interval.ms=0\ntidemark.scrub.interval.ms=1000\ntidemark.scrub.bytes.per.second=50000000\nlog.cleaner.backoff.ms=100\nlog.retention.check.interval.ms=200\nbroker.session.timeout.ms=9000");
     cluster.awaitBrokers();
   }
 
@@ -123,11 +123,7 @@ class VerifyIT {
   @Test
   void aChangedBatchWithAValidCrcDiffers() throws Exception {
     createAndFill("edited", 1, 100);
-    ByteBuffer batch = ByteBuffer.wrap(Files.readAllBytes(segment(3, "edited")));
-    CRC32C crc = new CRC32C();
-    crc.update(batch.put(100, (byte) 'y').array(), 21, batch.limit() - 21);
-    batch.putInt(17, (int) crc.getValue());
-    write(3, "edited", 0, batch.array());
+    ForgedBatch.writeInto(segment(3, "edited"));
 
     cluster.await("the commit", () -> !verify("edited").get("problems").isEmpty());
     assertThat(verify("edited").at("/problems/0/detail").asText())

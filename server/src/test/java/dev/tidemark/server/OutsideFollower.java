@@ -12,6 +12,7 @@ import dev.tidemark.replica.Checkpoints;
 import dev.tidemark.replica.CommittedPartition;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.LagRule;
+import dev.tidemark.replica.ReplicaRepairs;
 import dev.tidemark.replica.fetch.FetcherSettings;
 import dev.tidemark.replica.fetch.QuotaWindow;
 import dev.tidemark.replica.fetch.ServingSettings;
@@ -84,7 +85,8 @@ public final class OutsideFollower implements AutoCloseable {
                 5_000,
                 1 << 20,
                 false),
-            new SharedThrottles(QuotaWindow.defaults()));
+            new SharedThrottles(QuotaWindow.defaults()),
+            ReplicaRepairs.NONE);
     replica =
         new HostedReplica(
             log,

@@ -115,7 +115,7 @@ final class Convergence {
         () -> "full ISRs after the lasting fault: " + checks.notInSync(), checks::isWhole);
   }
 
-  private boolean reached(Supplier<String> what, BooleanSupplier condition) {
+  boolean reached(Supplier<String> what, BooleanSupplier condition) {
     for (long ms = 0; !condition.getAsBoolean(); ms += LOOK_MS) {
       if (ms > WITHIN_MS) {
         violations.add("waited in vain for " + what.get());

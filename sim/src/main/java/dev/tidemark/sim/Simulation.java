@@ -192,6 +192,8 @@ public final class Simulation {
     if (transactionSetup != null) {
       settings.putAll(transactionSetup.settings());
     }
+    ComparisonSetup comparison = new ComparisonSetup(cluster);
+    settings.putAll(comparison.drawSettings());
     cluster.formatted(plan.layout.roles(), settings);
     surroundings.place(cluster);
     cluster.network.tap(new ToldHighWatermarks(cluster.brokers(), violations));
@@ -228,7 +230,9 @@ public final class Simulation {
         transactionSetup == null
             ? null
             : transactionSetup.start(cluster, surroundings, transactions);
+    comparison.start(checks);
     FaultMix faults = runFaults(load);
+    comparison.calmDown();
     if (transactional != null) {
       transactional.calmDown();
     }
@@ -245,6 +249,7 @@ public final class Simulation {
     if (transactional != null) {
       end.verify(transactional, transactions);
     }
+    comparison.verify(end, checks, violations);
   }
 
   /**

@@ -8,6 +8,7 @@ import dev.tidemark.virtual.SeededRandomness;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDir;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * A deposed leader moves its replica to its other log directory while it truncates its uncommitted
  * tail. The seed draws the timing, the lengths, and whether the broker is killed meanwhile.
  */
-class MovesDuringFailoverTest {
+public class MovesDuringFailoverTest {
   private static final String TOPIC = "events";
   private static final List<Integer> BROKERS = List.of(1, 2, 3);
   private static final int CONTROLLER = 4;
@@ -38,8 +39,13 @@ class MovesDuringFailoverTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void allReplicasEndWithTheAcknowledgedRecords(long seed) throws IOException {
+    run(seed, Map.of());
+  }
+
+  /** Also played with a planted bug. */
+  public void run(long seed, Map<String, String> settings) throws IOException {
     randomness = new SeededRandomness(seed);
-    driver = new ClusterDriver(seed, BROKERS.size());
+    driver = new ClusterDriver(seed, BROKERS.size(), settings);
     for (int id : BROKERS) {
       addLogDirectory(driver.broker(id));
     }

@@ -4,6 +4,7 @@ import dev.tidemark.env.OutboundFrame;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /** What a frame holds, in one buffer. */
 public final class FrameBytes {
@@ -25,6 +26,21 @@ public final class FrameBytes {
       throw new UncheckedIOException(e);
     } finally {
       frame.release();
+    }
+  }
+
+  /** Replaces the slices in {@code frame} by what their files hold now, as far as they reach. */
+  static void readSlicesAgain(List<OutboundFrame.Part> parts, ByteBuffer frame) {
+    int position = 0;
+    for (OutboundFrame.Part part : parts) {
+      if (part instanceof OutboundFrame.Slice slice) {
+        try {
+          int unused = slice.slice().read(frame.slice(position, slice.length()), 0);
+        } catch (IOException e) {
+          throw new UncheckedIOException(e);
+        }
+      }
+      position += part.length();
     }
   }
 

@@ -9,10 +9,16 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
-/** One end of a connection. Frames are copied when they are sent, so that a late write is seen. */
+/**
+ * One end of a connection. Frames are copied when they are sent, so that a late write is seen.
+ * Between servers their file slices are read again on arrival, as sendfile passes pages by
+ * reference.
+ */
 final class VirtualConnection implements Connection {
   private static final int LENGTH_BYTES = 4;
   private static final int FIRST_CLIENT_PORT = 32_768;
@@ -33,6 +39,7 @@ final class VirtualConnection implements Connection {
   private long lagNs;
   private int underWay;
   private boolean mute;
+  private boolean ignoresSteps;
   private boolean paused;
   private boolean peerClosed;
   private boolean closing;
@@ -113,6 +120,7 @@ final class VirtualConnection implements Connection {
 
   @Override
   public void send(OutboundFrame frame) {
+    List<OutboundFrame.Part> parts = List.copyOf(frame.parts());
     ByteBuffer bytes = FrameBytes.take(frame);
     if (closed || closing) {
       return;
@@ -124,7 +132,13 @@ final class VirtualConnection implements Connection {
     Departure departure = shard.node().departure();
     scheduler.trace().addFrame(departure.atNs(), id, bytes);
     VirtualConnection other = requireNonNull(peer);
-    network.leaving(new SentFrame(number, host(), peerHost, other.listenerName, bytes));
+    SentFrame sent = new SentFrame(number, host(), peerHost, other.listenerName, bytes);
+    network.leaving(sent);
+    // Steps are for Fetch requests; the checks that brokers make of each other go on beside them.
+    if (bytes.limit() >= LENGTH_BYTES + Short.BYTES && sent.asks(ApiKeys.DESCRIBE_LOG_DIRS)) {
+      ignoresSteps = true;
+      other.ignoresSteps = true;
+    }
     underWay++;
     if (mute) {
       return;
@@ -134,6 +148,7 @@ final class VirtualConnection implements Connection {
             host(),
             peerHost,
             Math.max(lastArrivalNs, lagNs == 0 ? 0 : scheduler.nowNs() + lagNs),
+            ignoresSteps,
             () -> {
               if (other.gone) {
                 refuse();
@@ -143,6 +158,9 @@ final class VirtualConnection implements Connection {
                 shard.mention(this::onDrained);
               }
 
+              if (!closed && network.hasListened(peerHost)) {
+                FrameBytes.readSlicesAgain(parts, bytes);
+              }
               other.onArrived(new VirtualFrame(bytes.position(LENGTH_BYTES), departure));
             });
   }

@@ -36,6 +36,8 @@ public final class VirtualNetwork {
   private final Set<VirtualConnection> connections = new LinkedHashSet<>();
   private final Map<String, List<Held>> held = new LinkedHashMap<>();
   private final Set<String> cuts = new LinkedHashSet<>();
+  private final Set<String> servers = new LinkedHashSet<>();
+
   private final Set<String> refusing = new LinkedHashSet<>();
   private final Map<String, Long> slow = new HashMap<>();
   private final Map<String, Long> distances = new HashMap<>();
@@ -48,7 +50,11 @@ public final class VirtualNetwork {
   private Consumer<SentFrame> taps = frame -> {};
 
   /** What a cut link holds back: a frame, or that a connection begins, ends or has sent. */
-  private record Held(boolean isFrame, Runnable arrival) {}
+  private record Held(boolean isFrame, boolean ignoresSteps, Runnable arrival) {
+    Held(boolean isFrame, Runnable arrival) {
+      this(isFrame, false, arrival);
+    }
+  }
 
   private record ListeningSocket(
       List<SimShard> shards,
@@ -106,6 +112,7 @@ public final class VirtualNetwork {
   private void listen(int port, ListeningSocket socket) {
     String address = address(socket.shards.get(0).node().host(), port);
     listening.put(address, socket);
+    servers.add(socket.shards.get(0).node().host());
     unbind(address);
   }
 
@@ -128,7 +135,7 @@ public final class VirtualNetwork {
    */
   public void connect(SimShard from, String host, int port, Attempt attempt) {
     String source = from.node().host();
-    carry(source, host, () -> accept(from, host, port, attempt));
+    carryHandshake(source, host, () -> accept(from, host, port, attempt));
   }
 
   private void accept(SimShard from, String host, int port, Attempt attempt) {
@@ -159,8 +166,13 @@ public final class VirtualNetwork {
     connections.add(near);
     connections.add(far);
     shard.after(0, "accept", () -> far.open(socket.acceptors.apply(index).onConnected(far)));
-    carry(
+    carryHandshake(
         host, source, () -> from.after(0, "connected", () -> near.open(attempt.onConnected(near))));
+  }
+
+  /** A new connection does not wait for the frames of others. */
+  private void carryHandshake(String from, String to, Runnable arrival) {
+    long unused = carry(from, to, 0, new Held(false, true, arrival));
   }
 
   private static String address(String host, int port) {
@@ -182,8 +194,8 @@ public final class VirtualNetwork {
   }
 
   /** The same for a frame, which a stepped link holds back. */
-  long carryFrame(String from, String to, long earliestNs, Runnable arrival) {
-    return carry(from, to, earliestNs, new Held(true, arrival));
+  long carryFrame(String from, String to, long earliestNs, boolean ignoresSteps, Runnable arrival) {
+    return carry(from, to, earliestNs, new Held(!ignoresSteps, ignoresSteps, arrival));
   }
 
   private long carry(String from, String to, long earliestNs, Held what) {
@@ -205,8 +217,9 @@ public final class VirtualNetwork {
             "arrival",
             () -> {
               // What was held back comes first: the link keeps its order.
+              boolean overtakes = what.ignoresSteps && stepped.contains(link);
               if (cuts.contains(link)
-                  || held.containsKey(link)
+                  || (held.containsKey(link) && !overtakes)
                   || (what.isFrame && stepped.contains(link))) {
                 held.computeIfAbsent(link, key -> new ArrayList<>()).add(what);
               } else {
@@ -400,6 +413,10 @@ public final class VirtualNetwork {
     if (switchedOff.remove(host)) {
       List.copyOf(connections).forEach(one -> one.onPowerOf(host));
     }
+  }
+
+  boolean hasListened(String host) {
+    return servers.contains(host);
   }
 
   boolean isOn(String host) {

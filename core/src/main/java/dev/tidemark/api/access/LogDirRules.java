@@ -9,6 +9,7 @@ import static org.apache.kafka.common.acl.AclOperation.READ;
 import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
 import dev.tidemark.acl.Permissions;
+import dev.tidemark.compare.CompareField;
 import dev.tidemark.network.AccessRule;
 import dev.tidemark.network.Request;
 import dev.tidemark.protocol.LostTailField;
@@ -27,13 +28,16 @@ final class LogDirRules {
 
   static boolean describe(Request request, Permissions caller) {
     DescribeLogDirsRequestData data = request.data(DescribeLogDirsRequestData.class);
+    if (CompareField.isIn(data) && !AccessRule.cluster(CLUSTER_ACTION).admit(request, caller)) {
+      return false;
+    }
     String lostTailCall = LostTailField.questionIn(data);
     if (lostTailCall != null) {
       return lostTails(request, caller, lostTailCall, DESCRIBE, READ);
     }
     CheckQuery check = CheckField.queryIn(data);
-    if (check != null && caller.hasOnCluster(CLUSTER_ACTION)) {
-      return true; // a broker that repairs its replica
+    if ((check != null || CompareField.isIn(data)) && caller.hasOnCluster(CLUSTER_ACTION)) {
+      return true; // a broker that repairs or compares replicas
     }
     // Checksums of single batches give their records away too.
     return AccessRule.cluster(DESCRIBE).admit(request, caller)

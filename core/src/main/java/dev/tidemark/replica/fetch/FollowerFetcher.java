@@ -284,7 +284,9 @@ public final class FollowerFetcher {
             diverging,
             FetchedPartitionData.recordsOf(data),
             FetchedPartitionData.isEpochVerified(data),
-            FetchedPartitionData.isFinalEnd(data));
+            FetchedPartitionData.isFinalEnd(data),
+            ReplicaFetchFields.epochsIn(data),
+            ReplicaFetchFields.purgeNoticeIn(data));
     try {
       return follower.onAnswer(told, answer);
     } catch (IOException e) {

@@ -100,14 +100,17 @@ final class FollowerSession {
   }
 
   private FetchPartition partition(PartitionKey key, FetchPosition position) {
-    return new FetchPartition()
-        .setPartition(key.partition())
-        .setCurrentLeaderEpoch(position.leaderEpoch())
-        .setFetchOffset(position.fetchOffset())
-        .setLastFetchedEpoch(position.lastFetchedEpoch())
-        .setLogStartOffset(position.logStartOffset())
-        .setHighWatermark(position.highWatermark())
-        .setPartitionMaxBytes(partitionMaxBytes);
+    FetchPartition partition =
+        new FetchPartition()
+            .setPartition(key.partition())
+            .setCurrentLeaderEpoch(position.leaderEpoch())
+            .setFetchOffset(position.fetchOffset())
+            .setLastFetchedEpoch(position.lastFetchedEpoch())
+            .setLogStartOffset(position.logStartOffset())
+            .setHighWatermark(position.highWatermark())
+            .setPartitionMaxBytes(partitionMaxBytes);
+    ReplicaFetchFields.addVerifiedOffset(partition, position.verifiedOffset());
+    return partition;
   }
 
   private Map<Uuid, ForgottenTopic> forgotten() {

@@ -175,9 +175,11 @@ final class ServedPartition implements LeaderObserver {
       return refused(source.missing(key.topicId(), key.partition(), asked.leaderEpoch()));
     }
     try {
-      PartitionData data = toData(leader.read(asked.within(maxBytes, atLeastOneBatch)));
+      FollowerAnswer response = leader.read(asked.within(maxBytes, atLeastOneBatch));
+      PartitionData data = toData(response);
       if (data.errorCode() == Errors.NONE.code()) {
         addMarks(data, leader);
+        ReplicaFetchFields.addTo(data, response);
       }
       return data;
     } catch (IOException e) {

@@ -170,7 +170,8 @@ public final class ServedSession implements ServedPartition.Owner {
         asked.logStartOffset(),
         asked.highWatermark(),
         asked.partitionMaxBytes(),
-        true);
+        true,
+        ReplicaFetchFields.verifiedOffsetIn(asked));
   }
 
   private void forget(PartitionKey key) {

@@ -48,6 +48,7 @@ import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.message.DeleteAclsResponseData;
 import org.apache.kafka.common.message.DeleteAclsResponseData.DeleteAclsFilterResult;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
@@ -66,6 +67,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.AbstractRequest;
@@ -286,6 +288,19 @@ class AclRequestsTest {
 
     assertThat(check("open")).isNotNull();
     assertThatThrownBy(() -> check("secret")).hasMessageContaining("not authorized");
+  }
+
+  @Test
+  void onlyBrokersMayCompareReplicas() {
+    DescribeLogDirsRequestData request = new DescribeLogDirsRequestData();
+    request.unknownTaggedFields().add(new RawTaggedField(10_072, new byte[] {1, 2}));
+    assertThat(call(request, DescribeLogDirsResponseData.class).errorCode())
+        .isEqualTo(Errors.INVALID_REQUEST.code());
+
+    denyOnCluster(CLUSTER_ACTION);
+
+    assertThat(call(request, DescribeLogDirsResponseData.class).errorCode())
+        .isEqualTo(Errors.CLUSTER_AUTHORIZATION_FAILED.code());
   }
 
   @Test

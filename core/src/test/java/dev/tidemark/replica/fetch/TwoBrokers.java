@@ -18,6 +18,7 @@ import dev.tidemark.replica.LagRule;
 import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.ReplicaContext;
+import dev.tidemark.replica.ReplicaMarks;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;
 import dev.tidemark.virtual.VirtualTimers;
@@ -113,9 +114,11 @@ final class TwoBrokers {
     int partition = followers.size();
     CommittedPartition committed = new CommittedPartition(1, 0, 0, REPLICAS, REPLICAS);
     PartitionLog log = open(leaderDisk, partition, LogSettings.defaults());
-    leaders.put(partition, new PartitionLeader(log, committed, 0, 1, null, context(1)));
+    leaders.put(
+        partition, new PartitionLeader(new ReplicaMarks(log), committed, 0, 1, null, context(1)));
     PartitionFollower follower =
-        new PartitionFollower(open(followerDisk, partition, followerSettings), 1, 0, 0, context(2));
+        new PartitionFollower(
+            new ReplicaMarks(open(followerDisk, partition, followerSettings)), 1, 0, 0, context(2));
     followers.add(follower);
     return follower;
   }

@@ -1,5 +1,6 @@
 package dev.tidemark.cli.health;
 
+import dev.tidemark.compare.ReplicaDifference;
 import dev.tidemark.monitor.ReplicaStatus;
 import dev.tidemark.monitor.ReplicationEvent;
 import dev.tidemark.monitor.ReplicationSnapshot;
@@ -56,11 +57,53 @@ final class ReplicationChecks {
               "Start the other replicas, so that the scrubber can repair it, and check the disk.",
               "tidemark verify --partition %d %s".formatted(range.partition(), range.topic())));
     }
+    snapshot.differences().forEach(one -> found.add(finding(one)));
     for (ReplicaStatus replica : snapshot.replicas()) {
       if (replica.leader() != null) {
         checkLeader(replica, replica.leader(), found);
       }
     }
+  }
+
+  private static Finding finding(ReplicaDifference difference) {
+    String subject = difference.topic() + "-" + difference.partition();
+    String verify =
+        "tidemark verify --partition %d %s".formatted(difference.partition(), difference.topic());
+    String lostTails = "tidemark lost-tail list --topic=" + difference.topic();
+    return switch (difference.state()) {
+      case NO_MAJORITY ->
+          new Finding(
+              Severity.CRITICAL,
+              "replica-differs",
+              subject,
+              difference.describe(),
+              "Nothing is deleted. Start the other replicas, or choose one yourself: see docs/operations.md#when-replicas-differ.",
+              verify);
+      case REPAIRING ->
+          new Finding(
+              Severity.CRITICAL,
+              "replica-differs",
+              subject,
+              difference.describe(),
+              "Let it catch up. If it stays, check that its disk has room for a lost tail.",
+              lostTails);
+      case UNREADABLE ->
+          new Finding(
+              Severity.CRITICAL,
+              "replica-unreadable",
+              subject,
+              difference.describe(),
+              "Let the scrubber repair it, or replace the replica: see docs/operations.md#when-a-replica-is-damaged.",
+              verify);
+      case REPAIRED ->
+          new Finding(
+              Severity.WARNING,
+              "replica-repaired",
+              subject,
+              difference.describe(),
+              "Consumers may have read its other records, which are kept as a lost tail.",
+              lostTails);
+    };
   }
 
   private static void checkLeader(ReplicaStatus replica, LeaderStatus leader, List<Finding> found) {

@@ -2,6 +2,7 @@ package dev.tidemark.cli.survey;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.tidemark.compare.ReplicaDifference;
 import dev.tidemark.monitor.ReplicaStatus;
 import dev.tidemark.monitor.ReplicationSnapshot;
 import dev.tidemark.server.contract.BrokerFacts;
@@ -133,6 +134,11 @@ public record Survey(
   /** Returns the snapshots of the brokers that have one. */
   public List<ReplicationSnapshot> snapshots() {
     return reports.values().stream().map(BrokerReport::snapshot).filter(Objects::nonNull).toList();
+  }
+
+  /** Returns what the leaders' own comparisons have found. */
+  public List<ReplicaDifference> differences() {
+    return snapshots().stream().flatMap(one -> one.differences().stream()).toList();
   }
 
   /** Builds an index of all reported replicas, by partition and broker. */

@@ -3,6 +3,7 @@ package dev.tidemark.cli.verify;
 import dev.tidemark.cli.health.Units;
 import dev.tidemark.cli.survey.Survey;
 import dev.tidemark.cli.verify.ReplicaComparison.Bounds;
+import dev.tidemark.compare.ReplicaDifference;
 import dev.tidemark.log.RangeCheck;
 import dev.tidemark.monitor.ReplicaStatus;
 import dev.tidemark.scrub.CheckField;
@@ -29,6 +30,7 @@ public final class ClusterVerification {
   private final Survey survey;
   private final List<TopicPartition> partitions;
   private final Map<TopicPartition, Map<Integer, ReplicaStatus>> replicas;
+  private final List<ReplicaDifference> differences;
   private final double bytesPerSecond;
   private final Consumer<String> progress;
   private final List<PartitionVerdict> verdicts = new ArrayList<>();
@@ -50,6 +52,7 @@ public final class ClusterVerification {
     this.survey = survey;
     this.partitions = partitions;
     this.replicas = survey.replicas();
+    this.differences = survey.differences();
     this.bytesPerSecond = bytesPerSecond;
     this.progress = progress;
     this.totalBytes =
@@ -89,6 +92,11 @@ public final class ClusterVerification {
             survey.reports().containsKey(id)
                 ? "the broker does not report this replica"
                 : "the broker is down or does not respond");
+      }
+    }
+    for (ReplicaDifference one : differences) {
+      if (one.topic().equals(partition.topic()) && one.partition() == partition.partition()) {
+        comparison.add(one);
       }
     }
     return comparison;

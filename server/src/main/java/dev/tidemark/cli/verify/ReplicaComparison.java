@@ -2,6 +2,7 @@ package dev.tidemark.cli.verify;
 
 import dev.tidemark.cli.verify.PartitionVerdict.Problem;
 import dev.tidemark.cli.verify.PartitionVerdict.Status;
+import dev.tidemark.compare.ReplicaDifference;
 import dev.tidemark.log.Damage;
 import dev.tidemark.log.RangeCheck;
 import dev.tidemark.scrub.CheckQuery;
@@ -67,6 +68,26 @@ public final class ReplicaComparison {
   public void skip(int brokerId, String reason) {
     replicas.remove(brokerId);
     report(new Problem(Status.INCOMPLETE, List.of(brokerId), startOffset, endOffset, reason));
+  }
+
+  /**
+   * Records what the partition's leader has found. It also sees through compaction, and aborted
+   * transactions.
+   */
+  public void add(ReplicaDifference difference) {
+    if (difference.state() != ReplicaDifference.State.REPAIRED) {
+      Status status =
+          difference.state() == ReplicaDifference.State.UNREADABLE
+              ? Status.DAMAGED
+              : Status.DIFFERENT;
+      report(
+          new Problem(
+              status,
+              List.of(difference.brokerId()),
+              difference.offset(),
+              difference.offset() + 1,
+              difference.describe()));
+    }
   }
 
   /** Blocks until all windows are compared. */

@@ -62,7 +62,16 @@ class SurveyDecisionsTest {
             Map.of("tidemark.leader.lease", "on"),
             List.of(disk),
             new ReplicationSnapshot(
-                id, 0, true, summary, List.of(replica), false, List.of(), List.of(), List.of())));
+                id,
+                0,
+                true,
+                summary,
+                List.of(replica),
+                false,
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of())));
   }
 
   private Survey survey(int leader, List<Integer> isr) {

@@ -1,9 +1,11 @@
 package dev.tidemark.sim.check;
 
+import dev.tidemark.compare.ReplicaDifference;
 import dev.tidemark.env.Directory;
 import dev.tidemark.log.EpochStart;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.PurgeMark;
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.replica.HostedReplica;
@@ -15,10 +17,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -54,6 +58,8 @@ public final class ClusterChecks implements NodeWatch, Committed {
   private final Map<LogId, MatchingLogs> logs = new HashMap<>();
   private final MatchingLogs metadataLogs;
   private final VoterDisks voters;
+  private final Map<LogId, Long> purgedEndOffsets = new HashMap<>();
+  private final Set<String> forgedTopics = new HashSet<>();
   private final List<LostTailEntry> goneTails = new ArrayList<>();
 
   /** Checks that have seen nothing yet. */
@@ -100,13 +106,21 @@ public final class ClusterChecks implements NodeWatch, Committed {
                   replica, truth(replica.log().id()), transactions.modelOf(replica.log().id()));
           forgetLog(node.id(), found.log.id());
           found.truth.closedEndOffsets.remove(node.id());
-          recovered.onOpened(node, found.log, transactions.isCompacted(found.log.id()));
+          recovered.onOpened(node, found.log, isCompacted(found.log.id()));
         } else {
           replicas.remove(found);
         }
         replicas.add(next, found);
       }
       replicas.get(next++).look(ClusterChecks.this, node.id(), mayServe);
+    }
+
+    /** Clients address a partition by name, also across a deletion of its topic. */
+    @Nullable ReplicaTrack findByName(LogId id) {
+      return replicas.stream()
+          .filter(one -> one.log.id().folderName().equals(id.folderName()))
+          .findFirst()
+          .orElse(null);
     }
 
     @Nullable ReplicaTrack find(LogId id) {
@@ -242,9 +256,39 @@ public final class ClusterChecks implements NodeWatch, Committed {
     }
   }
 
+  /** The highest purge mark that any replica of the partition has had on its disk. */
+  long purgedEndOffset(LogId id) {
+    for (NodeTrack node : nodes.values()) {
+      try {
+        long endOffset =
+            PurgeMark.read(node.node.folder().directory(id.folderName()), 0).endOffset();
+        purgedEndOffsets.merge(id, endOffset, Math::max);
+      } catch (IOException e) {
+        // The disk fails now; an earlier look may have seen the mark.
+      }
+    }
+    return purgedEndOffsets.getOrDefault(id, 0L);
+  }
+
+  private boolean isCompacted(LogId id) {
+    return id.topic().equals(KeyHistory.TOPIC) || transactions.isCompacted(id);
+  }
+
+  /** A fault may have made a replica of this topic differ. */
+  public void expectDifferences(String topic) {
+    forgedTopics.add(topic);
+  }
+
   private void compareLogs(NodeTrack node, NodeInsight insight) throws IOException {
+    for (ReplicaDifference one : insight.differences()) {
+      if (one.state() != ReplicaDifference.State.UNREADABLE
+          && !forgedTopics.contains(one.topic())) {
+        violations.add(
+            Invariant.NO_DIFFERENCE, one.topic() + "-" + one.partition() + ": " + one.describe());
+      }
+    }
     for (ReplicaTrack one : node.replicas) {
-      if (!one.truth.isPromised() || transactions.isCompacted(one.log.id())) {
+      if (!one.truth.isPromised() || isCompacted(one.log.id())) {
         continue;
       }
       logs.computeIfAbsent(
@@ -458,7 +502,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
   /** A node may answer as leader from now on. */
   void onServing(ReplicaTrack leader, int nodeId) {
     for (NodeTrack other : nodes.values()) {
-      ReplicaTrack replica = other.node.id() == nodeId ? null : other.find(leader.truth.id);
+      ReplicaTrack replica = other.node.id() == nodeId ? null : other.findByName(leader.truth.id);
       NodeInsight insight = other.node.insight();
       if (replica != null
           && insight != null

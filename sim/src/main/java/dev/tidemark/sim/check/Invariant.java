@@ -48,6 +48,12 @@ public enum Invariant {
   VOTES_STAY,
   /** Metadata that a voter has are synced before it does anything else. */
   METADATA_SYNCED,
+  /**
+   * Each replica of a compacted topic ends with the keys that were set, and none that were deleted.
+   */
+  LIVE_KEYS,
+  /** Brokers find a difference between replicas only where a fault has made one. */
+  NO_DIFFERENCE,
   /** A group's committed offset is never lower or gone. */
   COMMITTED_OFFSETS_STAY,
   /** A read includes all that was committed before its bound, and before its stated staleness. */

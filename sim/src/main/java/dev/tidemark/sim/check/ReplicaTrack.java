@@ -32,6 +32,7 @@ final class ReplicaTrack {
   long endBeforeTruncation = -1;
 
   private boolean serving;
+  private boolean differed;
   private List<EpochStart> epochs = List.of();
   private int latestEpoch = -1;
 
@@ -78,7 +79,11 @@ final class ReplicaTrack {
     if (end < endOffset || endOffset < 0) {
       checks.onShorter(this);
     }
-    if (end < endOffset && (end == 0 || end > log.logStartOffset())) {
+    // A replica that missed a tombstone is emptied without a lost tail: the others have its
+    // records.
+    boolean isCopiedAgain =
+        end < endOffset && log.sizeInBytes() == 0 && endOffset < checks.purgedEndOffset(log.id());
+    if (end < endOffset && (end == 0 || end > log.logStartOffset()) && !isCopiedAgain) {
       requireListed(checks, nodeId, end);
     }
     if (log.latestEpoch() != latestEpoch) {
@@ -86,6 +91,7 @@ final class ReplicaTrack {
       epochs = log.epochStarts();
     }
     endOffset = end;
+    differed = replica.marks().differs();
     boolean serves = leads != null && mayServe;
     if (serves && !serving) {
       checks.onServing(this, nodeId);
@@ -116,13 +122,16 @@ final class ReplicaTrack {
             .filter(one -> newEndOffset <= one.startOffset() && one.startOffset() < endOffset)
             .count();
     long records = endOffset - newEndOffset - markers;
+    // A repair reaches into compacted segments, which have fewer records than offsets.
+    boolean isRepair = differed && log.settings().compact();
     boolean isListed =
         listed.stream()
             .anyMatch(
                 one ->
-                    one.startOffset() == newEndOffset
-                        && one.endOffset() == endOffset
-                        && one.records() == records);
+                    one.endOffset() == endOffset
+                        && (isRepair
+                            ? one.startOffset() >= newEndOffset && one.records() <= records
+                            : one.startOffset() == newEndOffset && one.records() == records));
     if (!isListed && records > 0 && log.failure() == null) {
       checks.violation(
           Invariant.LOST_TAIL_EXACT,

@@ -39,13 +39,15 @@ final class ScenarioGroups {
               """
               same-length-other-bytes old-epochs-are-refused no-proof-of-having
               same-node-new-epoch silent-epoch elections-without-records whose-epoch old-answer
-              empty-answer fetch-of-another-reign
+              empty-answer fetch-of-another-reign response-changes-in-flight
+              epoch-start-after-compaction
               """),
           new Group(
               "Leases and elections",
               """
               frozen-leader impatient-controller isolated-leader two-at-once follower-ahead
-              committed-tail-is-kept
+              committed-tail-is-kept isolated-pair recreated-under-a-lease forgotten-leader
+              successor-without-metadata
               """),
           new Group(
               "Shutdowns and reassignments",
@@ -68,7 +70,8 @@ final class ScenarioGroups {
               quorum-election quorum-epoch-beats-length quorum-marker quorum-report-is-final
               quorum-lost-vote quorum-last-in-sync quorum-reassignment quorum-switch-off
               quorum-switch-on quorum-deleted-log quorum-power-outage quorum-last-resort
-              quorum-slow-follower quorum-slow-newcomer quorum-handover
+              quorum-slow-follower quorum-slow-newcomer quorum-handover quorum-isolated-pair
+              quorum-leader-keeps-its-vote quorum-stale-marker
               """),
           new Group(
               "Idempotent producers",
@@ -82,7 +85,7 @@ final class ScenarioGroups {
               """
               two-kinds-of-committed txn-zombie txn-timeout txn-coordinator-failover
               txn-repeated-markers txn-unreplicated-begin txn-unreplicated-marker
-              txn-log-below-min-isr txn-truncation
+              txn-log-below-min-isr txn-truncation truncated-marker-of-expired-producer
               """),
           new Group(
               "Consumers",
@@ -93,7 +96,7 @@ final class ScenarioGroups {
               "Retention, deletion and compaction",
               """
               retention-stops-at-the-line deletion-survives-crash empty-again below-the-start
-              start-inside-a-batch cut-to-its-start gaps trimmed-and-compacted
+              start-inside-a-batch cut-to-its-start gaps trimmed-and-compacted missed-marker
               """),
           new Group(
               "Crashes and power outages",
@@ -106,7 +109,8 @@ final class ScenarioGroups {
               """
               broken-disk follower-disk-fails replaced-disk rotten-replica rot-before-checkpoint
               shortened-replica shortened-before-checkpoint shortened-after-shutdown
-              restored-backup restored-hot-backup
+              missing-first-segment missing-middle-segment missing-segment-after-upgrade
+              segment-vanishes last-copy-loses-a-segment restored-backup restored-hot-backup
               eligible-cannot-open eligible-without-files last-copy-is-damaged
               last-leader-had-nothing last-leader-is-empty unclean-leader-without-files
               """));

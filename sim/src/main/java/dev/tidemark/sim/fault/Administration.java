@@ -152,7 +152,8 @@ final class Administration {
     }
   }
 
+  /** Names are reused: the next creation takes that of the topic that was just deleted. */
   private static String name(int number) {
-    return "sand-" + number;
+    return "sand-" + number % MAX_TOPICS;
   }
 }

@@ -1,5 +1,7 @@
 package dev.tidemark.testkit.engine;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.tidemark.env.InboundFrame;
 import dev.tidemark.env.OutboundFrame;
 import dev.tidemark.protocol.ReceivedRequest;
@@ -14,6 +16,7 @@ import org.apache.kafka.common.requests.ResponseHeader;
 /** Turns frames into messages and back, for those that are looked at or changed on their way. */
 final class Frames {
   private static final int LENGTH_BYTES = 4;
+  private static final int CLIENT_ID_POSITION = 12;
 
   private Frames() {}
 
@@ -30,6 +33,13 @@ final class Frames {
   static boolean asks(OutboundFrame request, ApiKeys api) {
     ByteBuffer bytes = ((OutboundFrame.Bytes) request.parts().get(0)).buffer();
     return bytes.getShort(bytes.position() + LENGTH_BYTES) == api.id;
+  }
+
+  /** The client id in a request's header; empty without one. */
+  static String clientId(OutboundFrame request) {
+    ByteBuffer bytes = ((OutboundFrame.Bytes) request.parts().get(0)).buffer();
+    int at = bytes.position() + CLIENT_ID_POSITION;
+    return UTF_8.decode(bytes.slice(at + Short.BYTES, Math.max(0, bytes.getShort(at)))).toString();
   }
 
   /** A request that was read and changed, to be sent. */

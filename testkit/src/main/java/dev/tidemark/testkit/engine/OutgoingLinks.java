@@ -1,5 +1,6 @@
 package dev.tidemark.testkit.engine;
 
+import dev.tidemark.compare.CompareField;
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.InboundFrame;
@@ -150,6 +151,9 @@ final class OutgoingLinks {
     private final WithheldNews.Session withheld = news.newSession();
     private final HeldReadPoints readPoints = new HeldReadPoints(partitions::isHeld);
 
+    /** This node uses it as a leader, so holding its followers must not hold it. */
+    private boolean isComparing;
+
     Link(int port, Connection connection) {
       super(connection);
       this.port = port;
@@ -161,13 +165,17 @@ final class OutgoingLinks {
         close();
         return;
       }
-      boolean held = holdsLeaders && !controllerPorts.contains(port);
+      boolean held = holdsLeaders && !controllerPorts.contains(port) && !isComparing;
       there.set(state, false);
       back.set(state, held);
     }
 
     @Override
     public void send(OutboundFrame frame) {
+      if (!isComparing && Frames.clientId(frame).endsWith(CompareField.CLIENT_ID_SUFFIX)) {
+        isComparing = true;
+        adapt();
+      }
       readPoints.onRequest(frame);
       OutboundFrame sent = withheld.onRequest(session.onRequest(frame));
       there.pass(sent.length(), () -> connection.send(sent), sent::release);

@@ -1,0 +1,119 @@
+package dev.tidemark.compare;
+
+import dev.tidemark.env.Shard;
+import dev.tidemark.replica.FollowerProof;
+import dev.tidemark.replica.PartitionLeader;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+
+/**
+ * Asks the other replicas whose side they take in a difference between a leader and a follower. A
+ * side wins with more than half of all replicas; those that are down or behind count against both.
+ * Runs once, on the leader's shard.
+ */
+final class Arbitration {
+  enum Loser {
+    FOLLOWER,
+    LEADER,
+    UNDECIDED
+  }
+
+  /** The loser, and each side's followers. */
+  record Verdict(Loser loser, List<FollowerProof> withLeader, List<FollowerProof> withFollower) {}
+
+  private final PartitionLeader leader;
+  private final Comparison.Difference difference;
+  private final IntFunction<PeerLane> lanes;
+  private final Shard shard;
+  private final Consumer<Verdict> callback;
+  private final ArrayDeque<FollowerProof> unasked;
+  private final int replicas;
+  private final List<FollowerProof> withLeader = new ArrayList<>();
+  private final List<FollowerProof> withFollower = new ArrayList<>();
+
+  Arbitration(
+      PartitionLeader leader,
+      FollowerProof follower,
+      Comparison.Difference difference,
+      IntFunction<PeerLane> lanes,
+      Shard shard,
+      Consumer<Verdict> callback) {
+    this.leader = leader;
+    this.difference = difference;
+    this.lanes = lanes;
+    this.shard = shard;
+    this.callback = callback;
+    this.unasked = new ArrayDeque<>(leader.followerProofs());
+    this.replicas = unasked.size() + 1;
+    unasked.remove(follower);
+    withFollower.add(follower);
+  }
+
+  /** May call back at once. */
+  void askNext() {
+    FollowerProof voter = unasked.poll();
+    if (voter == null) {
+      callback.accept(new Verdict(loser(), withLeader, withFollower));
+    } else if (!voter.isComparable()
+        || leader.followerEndOffset(voter.brokerId()) < difference.query().endOffset()) {
+      askNext();
+    } else {
+      askIfWithLeader(voter);
+    }
+  }
+
+  /**
+   * The follower would give up everything above the difference, so the voter must confirm all that.
+   */
+  private void askIfWithLeader(FollowerProof voter) {
+    new Comparison(
+            leader,
+            voter,
+            lanes.apply(voter.brokerId()),
+            shard,
+            difference.offset(),
+            leader.followerEndOffset(voter.brokerId()),
+            outcome -> {
+              if (outcome instanceof Comparison.Difference) {
+                askIfWithFollower(voter);
+                return;
+              }
+              if (outcome instanceof Comparison.Match match
+                  && match.startOffset() <= difference.query().startOffset()) {
+                withLeader.add(voter);
+              }
+              askNext();
+            })
+        .start();
+  }
+
+  private void askIfWithFollower(FollowerProof voter) {
+    lanes
+        .apply(voter.brokerId())
+        .call(
+            leader,
+            new PeerCall.Digest(difference.query()),
+            leader.log().sizeInBytes(),
+            (own, reply) -> {
+              if (reply.digest().sums().equals(difference.reply().digest().sums())) {
+                withFollower.add(voter);
+              }
+              askNext();
+            });
+  }
+
+  /** The same file may be missing on several brokers, so a hole never wins against records. */
+  private Loser loser() {
+    boolean leaderHasHole = difference.own().hasHole();
+    boolean followerHasHole = difference.reply().digest().hasHole();
+    if (2 * (withLeader.size() + 1) > replicas && (followerHasHole || !leaderHasHole)) {
+      return Loser.FOLLOWER;
+    }
+    return 2 * withFollower.size() > replicas && (leaderHasHole || !followerHasHole)
+        ? Loser.LEADER
+        : Loser.UNDECIDED;
+  }
+}

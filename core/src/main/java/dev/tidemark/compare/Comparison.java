@@ -1,0 +1,235 @@
+package dev.tidemark.compare;
+
+import dev.tidemark.env.Probe;
+import dev.tidemark.env.Shard;
+import dev.tidemark.log.DigestQuery;
+import dev.tidemark.log.DigestQuery.Kind;
+import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.RangeDigest;
+import dev.tidemark.log.RangeDigest.Status;
+import dev.tidemark.replica.FollowerProof;
+import dev.tidemark.replica.PartitionLeader;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares a range of a leader's log with one follower's, newest window first, and finds the first
+ * difference. Batch headers are compared where they can be. From the newest window down in which
+ * compaction has made them differ, the live records are. Runs once, on the leader's shard.
+ */
+final class Comparison {
+  private static final int MAX_ATTEMPTS = 6;
+  private static final long FIRST_RETRY_MS = 10;
+
+  /** With more slices of keys than this, only so many are compared: others in each comparison. */
+  private static final int MAX_SLICES = 16;
+
+  /** How a comparison has ended. */
+  sealed interface Outcome {}
+
+  /** The logs match from {@code startOffset} on; one of them has deleted what lies below. */
+  record Match(long startOffset) implements Outcome {}
+
+  /** The logs first differ at {@code offset}, as the two results of {@code query} show. */
+  record Difference(long offset, DigestQuery query, RangeDigest own, PeerCall.Reply reply)
+      implements Outcome {}
+
+  /** No result, because of {@code status} on {@code brokerId}, which is -1 for the leader. */
+  record Failure(Status status, int brokerId, long offset) implements Outcome {}
+
+  private final PartitionLeader leader;
+  private final FollowerProof follower;
+  private final PeerLane lane;
+  private final Shard shard;
+  private final long endOffset;
+  private final Consumer<Outcome> callback;
+  private long startOffset;
+
+  /** Everything from here to the end has been compared. */
+  private long cursor;
+
+  /** The lowest window of batches that differs. */
+  private @Nullable DigestQuery differing;
+
+  private int attempts;
+  private int slicesLeft;
+
+  Comparison(
+      PartitionLeader leader,
+      FollowerProof follower,
+      PeerLane lane,
+      Shard shard,
+      long startOffset,
+      long endOffset,
+      Consumer<Outcome> callback) {
+    this.leader = leader;
+    this.follower = follower;
+    this.lane = lane;
+    this.shard = shard;
+    this.startOffset = Math.max(startOffset, leader.log().logStartOffset());
+    this.endOffset = endOffset;
+    this.cursor = endOffset;
+    this.callback = callback;
+  }
+
+  /** May call back at once. */
+  void start() {
+    nextWindow();
+  }
+
+  private void nextWindow() {
+    if (cursor <= startOffset) {
+      finishWindows();
+      return;
+    }
+    long width = Math.max(1, (long) (PeerLane.MAX_BYTES / bytesPerOffset()));
+    DigestQuery window =
+        DigestQuery.ofBatches(Math.max(startOffset, cursor - width), cursor, endOffset);
+    compare(
+        window,
+        this::nextWindow,
+        (own, reply) -> {
+          if (own.firstDifference(reply.digest()) < 0) {
+            cursor = window.startOffset();
+            nextWindow();
+          } else if (own.isCompacted() || reply.digest().isCompacted()) {
+            Probe.LIVE_RECORDS_COMPARED.reached();
+            beginSlices(0);
+          } else {
+            differing = window;
+            cursor = window.startOffset();
+            nextWindow();
+          }
+        });
+  }
+
+  private double bytesPerOffset() {
+    PartitionLog log = leader.log();
+    return Math.max(
+        1, (double) log.sizeInBytes() / Math.max(1, log.logEndOffset() - log.logStartOffset()));
+  }
+
+  private void beginSlices(int keyBits) {
+    slicesLeft = Math.min(MAX_SLICES, 1 << keyBits);
+    nextSlice(keyBits, Math.floorMod(shard.clock().wallMs(), 1 << keyBits));
+  }
+
+  private void nextSlice(int keyBits, int slice) {
+    if (slicesLeft == 0 || cursor <= startOffset) {
+      finishWindows();
+      return;
+    }
+    // No cleaner has used anything above what was committed, in this epoch or before it.
+    long horizon = Math.max(endOffset, Math.max(leader.highWatermark(), leader.epochStartOffset()));
+    Kind kind =
+        leader.log().settings().compact() ? Kind.LIVE_RECORDS : Kind.LIVE_AND_KEYLESS_RECORDS;
+    DigestQuery query = new DigestQuery(kind, startOffset, cursor, horizon, 1, keyBits, slice);
+    compare(
+        query,
+        () -> nextSlice(keyBits, slice),
+        (own, reply) -> {
+          if (own.firstDifference(reply.digest()) >= 0) {
+            narrow(query.within(0));
+          } else {
+            slicesLeft--;
+            nextSlice(keyBits, (slice + 1) % (1 << keyBits));
+          }
+        });
+  }
+
+  private void finishWindows() {
+    if (differing == null) {
+      callback.accept(new Match(startOffset));
+    } else {
+      narrow(differing.within(0));
+    }
+  }
+
+  /** A log that changes meanwhile voids the search; the next comparison begins it again. */
+  private void narrow(DigestQuery query) {
+    compare(
+        query,
+        () -> fail(Status.UNAVAILABLE, -1, -1),
+        (own, reply) -> {
+          RangeDigest theirs = reply.digest();
+          int part = own.firstDifference(theirs);
+          if (part < 0
+              || (!query.kind().isOfRecords() && (own.isCompacted() || theirs.isCompacted()))) {
+            fail(Status.UNAVAILABLE, -1, -1);
+          } else if (query.endOffset() - query.startOffset() > 1) {
+            narrow(query.within(part));
+          } else {
+            long offset =
+                Math.min(query.startOffset(), Math.min(own.firstOffset(), theirs.firstOffset()));
+            callback.accept(new Difference(offset, query, own, reply));
+          }
+        });
+  }
+
+  /**
+   * Gets both digests.
+   *
+   * @param requery builds the query again, after the logs have changed
+   */
+  private void compare(DigestQuery query, Runnable requery, PeerLane.Callback onDigests) {
+    long offsets = query.endOffset() - query.startOffset();
+    long bytes =
+        query.kind().isOfRecords()
+            ? leader.log().sizeInBytes()
+            : (long) (offsets * bytesPerOffset());
+    lane.call(
+        leader,
+        new PeerCall.Digest(query),
+        bytes,
+        (own, reply) -> {
+          RangeDigest theirs = reply.digest();
+          if (!leader.isCurrent(follower)) {
+            fail(Status.UNAVAILABLE, -1, -1);
+          } else if (!LocalDigests.isValid(leader, query)) {
+            retry(
+                requery); // the follower may have copied what was compacted after the leader's scan
+          } else if (own.status() == Status.OK && theirs.status() == Status.OK) {
+            attempts = 0;
+            onDigests.onReply(own, reply);
+          } else if (own.status() != Status.OK) {
+            onNoDigest(own, -1, query, requery, requery);
+          } else {
+            // A follower that is a moment behind must get the same horizon again, or it stays
+            // behind.
+            onNoDigest(
+                theirs,
+                follower.brokerId(),
+                query,
+                requery,
+                () -> compare(query, requery, onDigests));
+          }
+        });
+  }
+
+  private void onNoDigest(
+      RangeDigest digest, int brokerId, DigestQuery query, Runnable requery, Runnable repeat) {
+    if (digest.status() == Status.UNAVAILABLE) {
+      retry(repeat);
+    } else if (digest.status() == Status.DELETED && digest.logStartOffset() > query.startOffset()) {
+      startOffset = Math.max(startOffset, digest.logStartOffset());
+      requery.run();
+    } else if (digest.status() == Status.TOO_MANY_KEYS
+        && query.keyBits() < DigestQuery.MAX_KEY_BITS) {
+      beginSlices(query.keyBits() + 2);
+    } else {
+      fail(digest.status(), brokerId, digest.firstOffset());
+    }
+  }
+
+  private void retry(Runnable attempt) {
+    if (++attempts == MAX_ATTEMPTS) {
+      fail(Status.UNAVAILABLE, -1, -1);
+    } else {
+      shard.timers().schedule(FIRST_RETRY_MS << attempts, attempt);
+    }
+  }
+
+  private void fail(Status status, int brokerId, long offset) {
+    callback.accept(new Failure(status, brokerId, offset));
+  }
+}

@@ -1,0 +1,261 @@
+package dev.tidemark.compare;
+
+import dev.tidemark.compare.ReplicaDifference.State;
+import dev.tidemark.env.Shard;
+import dev.tidemark.log.LogId;
+import dev.tidemark.log.RangeDigest.Status;
+import dev.tidemark.replica.FollowerFetch;
+import dev.tidemark.replica.FollowerProof;
+import dev.tidemark.replica.MatchedRange;
+import dev.tidemark.replica.PartitionLeader;
+import java.util.List;
+import java.util.function.Consumer;
+import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.metadata.Replicas;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A leader's comparison of one follower, and what follows from it. It repeats until the logs match,
+ * or the leader epoch or the follower's {@link FollowerProof} ends.
+ *
+ * <table>
+ *   <caption>What follows a difference</caption>
+ *   <tr><th>Majority</th><th>Action</th></tr>
+ *   <tr><td>with the leader</td><td>the follower withdraws from ISR and ELR, and then truncates</td></tr>
+ *   <tr><td>with the follower</td><td>the leader withdraws, and is audited by its successor</td></tr>
+ *   <tr><td>none</td><td>the follower withdraws</td></tr>
+ * </table>
+ *
+ * <p>A withdrawal ends the leader epoch, and with it the audit. The next one finds the difference
+ * again when the replica is about to rejoin, so nothing but its verified offset has to be stored.
+ */
+final class FollowerAudit {
+  private static final long FIRST_RETRY_MS = 250;
+  private static final long MAX_RETRY_MS = 15_000;
+
+  /** Why it runs, which decides the range and the pace. */
+  enum Purpose {
+    /** What the follower has not verified, before it joins the ISR. */
+    JOIN,
+    /** What either of them has not verified. */
+    RECENT,
+    /** The whole log. */
+    FULL
+  }
+
+  /** What audits need of their shard. */
+  interface Owner {
+    Shard shard();
+
+    PeerLane lane(int brokerId, Purpose purpose);
+
+    Differences differences();
+
+    /** The partition's metadata; null if it was deleted. */
+    @Nullable PartitionRegistration state(LogId id);
+
+    /** Has the leader leave ISR and ELR together with {@code peers}. */
+    void withdraw(LogId id, int leaderEpoch, List<Integer> peers);
+
+    void onMarksChanged(LogId id);
+
+    void onEnded(FollowerProof follower, Purpose purpose);
+  }
+
+  private final Owner owner;
+  private final PartitionLeader leader;
+  private final FollowerProof follower;
+  private final Purpose purpose;
+  private final LogId id;
+  private long retryMs = FIRST_RETRY_MS;
+
+  FollowerAudit(Owner owner, PartitionLeader leader, FollowerProof follower, Purpose purpose) {
+    this.owner = owner;
+    this.leader = leader;
+    this.follower = follower;
+    this.purpose = purpose;
+    this.id = leader.log().id();
+  }
+
+  void start() {
+    long startOffset =
+        switch (purpose) {
+          case JOIN -> follower.unprovenOffset();
+          case RECENT -> Math.min(follower.unprovenOffset(), leader.marks().verifiedOffset());
+          case FULL -> 0;
+        };
+    long followerEnd = leader.followerEndOffset(follower.brokerId());
+    long endOffset = purpose == Purpose.JOIN ? followerEnd : leader.highWatermark();
+    // Below the high watermark, the range may lack the markers that made an offset stable.
+    long stableOffset = endOffset < leader.highWatermark() ? 0 : leader.lastStableOffset();
+    new Comparison(
+            leader,
+            follower,
+            owner.lane(follower.brokerId(), purpose),
+            owner.shard(),
+            startOffset,
+            endOffset,
+            outcome -> {
+              if (!leader.isCurrent(follower)) {
+                end();
+              } else if (outcome instanceof Comparison.Match match) {
+                onMatch(
+                    new MatchedRange(startOffset, match.startOffset(), endOffset, stableOffset));
+              } else if (outcome instanceof Comparison.Difference difference) {
+                onDifference(difference);
+              } else if (outcome instanceof Comparison.Failure failure) {
+                onFailure(failure);
+              }
+            })
+        .start();
+  }
+
+  private void onMatch(MatchedRange range) {
+    leader.marks().onMatch(range);
+    owner.onMarksChanged(id);
+    for (int brokerId : List.of(leader.brokerId(), follower.brokerId())) {
+      owner.differences().onRead(id, brokerId, range.startOffset(), leader.log().logStartOffset());
+    }
+    call(follower, new PeerCall.Confirm(range), reply -> {});
+    end();
+    if (purpose == Purpose.JOIN && follower.isCoveredFrom(range.startOffset())) {
+      owner.differences().onProven(id, follower.brokerId());
+      leader.onProven(follower);
+    }
+  }
+
+  private void onFailure(Comparison.Failure failure) {
+    if (failure.status() == Status.UNSUPPORTED) {
+      follower.setVerifiedOffset(FollowerFetch.NOT_COMPARABLE);
+      end();
+      return;
+    }
+    if (failure.status() == Status.DAMAGED) {
+      int brokerId = failure.brokerId() < 0 ? leader.brokerId() : failure.brokerId();
+      owner.differences().put(id, brokerId, failure.offset(), State.UNREADABLE);
+    }
+    retry(this::start);
+  }
+
+  private void onDifference(Comparison.Difference difference) {
+    follower.transitionToDifferent(difference.offset());
+    new Arbitration(
+            leader,
+            follower,
+            difference,
+            brokerId -> owner.lane(brokerId, Purpose.RECENT),
+            owner.shard(),
+            verdict -> {
+              if (!leader.isCurrent(follower)) {
+                end();
+              } else if (verdict.loser() == Arbitration.Loser.LEADER) {
+                stepDown(difference.offset(), verdict);
+              } else {
+                correctFollower(difference, verdict.loser() == Arbitration.Loser.FOLLOWER);
+              }
+            })
+        .askNext();
+  }
+
+  private void correctFollower(Comparison.Difference difference, boolean hasMajority) {
+    long offset = difference.offset();
+    owner
+        .differences()
+        .put(id, follower.brokerId(), offset, hasMajority ? State.REPAIRING : State.NO_MAJORITY);
+    if (hasMajority && !mayBeElectable(follower)) {
+      discard(new PeerCall.Discard(offset, difference.reply().generation()));
+    } else {
+      call(follower, new PeerCall.Differs(offset, true), reply -> retry(this::start));
+    }
+  }
+
+  /** The follower must not rejoin while an order may still reach it; a reply voids all copies. */
+  private void discard(PeerCall.Discard order) {
+    follower.setAwaitsDiscard(true);
+    call(
+        follower,
+        order,
+        reply -> {
+          follower.setAwaitsDiscard(!reply.hasArrived());
+          retry(reply.hasArrived() ? this::start : () -> discard(order));
+        });
+  }
+
+  /** A replica of the majority must succeed this leader, so one is let in if none is in sync. */
+  private void stepDown(long offset, Arbitration.Verdict verdict) {
+    leader.marks().onDifference(offset);
+    owner.onMarksChanged(id);
+    owner.differences().put(id, leader.brokerId(), offset, State.REPAIRING);
+    verdict.withFollower().forEach(one -> owner.differences().remove(id, one.brokerId()));
+
+    if (verdict.withFollower().stream()
+        .noneMatch(one -> leader.inSyncReplicas().contains(one.brokerId()))) {
+      leader.onProven(follower);
+    } else {
+      withdrawWith(verdict.withLeader(), 0, offset);
+    }
+    retry(this::start);
+  }
+
+  /** Those that share the leader's records must first forget that they were verified. */
+  private void withdrawWith(List<FollowerProof> outvoted, int next, long offset) {
+    if (next < outvoted.size()) {
+      call(
+          outvoted.get(next),
+          new PeerCall.Differs(offset, false),
+          reply -> withdrawWith(outvoted, next + 1, offset));
+    } else if (leader.isCurrent(follower)) {
+      leader.marks().onDifference(offset);
+      owner.withdraw(
+          id, leader.leaderEpoch(), outvoted.stream().map(FollowerProof::brokerId).toList());
+    }
+  }
+
+  /** The ELR is known only from metadata, which may be behind the leader's own ISR changes. */
+  private boolean mayBeElectable(FollowerProof replica) {
+    PartitionRegistration state = owner.state(id);
+    int brokerId = replica.brokerId();
+    return state == null
+        || state.partitionEpoch != leader.partitionEpoch()
+        || Replicas.contains(state.isr, brokerId)
+        || Replicas.contains(state.elr, brokerId)
+        || leader.proposedInSyncReplicas().contains(brokerId);
+  }
+
+  private void call(
+      FollowerProof to, PeerCall.Operation operation, Consumer<PeerCall.Reply> callback) {
+    Purpose pace = operation instanceof PeerCall.Confirm ? purpose : Purpose.JOIN;
+    owner
+        .lane(to.brokerId(), pace)
+        .call(
+            leader,
+            operation,
+            0,
+            (unused, reply) -> {
+              if (reply.hasArrived()) {
+                to.setVerifiedOffset(reply.verifiedOffset());
+              }
+              callback.accept(reply);
+            });
+  }
+
+  private void retry(Runnable step) {
+    owner
+        .shard()
+        .timers()
+        .schedule(
+            retryMs,
+            () -> {
+              if (leader.isCurrent(follower)) {
+                step.run();
+              } else {
+                end();
+              }
+            });
+    retryMs = Math.min(MAX_RETRY_MS, 2 * retryMs);
+  }
+
+  private void end() {
+    owner.onEnded(follower, purpose);
+  }
+}

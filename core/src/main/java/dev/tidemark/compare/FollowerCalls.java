@@ -1,0 +1,84 @@
+package dev.tidemark.compare;
+
+import dev.tidemark.log.LogId;
+import dev.tidemark.log.RangeDigest;
+import dev.tidemark.log.RangeDigest.Status;
+import dev.tidemark.partition.Partitions;
+import dev.tidemark.replica.PartitionFollower;
+import dev.tidemark.replica.ReplicaMarks;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Carries out {@link PeerCall}s on the followers of one shard. Owned by that shard. */
+public final class FollowerCalls {
+  private static final Logger LOG = LoggerFactory.getLogger(FollowerCalls.class);
+
+  private final Partitions partitions;
+  private final LocalDigests digests;
+  private final Withdrawals withdrawals;
+
+  FollowerCalls(Partitions partitions, LocalDigests digests, Withdrawals withdrawals) {
+    this.partitions = partitions;
+    this.digests = digests;
+    this.withdrawals = withdrawals;
+  }
+
+  /** Calls back once, possibly at once. */
+  void serve(int leaderId, PeerCall call, Consumer<PeerCall.Reply> callback) {
+    LogId id = call.id();
+    if (!(partitions.role(id.topicId(), id.partition()) instanceof PartitionFollower follower)
+        || follower.leaderId() != leaderId
+        || follower.leaderEpoch() != call.leaderEpoch()) {
+      callback.accept(PeerCall.Reply.none(Status.UNAVAILABLE));
+    } else if (!(call.operation() instanceof PeerCall.Digest digest)) {
+      apply(follower, call.operation());
+      partitions.noteChanged(follower.log().id());
+      callback.accept(reply(follower, RangeDigest.of(Status.OK)));
+    } else if (follower.isTruncating()) {
+      callback.accept(PeerCall.Reply.none(Status.UNAVAILABLE));
+    } else {
+      digests.digest(follower, digest.query(), result -> callback.accept(reply(follower, result)));
+    }
+  }
+
+  private static PeerCall.Reply reply(PartitionFollower follower, RangeDigest digest) {
+    return new PeerCall.Reply(
+        digest, follower.marks().verifiedOffset(), follower.marks().generation());
+  }
+
+  private void apply(PartitionFollower follower, PeerCall.Operation operation) {
+    ReplicaMarks marks = follower.marks();
+    if (operation instanceof PeerCall.Confirm confirm) {
+      marks.onMatch(confirm.range());
+    } else if (operation instanceof PeerCall.Differs differs) {
+      marks.onDifference(differs.offset());
+      if (differs.withdraws()) {
+        withdrawals.add(follower.log().id(), follower.leaderEpoch(), List.of());
+      }
+    } else if (operation instanceof PeerCall.Discard discard
+        && discard.generation() == marks.generation()) {
+      marks.nextGeneration();
+      marks.onDifference(discard.offset());
+      discard(follower, discard.offset());
+    }
+  }
+
+  private void discard(PartitionFollower follower, long offset) {
+    LogId id = follower.log().id();
+    if (withdrawals.isElectable(id)) {
+      return; // the leader repeats the order, and these metadata will have caught up by then
+    }
+    LOG.error(
+        "[Partition {}] A majority of the replicas has other records from offset {} on. This replica keeps its own as a lost tail and copies theirs",
+        id,
+        offset);
+    try {
+      follower.discardFrom(offset);
+    } catch (IOException e) {
+      LOG.error("[Partition {}] Cannot truncate to {}: {}", id, offset, e.getMessage());
+    }
+  }
+}

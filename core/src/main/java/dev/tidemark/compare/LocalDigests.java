@@ -1,0 +1,82 @@
+package dev.tidemark.compare;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.log.DigestQuery;
+import dev.tidemark.log.DigestScan;
+import dev.tidemark.log.LogId;
+import dev.tidemark.log.RangeDigest;
+import dev.tidemark.replica.PartitionReplica;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/** Computes digests of this broker's replicas in the background. Owned by the data shard. */
+final class LocalDigests {
+  private static final String QUEUE = "compare";
+
+  private record Key(PartitionReplica replica, DigestQuery query) {}
+
+  private final BiConsumer<LogId, Long> onDamage;
+
+  /** A leader asks the same for each of its followers. */
+  private final Map<Key, List<Consumer<RangeDigest>>> running = new HashMap<>();
+
+  private long bytesRead;
+
+  /** {@code onDamage} gets a replica and the offset at which it could not be read. */
+  LocalDigests(BiConsumer<LogId, Long> onDamage) {
+    this.onDamage = onDamage;
+  }
+
+  long bytesRead() {
+    return bytesRead;
+  }
+
+  /** Calls back once, in a later event. */
+  void digest(PartitionReplica replica, DigestQuery query, Consumer<RangeDigest> callback) {
+    Key key = new Key(replica, query);
+    List<Consumer<RangeDigest>> waiting = running.computeIfAbsent(key, any -> new ArrayList<>(2));
+    waiting.add(callback);
+    if (waiting.size() == 1) {
+      step(key, new DigestScan(replica.log(), replica.marks().expectedStartOffset(), query));
+    }
+  }
+
+  private void step(Key key, DigestScan scan) {
+    key.replica
+        .background()
+        .run(
+            QUEUE,
+            scan::step,
+            (result, failure) -> {
+              if (result == null || !scan.isCurrent() || !isValid(key.replica, key.query)) {
+                finish(key, RangeDigest.of(RangeDigest.Status.UNAVAILABLE));
+              } else if (result.isEmpty()) {
+                step(key, scan);
+              } else {
+                finish(key, result.get());
+              }
+            });
+  }
+
+  /** False if a digest would not be what the query defines. */
+  static boolean isValid(PartitionReplica replica, DigestQuery query) {
+    boolean isOvertaken =
+        query.kind().isOfRecords() && replica.marks().compactionHorizon() > query.horizon();
+    return !replica.isStopped() && replica.log().failure() == null && !isOvertaken;
+  }
+
+  private void finish(Key key, RangeDigest digest) {
+    bytesRead += digest.bytesRead();
+    if (digest.status() == RangeDigest.Status.OK) {
+      key.replica.marks().onDigest(key.query.startOffset(), key.query.endOffset());
+    } else if (digest.status() == RangeDigest.Status.DAMAGED) {
+      onDamage.accept(key.replica.log().id(), digest.firstOffset());
+    }
+    requireNonNull(running.remove(key)).forEach(callback -> callback.accept(digest));
+  }
+}

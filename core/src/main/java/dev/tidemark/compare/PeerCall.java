@@ -1,0 +1,39 @@
+package dev.tidemark.compare;
+
+import dev.tidemark.log.DigestQuery;
+import dev.tidemark.log.LogId;
+import dev.tidemark.log.RangeDigest;
+import dev.tidemark.replica.MatchedRange;
+
+/** What a leader asks of one follower's replica. It counts only in {@code leaderEpoch}. */
+record PeerCall(LogId id, int leaderEpoch, Operation operation) {
+  sealed interface Operation {}
+
+  /** Asks for a digest. */
+  record Digest(DigestQuery query) implements Operation {}
+
+  /** Reports that the logs match. */
+  record Confirm(MatchedRange range) implements Operation {}
+
+  /** Reports that the log differs from {@code offset} on, and whether to leave ISR and ELR. */
+  record Differs(long offset, boolean withdraws) implements Operation {}
+
+  /** The same with a majority behind it, for a replica that has left them; it truncates. */
+  record Discard(long offset, int generation) implements Operation {}
+
+  /**
+   * The follower's response.
+   *
+   * @param digest only a status, unless a digest was requested
+   * @param verifiedOffset -1 if the replica did not respond
+   */
+  record Reply(RangeDigest digest, long verifiedOffset, int generation) {
+    static Reply none(RangeDigest.Status status) {
+      return new Reply(RangeDigest.of(status), -1, -1);
+    }
+
+    boolean hasArrived() {
+      return verifiedOffset >= 0;
+    }
+  }
+}

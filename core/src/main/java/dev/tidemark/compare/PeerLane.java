@@ -1,0 +1,222 @@
+package dev.tidemark.compare;
+
+import dev.tidemark.env.Dialer;
+import dev.tidemark.env.Shard;
+import dev.tidemark.log.RangeDigest;
+import dev.tidemark.log.RangeDigest.Status;
+import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.protocol.PeerConnection;
+import dev.tidemark.replica.PartitionLeader;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import org.apache.kafka.common.Endpoint;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.metadata.BrokerRegistration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends calls to one follower broker, many partitions in a request and one request at a time. For a
+ * digest it also computes the leader's. Calls take turns, so a long log delays no other for long.
+ * Owned by the data shard.
+ */
+final class PeerLane {
+  /** The log bytes that one request covers, unless its first call covers more. */
+  static final long MAX_BYTES = 32 << 20;
+
+  private static final long TIMEOUT_MS = 10_000;
+
+  /** The timeout allows for a disk that reads this slowly. */
+  private static final long MIN_BYTES_PER_MS = 10_000;
+
+  /** How long a lane pauses after a request. */
+  @FunctionalInterface
+  interface Pause {
+    long afterMs(long elapsedMs, long bytesRead, int calls);
+  }
+
+  /** What all lanes of a shard use; {@code listener} is the inter-broker listener's name. */
+  record Context(
+      int nodeId,
+      Shard shard,
+      MetadataView view,
+      Dialer dialer,
+      String listener,
+      LocalDigests local) {}
+
+  /** Gets the leader's digest, which is {@code UNAVAILABLE} for other calls, and the reply. */
+  @FunctionalInterface
+  interface Callback {
+    void onReply(RangeDigest own, PeerCall.Reply reply);
+  }
+
+  private static final class Pending {
+    final PartitionLeader leader;
+    final PeerCall call;
+    final long bytes;
+    final Callback callback;
+    RangeDigest own = RangeDigest.of(Status.UNAVAILABLE);
+    PeerCall.Reply reply = PeerCall.Reply.none(Status.UNAVAILABLE);
+
+    Pending(PartitionLeader leader, PeerCall call, long bytes, Callback callback) {
+      this.leader = leader;
+      this.call = call;
+      this.bytes = bytes;
+      this.callback = callback;
+    }
+  }
+
+  private final Context context;
+  private final int brokerId;
+  private final Pause pause;
+  private final ArrayDeque<Pending> queue = new ArrayDeque<>();
+  private @Nullable PeerConnection connection;
+  private List<Pending> inFlight = List.of();
+  private int outstanding;
+  private long sentMs;
+  private boolean isBusy;
+  private boolean isStopped;
+
+  PeerLane(Context context, int brokerId, Pause pause) {
+    this.context = context;
+    this.brokerId = brokerId;
+    this.pause = pause;
+  }
+
+  /**
+   * Calls back once, in a later event, unless the lane is stopped. {@code bytes} is an estimate.
+   */
+  void call(PartitionLeader leader, PeerCall.Operation operation, long bytes, Callback callback) {
+    PeerCall call = new PeerCall(leader.log().id(), leader.leaderEpoch(), operation);
+    queue.add(new Pending(leader, call, bytes, callback));
+    if (!isBusy) {
+      isBusy = true;
+      context.shard.timers().schedule(0, this::send);
+    }
+  }
+
+  void stop() {
+    isStopped = true;
+    queue.clear();
+    disconnect();
+  }
+
+  private void send() {
+    if (isStopped) {
+      return;
+    }
+    List<Pending> batch = new ArrayList<>();
+    long bytes = 0;
+    while (!queue.isEmpty() && batch.size() < CompareField.MAX_CALLS && bytes < MAX_BYTES) {
+      Pending next = queue.remove();
+      if (next.leader.isStopped() || next.leader.leaderEpoch() != next.call.leaderEpoch()) {
+        next.callback.onReply(next.own, next.reply);
+      } else {
+        batch.add(next);
+        bytes += next.bytes;
+      }
+    }
+    if (batch.isEmpty()) {
+      isBusy = false;
+      disconnect();
+      return;
+    }
+    inFlight = batch;
+    outstanding = 1;
+    sentMs = context.shard.clock().monotonicMs();
+    batch.forEach(this::digestLocally);
+    request(batch, TIMEOUT_MS + bytes / MIN_BYTES_PER_MS);
+  }
+
+  private void digestLocally(Pending one) {
+    if (one.call.operation() instanceof PeerCall.Digest digest) {
+      outstanding++;
+      context.local.digest(
+          one.leader,
+          digest.query(),
+          own -> {
+            one.own = own;
+            onPartDone();
+          });
+    }
+  }
+
+  private void request(List<Pending> batch, long timeoutMs) {
+    PeerConnection to = connect();
+    if (to == null) {
+      onPartDone();
+      return;
+    }
+    List<PeerCall> calls = batch.stream().map(one -> one.call).toList();
+    to.send(
+        ApiKeys.DESCRIBE_LOG_DIRS,
+        CompareField.VERSION,
+        CompareField.request(new CompareField.Calls(context.nodeId, calls)),
+        timeoutMs,
+        new PeerConnection.Answer() {
+          @Override
+          public void onResponse(ApiMessage response) {
+            Iterator<PeerCall.Reply> replies =
+                CompareField.repliesIn((DescribeLogDirsResponseData) response, batch.size())
+                    .iterator();
+            batch.forEach(one -> one.reply = replies.next());
+            onPartDone();
+          }
+
+          @Override
+          public void onFailed(PeerConnection.Failure failure) {
+            disconnect();
+            onPartDone();
+          }
+        });
+  }
+
+  private void onPartDone() {
+    if (--outstanding > 0 || isStopped) {
+      return;
+    }
+    List<Pending> done = inFlight;
+    inFlight = List.of();
+    long bytesRead = done.stream().mapToLong(one -> one.own.bytesRead()).sum();
+    long elapsedMs = context.shard.clock().monotonicMs() - sentMs;
+    context.shard.timers().schedule(pause.afterMs(elapsedMs, bytesRead, done.size()), this::send);
+    done.forEach(one -> one.callback.onReply(one.own, one.reply));
+  }
+
+  /** The broker's registration has ended or changed; a request to its old process may never end. */
+  void onBrokerChanged() {
+    PeerConnection old = connection;
+    connection = null;
+    if (old != null) {
+      old.failAndClose();
+    }
+  }
+
+  private @Nullable PeerConnection connect() {
+    BrokerRegistration broker = context.view.image().cluster().broker(brokerId);
+    Endpoint at =
+        broker == null || broker.fenced() ? null : broker.listeners().get(context.listener);
+    if (at == null) {
+      disconnect();
+    } else if (connection == null) {
+      connection =
+          new PeerConnection(
+              context.dialer,
+              context.shard.timers(),
+              "broker-" + context.nodeId + CompareField.CLIENT_ID_SUFFIX,
+              at.host(),
+              at.port());
+    }
+    return connection;
+  }
+
+  private void disconnect() {
+    if (connection != null) {
+      connection.close();
+      connection = null;
+    }
+  }
+}

@@ -1,0 +1,192 @@
+package dev.tidemark.log;
+
+import dev.tidemark.env.Shortage;
+import dev.tidemark.log.RangeDigest.Status;
+import dev.tidemark.protocol.BatchHeader;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Computes a {@link RangeDigest} in bounded steps off the shard, while the log goes on changing. A
+ * batch belongs to the range that holds its last offset, which compaction never changes.
+ */
+public final class DigestScan {
+  private static final int STEP_BYTES = 4 << 20;
+
+  /** From this batch size on, one read per header costs less than reading everything. */
+  private static final int SKIP_BYTES = 4 << 10;
+
+  private static final int BUFFER_BYTES = 64 << 10;
+  private static final long GOLDEN = 0x9E3779B97F4A7C15L;
+
+  private final LogView view;
+  private final DigestQuery query;
+  private final long[] sums;
+  private final @Nullable LiveRecords records;
+  private final long logStartOffset;
+  private final long scanEndOffset;
+  private @Nullable CleanedTransactions transactions;
+  private int segmentIndex = -1;
+  private int position;
+  private long nextOffset;
+  private long firstOffset;
+  private long bytesRead;
+  private boolean skipsRecords = true;
+  private boolean isCompacted;
+  private boolean hasHole;
+
+  /**
+   * On the log's shard; touches no file. What the log lacks from {@code expectedStartOffset} on
+   * counts as a hole, not as deleted.
+   */
+  public DigestScan(PartitionLog log, long expectedStartOffset, DigestQuery query) {
+    this.logStartOffset = expectedStartOffset;
+    this.view = log.view();
+    this.query = query;
+    this.sums = new long[query.parts()];
+    this.records = query.kind().isOfRecords() ? new LiveRecords(query) : null;
+    this.scanEndOffset = records == null ? query.endOffset() : query.horizon();
+    this.nextOffset = query.startOffset();
+    this.firstOffset = query.endOffset();
+  }
+
+  /** On the log's shard, after each step: false if the result must be discarded. */
+  public boolean isCurrent() {
+    return view.isCurrent();
+  }
+
+  /** Blocks. Empty if another step must follow. */
+  public Optional<RangeDigest> step() {
+    Optional<RangeDigest> result = view.read(this::step);
+    return Objects.requireNonNullElse(result, Optional.of(RangeDigest.of(Status.UNAVAILABLE)));
+  }
+
+  private Optional<RangeDigest> step(LogState log) {
+    if (query.startOffset() < logStartOffset) {
+      return Optional.of(RangeDigest.of(Status.DELETED, logStartOffset, -1));
+    }
+    if (query.horizon() > log.logEndOffset) {
+      return Optional.of(RangeDigest.of(Status.UNAVAILABLE));
+    }
+    try {
+      scan(log, bytesRead + STEP_BYTES);
+    } catch (IOException e) {
+      Status status =
+          Shortage.FILE_DESCRIPTORS.explains(e.getMessage()) ? Status.UNAVAILABLE : Status.DAMAGED;
+      return Optional.of(RangeDigest.of(status, logStartOffset, nextOffset));
+    }
+    if (records != null && records.isFull()) {
+      return Optional.of(RangeDigest.of(Status.TOO_MANY_KEYS));
+    }
+    return nextOffset < scanEndOffset ? Optional.empty() : Optional.of(result(log));
+  }
+
+  private void scan(LogState log, long maxBytesRead) throws IOException {
+    if (segmentIndex < 0) {
+      segmentIndex = Math.max(0, log.segments.floor(nextOffset));
+      Segment first = log.segments.get(segmentIndex);
+      hasHole = nextOffset < first.baseOffset();
+      nextOffset = Math.max(nextOffset, first.baseOffset());
+      position =
+          nextOffset <= first.baseOffset() || first.size() == 0 ? 0 : first.positionOf(nextOffset);
+    }
+    while (nextOffset < scanEndOffset && bytesRead < maxBytesRead) {
+      Segment segment = log.segments.get(segmentIndex);
+      long segmentEnd = log.segments.endOffset(segmentIndex, log.logEndOffset);
+      if (position < segment.size()) {
+        scan(log, segment, segmentEnd, maxBytesRead);
+      } else {
+        // The cleaner keeps a segment's last header, and a follower rolls at its log end offset.
+        hasHole |= nextOffset < Math.min(segmentEnd, query.endOffset());
+        nextOffset = Math.max(nextOffset, segmentEnd);
+        segmentIndex++;
+        position = 0;
+      }
+    }
+  }
+
+  /** Returns early when another buffer size suits the batches better. */
+  private void scan(LogState log, Segment segment, long segmentEnd, long maxBytesRead)
+      throws IOException {
+    boolean checksCrc = query.kind() != DigestQuery.Kind.BATCHES;
+    boolean skips = skipsRecords && !checksCrc;
+    BatchRules rules = new BatchRules(log.epochs, log.logStartOffset);
+    BatchScanner scanner =
+        new BatchScanner(
+            segment.file(), position, segment.size(), skips ? BatchHeader.SIZE : BUFFER_BYTES);
+    do {
+      if (!scanner.next()) {
+        throw new CorruptLog(segment.path() + " " + scanner.fault());
+      }
+      BatchHeader batch = scanner.header();
+      long lowest = nextOffset == query.startOffset() ? segment.baseOffset() : nextOffset;
+      if (rules.violation(batch, lowest, segmentEnd) != null
+          || (checksCrc && !scanner.crcMatches())) {
+        throw new CorruptLog(segment.path() + " has a damaged " + batch);
+      }
+      add(log, scanner);
+      position = (int) scanner.nextPosition();
+      nextOffset = batch.lastOffset() + 1;
+      bytesRead += skips ? Math.min(batch.sizeInBytes(), SKIP_BYTES) : batch.sizeInBytes();
+      skipsRecords = batch.sizeInBytes() >= SKIP_BYTES;
+    } while (nextOffset < scanEndOffset
+        && position < segment.size()
+        && bytesRead < maxBytesRead
+        && (checksCrc || skips == skipsRecords));
+  }
+
+  private void add(LogState log, BatchScanner scanner) throws IOException {
+    BatchHeader batch = scanner.header();
+    firstOffset = Math.min(firstOffset, batch.baseOffset());
+    isCompacted |= batch.baseOffset() > nextOffset;
+    if (batch.lastOffset() >= scanEndOffset) {
+      return;
+    }
+    isCompacted |= batch.recordCount() <= batch.lastOffsetDelta() || batch.hasDeleteHorizon();
+    boolean isAborted = batch.isTransactional() && !batch.isControl() && isAborted(log, batch);
+    if (records == null) {
+      sums[query.partOf(batch.lastOffset())] +=
+          mix(mix(mix(batch.baseOffset(), batch.leaderEpoch()), batch.crc()), isAborted ? 1 : 0);
+    } else {
+      scanner.loadWhole();
+      records.add(scanner.header(), scanner.buffer(), isAborted);
+    }
+  }
+
+  /** The entries themselves differ between healthy replicas, if one began within a transaction. */
+  private boolean isAborted(LogState log, BatchHeader batch) throws IOException {
+    if (transactions == null) {
+      List<AbortedTxn> aborted =
+          new LogReader(log).abortedTransactions(query.startOffset(), scanEndOffset);
+      transactions =
+          new CleanedTransactions(
+              aborted.stream().filter(txn -> txn.lastOffset() < query.horizon()).toList());
+    }
+    return transactions.isAborted(true, batch.producerId(), batch.baseOffset(), batch.lastOffset());
+  }
+
+  private RangeDigest result(LogState log) {
+    if (records != null) {
+      records.addTo(sums);
+    }
+    return new RangeDigest(
+        Status.OK,
+        Arrays.stream(sums).boxed().toList(),
+        logStartOffset,
+        firstOffset,
+        isCompacted || (hasHole && log.settings.compact()),
+        hasHole,
+        bytesRead);
+  }
+
+  /** Part of the wire format: all releases must compute the same sums. */
+  static long mix(long hash, long value) {
+    long mixed = (hash + 1) * GOLDEN;
+    mixed = ((mixed ^ (mixed >>> 29)) + value) * GOLDEN;
+    return mixed ^ (mixed >>> 32);
+  }
+}

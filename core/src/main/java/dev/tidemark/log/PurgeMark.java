@@ -1,0 +1,39 @@
+package dev.tidemark.log;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.tidemark.env.Directory;
+import java.io.IOException;
+
+/**
+ * How far compaction has removed tombstones and transaction markers from a log, or from the log
+ * that it was copied from. A replica that ends below {@code endOffset} may hold records that they
+ * deleted or aborted, unless it has the same mark. See docs/decisions/0039-missed-tombstones.md.
+ *
+ * @param endOffset the offset after the highest one that was removed
+ * @param stamp changes with every removal, since markers are not removed in offset order
+ */
+public record PurgeMark(long endOffset, long stamp) {
+  public static final PurgeMark NONE = new PurgeMark(0, 0);
+
+  /** In the partition's directory: both numbers on one line. */
+  public static final String FILE = FileNames.TIDEMARKS + "purged";
+
+  /** Blocks. For a damaged file, anything below {@code logEndOffset} may have been removed. */
+  public static PurgeMark read(Directory partition, long logEndOffset) throws IOException {
+    if (!partition.exists(FILE)) {
+      return NONE;
+    }
+    String[] words = new String(partition.readAll(FILE), UTF_8).strip().split(" ", -1);
+    try {
+      return new PurgeMark(Long.parseLong(words[0]), Long.parseLong(words[1]));
+    } catch (NumberFormatException | IndexOutOfBoundsException e) {
+      return new PurgeMark(logEndOffset, 0);
+    }
+  }
+
+  /** Replaces the file durably. Blocks. */
+  public void write(Directory partition) throws IOException {
+    partition.writeAtomically(FILE, (endOffset + " " + stamp + "\n").getBytes(UTF_8));
+  }
+}

@@ -1,0 +1,55 @@
+package dev.tidemark.log;
+
+import java.util.List;
+
+/**
+ * The result of a {@link DigestQuery}.
+ *
+ * @param sums one for each part of the range; empty unless the status is {@code OK}
+ * @param firstOffset the base offset of the first batch that reaches into the range, or the range's
+ *     end; with {@code DAMAGED}, where the scan failed
+ * @param isCompacted whether compaction may have removed records from the range
+ * @param hasHole whether a segment ends before the next one begins, as after the loss of a file
+ */
+public record RangeDigest(
+    Status status,
+    List<Long> sums,
+    long logStartOffset,
+    long firstOffset,
+    boolean isCompacted,
+    boolean hasHole,
+    long bytesRead) {
+  /** The order is part of the wire format. */
+  public enum Status {
+    OK,
+    /** The replica does not have the range now, or changed during the scan. */
+    UNAVAILABLE,
+    /** The range begins below the log start offset. */
+    DELETED,
+    /** A batch or index cannot be read. */
+    DAMAGED,
+    /** The keys do not fit into the scan's memory; a query with more key bits may. */
+    TOO_MANY_KEYS,
+    /** The broker is of a release without digests. */
+    UNSUPPORTED
+  }
+
+  /** A result without sums. */
+  public static RangeDigest of(Status status) {
+    return of(status, -1, -1);
+  }
+
+  static RangeDigest of(Status status, long logStartOffset, long firstOffset) {
+    return new RangeDigest(status, List.of(), logStartOffset, firstOffset, false, false, 0);
+  }
+
+  /** The first part in which two results of one query differ, or -1. */
+  public int firstDifference(RangeDigest other) {
+    for (int part = 0; part < sums.size(); part++) {
+      if (part >= other.sums.size() || !sums.get(part).equals(other.sums.get(part))) {
+        return part;
+      }
+    }
+    return -1;
+  }
+}

@@ -1,0 +1,181 @@
+package dev.tidemark.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.tidemark.log.DigestQuery.Kind;
+import dev.tidemark.log.RangeDigest.Status;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class DigestScanTest {
+  private static final CleanerBounds BOUNDS = new CleanerBounds(1 << 16, 0.9, 1 << 12);
+
+  /** One replica, on a disk of its own. */
+  private static final class Replica {
+    final LogFixture fixture = new LogFixture();
+    PartitionLog log;
+    long firstDirty = -1;
+
+    Replica(boolean compacts) throws IOException {
+      fixture.settings = fixture.settings.withCompact(compacts).withDeleteRetentionMs(1_000);
+      log = fixture.open();
+    }
+
+    void append(ByteBuffer batch) throws Exception {
+      log.append(
+          ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip(),
+          1,
+          AppendOrigin.COORDINATOR);
+    }
+
+    void compact() throws IOException {
+      fixture.clock.advanceMs(600);
+      log.roll();
+      log.flushAndWait();
+      DirtySection section = log.compaction().dirtySection(firstDirty, log.logEndOffset());
+      if (section != null) {
+        Cleaner cleaner = log.compaction().clean(section, BOUNDS);
+        for (var now = cleaner.step(1 << 20);
+            now != Cleaner.Progress.DONE;
+            now = cleaner.step(1 << 20)) {
+          if (now == Cleaner.Progress.SEGMENT_READY) {
+            assertThat(log.compaction().adopt(cleaner.takeReady())).isTrue();
+          }
+        }
+        firstDirty = cleaner.cleanEndOffset();
+      }
+    }
+
+    RangeDigest digest(Kind kind, long startOffset, long endOffset, int keyBits, int keySlice) {
+      DigestScan scan =
+          new DigestScan(
+              log,
+              log.logStartOffset(),
+              new DigestQuery(
+                  kind, startOffset, endOffset, log.logEndOffset(), 1, keyBits, keySlice));
+      Optional<RangeDigest> result = scan.step();
+      while (result.isEmpty()) {
+        result = scan.step();
+      }
+      return result.get();
+    }
+
+    RangeDigest digest(Kind kind) {
+      return digest(kind, 0, log.logEndOffset(), 0, 0);
+    }
+  }
+
+  private static ByteBuffer plain(String... keysAndValues) {
+    return Batches.keyed(-1, 0, 0, false, 1, keysAndValues);
+  }
+
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, 10 * Long.getLong("tidemark.rounds", 1));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void liveRecordsAreTheSameHoweverTheLogsAreCompacted(long seed) throws Exception {
+    Random random = new Random(seed);
+    List<Replica> replicas = List.of(new Replica(true), new Replica(true), new Replica(true));
+    int[] sequences = new int[3];
+    for (int step = 0; step < 150; step++) {
+      int producer = random.nextInt(sequences.length);
+      String[] records = {
+        "k" + random.nextInt(12),
+        random.nextInt(4) == 0 ? null : "v" + step,
+        "k" + random.nextInt(40),
+        "w" + step
+      };
+      ByteBuffer batch =
+          switch (random.nextInt(4)) {
+            case 0 -> Batches.marker(producer, 0, random.nextBoolean(), 0, 1);
+            case 1 -> Batches.keyed(producer, 0, 2 * sequences[producer]++, true, 1, records);
+            default -> plain(records);
+          };
+      for (Replica replica : replicas) {
+        replica.append(batch);
+      }
+      if (random.nextInt(5) == 0) {
+        replicas.get(random.nextInt(2)).compact();
+      }
+      long end = 1 + random.nextLong(replicas.get(0).log.logEndOffset());
+      long start = random.nextLong(end);
+      RangeDigest whole = replicas.get(2).digest(Kind.BATCHES, start, end, 0, 0);
+      for (Replica replica : replicas) {
+        assertThat(replica.digest(Kind.LIVE_RECORDS, start, end, 0, 0).sums())
+            .as("step %d", step)
+            .hasSize(1)
+            .isEqualTo(replicas.get(2).digest(Kind.LIVE_RECORDS, start, end, 0, 0).sums());
+        RangeDigest batches = replica.digest(Kind.BATCHES, start, end, 0, 0);
+        assertThat(batches.isCompacted() || batches.sums().equals(whole.sums()))
+            .as("step %d", step)
+            .isTrue();
+        assertThat(batches.hasHole()).isFalse();
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(Kind.class)
+  void aMissingEntryOfTheAbortedIndexChangesTheDigest(Kind kind) throws Exception {
+    Replica replica = new Replica(false);
+    replica.append(Batches.keyed(7, 0, 0, true, 1, "a", "aborted"));
+    replica.append(Batches.marker(7, 0, false, 0, 1));
+    RangeDigest before = replica.digest(kind);
+    replica.fixture.folder().delete(FileNames.of(0, FileNames.TXN_INDEX));
+    assertThat(replica.digest(kind).firstDifference(before)).isZero();
+  }
+
+  @Test
+  void aTransactionWhoseMarkerIsMissingChangesTheLiveRecords() throws Exception {
+    Replica ended = new Replica(true);
+    Replica open = new Replica(true);
+    for (Replica replica : List.of(ended, open)) {
+      replica.append(Batches.keyed(7, 0, 0, true, 1, "a", "1"));
+      replica.append(Batches.marker(replica == ended ? 7 : 8, 0, true, 0, 1));
+      replica.append(plain("a", "2"));
+    }
+    assertThat(open.digest(Kind.LIVE_RECORDS).firstDifference(ended.digest(Kind.LIVE_RECORDS)))
+        .isZero();
+  }
+
+  @Test
+  void moreKeysThanFitAreComparedInSlicesThatAddUp() throws Exception {
+    Replica replica = new Replica(true);
+    for (int batch = 0; batch < 200; batch++) {
+      int first = batch * 4_000;
+      replica.append(
+          plain(
+              IntStream.range(first, first + 4_000)
+                  .mapToObj(Integer::toString)
+                  .toArray(String[]::new)));
+    }
+    assertThat(replica.digest(Kind.LIVE_RECORDS).status()).isEqualTo(Status.TOO_MANY_KEYS);
+    assertThat(replica.digest(Kind.LIVE_RECORDS, 0, 400_000, 2, 3).status()).isEqualTo(Status.OK);
+    long sum =
+        IntStream.range(0, 4)
+            .mapToLong(slice -> replica.digest(Kind.LIVE_RECORDS, 0, 1_000, 2, slice).sums().get(0))
+            .sum();
+    assertThat(replica.digest(Kind.LIVE_RECORDS, 0, 1_000, 0, 0).sums()).containsExactly(sum);
+  }
+
+  /** Brokers of different releases compare these sums. */
+  @Test
+  void theSumsAreStable() throws Exception {
+    Replica replica = new Replica(false);
+    replica.append(plain("a", "1", "b", "2"));
+    assertThat(
+            List.of(replica.digest(Kind.BATCHES).sums(), replica.digest(Kind.LIVE_RECORDS).sums()))
+        .containsExactly(List.of(6018285135231463352L), List.of(-3148918568691826476L));
+  }
+}

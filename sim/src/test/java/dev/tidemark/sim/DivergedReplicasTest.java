@@ -1,0 +1,379 @@
+package dev.tidemark.sim;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import dev.tidemark.compare.ReplicaDifference;
+import dev.tidemark.compare.ReplicaDifference.State;
+import dev.tidemark.env.Directory;
+import dev.tidemark.env.Probe;
+import dev.tidemark.log.PurgeMark;
+import dev.tidemark.protocol.StoredRecords;
+import dev.tidemark.replica.LostTail;
+import dev.tidemark.replica.LostTails;
+import dev.tidemark.sim.check.ReplicaLog;
+import dev.tidemark.sim.fault.Forgery;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.metadata.Replicas;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Replicas whose files hold valid but different batches, on whole clusters. */
+class DivergedReplicasTest {
+  private static final String TOPIC = "t";
+  private static final String FIRST = "00000000000000000000.log";
+  private static final List<Integer> THREE = List.of(1, 2, 3);
+  private static final long INTERVAL_MS = 10_000;
+
+  private ClusterDriver cluster;
+
+  private void start(List<Integer> replicas, String... configs) throws IOException {
+    cluster =
+        new ClusterDriver(
+            1,
+            replicas.size(),
+            Map.of(
+                "tidemark.replica.compare.interval.ms",
+                String.valueOf(INTERVAL_MS),
+                "log.cleaner.backoff.ms",
+                "500"));
+    List<String> all =
+        new ArrayList<>(List.of("internal.segment.bytes", "1024", "retention.ms", "-1"));
+    all.addAll(List.of(configs));
+    cluster.create(TOPIC, replicas, all.toArray(String[]::new));
+  }
+
+  private void startCompacted(String... configs) throws IOException {
+    List<String> all =
+        new ArrayList<>(
+            List.of(
+                "cleanup.policy",
+                "compact",
+                "delete.retention.ms",
+                "1000",
+                "min.cleanable.dirty.ratio",
+                "0.01"));
+    all.addAll(List.of(configs));
+    start(THREE, all.toArray(String[]::new));
+  }
+
+  private void write(String key, String value) {
+    var request = ClusterDriver.produceRequest(TOPIC, -1, 5_000, "");
+    SimpleRecord record =
+        new SimpleRecord(1, key.getBytes(UTF_8), value == null ? null : value.getBytes(UTF_8));
+    request
+        .topicData()
+        .iterator()
+        .next()
+        .partitionData()
+        .get(0)
+        .setRecords(MemoryRecords.withRecords(Compression.NONE, record));
+    int leader = cluster.state(TOPIC).leader;
+    cluster.await(() -> cluster.leads(leader, TOPIC));
+    long before = cluster.endOffset(leader, TOPIC);
+    cluster.answer(cluster.send(leader, ApiKeys.PRODUCE, (short) 9, request, any -> Errors.NONE));
+    assertThat(cluster.highWatermark(leader, TOPIC)).isGreaterThan(before);
+  }
+
+  private void write(int records) {
+    for (int i = 0; i < records; i++) {
+      write("k" + i % 3, "value");
+    }
+    cluster.runForMs(100);
+  }
+
+  /** Long enough for the cleaner to mark tombstones, and then to remove them. */
+  private void compactTwice() {
+    for (int pass = 0; pass < 3; pass++) {
+      write(30);
+      cluster.runForMs(2_000);
+    }
+  }
+
+  private Directory folder(int broker) {
+    return cluster.broker(broker).folder().directory(TOPIC + "-0");
+  }
+
+  private ByteBuffer log(int broker) {
+    try {
+      return ReplicaLog.read(cluster.broker(broker).folder(), TOPIC, 0);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private List<String> keys(int broker) {
+    return StoredRecords.of(log(broker)).stream()
+        .map(one -> UTF_8.decode(one.key()).toString())
+        .toList();
+  }
+
+  private void forge(int broker, long offset) throws IOException {
+    assertThat(Forgery.forge(cluster.broker(broker), TOPIC + "-0", offset)).isTrue();
+  }
+
+  private List<ReplicaDifference> differences() {
+    return THREE.stream()
+        .filter(id -> id <= cluster.state(TOPIC).replicas.length && cluster.broker(id).isReady())
+        .flatMap(id -> cluster.snapshot(id).differences().stream())
+        .toList();
+  }
+
+  private List<LostTail> lostTails(int broker) throws IOException {
+    return LostTails.listedIn(folder(broker));
+  }
+
+  private boolean isElectable(int broker) {
+    return cluster.isr(TOPIC).contains(broker)
+        || Replicas.contains(cluster.state(TOPIC).elr, broker);
+  }
+
+  private void stop(int broker) {
+    cluster.broker(broker).stop();
+    cluster.await(
+        () -> !cluster.broker(broker).isRunning() && !cluster.isr(TOPIC).contains(broker));
+  }
+
+  private void awaitRepair(int broker, ByteBuffer intact) {
+    cluster.await(() -> !isElectable(broker));
+    cluster.await(() -> cluster.isr(TOPIC).size() == cluster.state(TOPIC).replicas.length);
+    assertThat(log(broker).limit(intact.limit())).isEqualTo(intact);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1,0", "2,0", "1,1", "2,1"})
+  void aRunningReplicaThatDiffersIsOutvotedAndCopiedFromTheDifference(int broker, String slack)
+      throws IOException {
+    start(THREE, "tidemark.commit.slack", slack);
+    write(40);
+    ByteBuffer intact = log(3);
+    forge(broker, 17);
+    forge(broker, 31);
+    awaitRepair(broker, intact);
+    assertThat(lostTails(broker))
+        .singleElement()
+        .satisfies(tail -> assertThat(tail.removed().firstOffset()).isEqualTo(17));
+    assertThat(differences())
+        .extracting(
+            ReplicaDifference::brokerId, ReplicaDifference::offset, ReplicaDifference::state)
+        .containsExactly(tuple(broker, 17L, State.REPAIRED));
+    assertThat(lostTails(3 - broker)).isEmpty();
+    assertThat(lostTails(3)).isEmpty();
+    write(1);
+  }
+
+  @Test
+  void aReturningReplicaThatDiffersDoesNotJoinBeforeItIsRepaired() throws IOException {
+    start(THREE);
+    write(40);
+    stop(3);
+    forge(3, 5);
+    write(5);
+    cluster.broker(3).start();
+    cluster.await(() -> cluster.isr(TOPIC).contains(3));
+    assertThat(log(3)).isEqualTo(log(1));
+    assertThat(lostTails(3)).hasSize(1);
+  }
+
+  @Test
+  void aDifferenceInAVerifiedRangeIsFoundByTheFullPass() throws IOException {
+    start(THREE);
+    write(40);
+    cluster.await(() -> cluster.role(2, TOPIC).marks().verifiedOffset() == 40);
+    ByteBuffer intact = log(1);
+    forge(2, 3);
+    cluster.runForMs(590_000);
+    assertThat(differences()).isEmpty();
+    awaitRepair(2, intact);
+  }
+
+  @Test
+  void withoutAMajorityTheFollowerLeavesIsrAndElrAndNothingIsDeleted() throws IOException {
+    start(List.of(1, 2), "min.insync.replicas", "2");
+    write(40);
+    forge(2, 9);
+    var before = List.of(log(1), log(2));
+    cluster.await(() -> !isElectable(2));
+    cluster.runForMs(120_000);
+    assertThat(isElectable(2)).isFalse();
+    assertThat(List.of(log(1), log(2))).isEqualTo(before);
+    assertThat(differences())
+        .extracting(ReplicaDifference::brokerId, ReplicaDifference::state)
+        .containsExactly(tuple(2, State.NO_MAJORITY));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aThirdReplicaDecidesWhenItReturns(int forged) throws IOException {
+    start(THREE, "min.insync.replicas", "1");
+    write(40);
+    ByteBuffer intact = log(3);
+    stop(3);
+    forge(forged, 9);
+    cluster.await(() -> cluster.isr(TOPIC).equals(List.of(1)));
+    write(5);
+    cluster.broker(3).start();
+    cluster.await(() -> cluster.isr(TOPIC).size() == 3);
+    for (int broker : THREE) {
+      assertThat(log(broker).limit(intact.limit())).isEqualTo(intact);
+      assertThat(cluster.endOffset(broker, TOPIC)).isEqualTo(45);
+      assertThat(lostTails(broker)).hasSize(broker == forged ? 1 : 0);
+    }
+  }
+
+  @Test
+  void threeDifferentLogsAreAllKept() throws IOException {
+    start(THREE, "min.insync.replicas", "1");
+    write(40);
+    forge(2, 9);
+    forge(3, 9);
+    forge(3, 9);
+    var before = List.of(log(1), log(2), log(3));
+    cluster.runForMs(120_000);
+    assertThat(cluster.isr(TOPIC)).containsExactly(1);
+    assertThat(List.of(log(1), log(2), log(3))).isEqualTo(before);
+  }
+
+  @Test
+  void twoFollowersThatDifferInOtherPlacesAreBothRepaired() throws IOException {
+    start(THREE, "min.insync.replicas", "1");
+    write(40);
+    ByteBuffer intact = log(1);
+    forge(2, 9);
+    forge(3, 30);
+    cluster.runForMs(120_000);
+    assertThat(cluster.isr(TOPIC)).hasSize(3);
+    assertThat(List.of(log(1), log(2), log(3))).containsOnly(intact);
+  }
+
+  @Test
+  void twoOfFiveReplicasThatAgreeWithEachOtherLoseAlthoughOneLeads() throws IOException {
+    start(List.of(1, 2, 3, 4, 5));
+    write(40);
+    ByteBuffer intact = log(3);
+    forge(1, 9);
+    forge(2, 9);
+    cluster.runForMs(120_000);
+    assertThat(cluster.isr(TOPIC)).hasSize(5);
+    assertThat(List.of(log(1), log(2), log(3), log(4), log(5))).containsOnly(intact);
+  }
+
+  @Test
+  void aDamagedHeaderIsPatchedAndIsNoDifference() throws IOException {
+    start(THREE);
+    write(40);
+    ByteBuffer intact = log(1);
+    cluster.broker(2).machine().disk().rot(folder(2).path() + "/" + FIRST, 18); // in the CRC
+    int partitionEpoch = cluster.state(TOPIC).partitionEpoch;
+    cluster.runForMs(3 * INTERVAL_MS);
+    assertThat(log(2)).isEqualTo(intact);
+    assertThat(cluster.state(TOPIC).partitionEpoch).isEqualTo(partitionEpoch);
+    assertThat(differences()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRestartedReplicaComparesOnlyWhatItMissed(boolean isKilled) throws IOException {
+    start(THREE);
+    write(300);
+    cluster.runForMs(INTERVAL_MS + 2 * ClusterDriver.CHECKPOINT_INTERVAL_MS);
+    long retained = log(3).limit();
+    if (isKilled) {
+      cluster.broker(3).kill();
+      cluster.await(() -> !cluster.isr(TOPIC).contains(3));
+    } else {
+      stop(3);
+    }
+    write(10);
+    cluster.broker(3).start();
+    cluster.await(() -> cluster.isr(TOPIC).contains(3));
+    assertThat(cluster.broker(3).insight().comparedBytes()).isEqualTo(log(3).limit() - retained);
+  }
+
+  @Test
+  void replicasThatAreCompactedDifferentlyMatch() throws IOException {
+    startCompacted();
+    write(40);
+    stop(3);
+    write(60);
+    cluster.runForMs(2_000);
+    long comparedRecords = Probe.LIVE_RECORDS_COMPARED.count();
+    cluster.broker(3).start();
+    cluster.await(() -> cluster.isr(TOPIC).contains(3));
+    cluster.runForMs(700_000);
+    assertThat(Probe.LIVE_RECORDS_COMPARED.count()).isGreaterThan(comparedRecords);
+    assertThat(differences()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0", "1"})
+  void aReplicaThatMissedATombstoneIsCopiedAgainAndDoesNotHoldUpCompaction(String slack)
+      throws IOException {
+    startCompacted("tidemark.commit.slack", slack);
+    write("secret", "value");
+    stop(3);
+    write("secret", null);
+    compactTwice();
+    assertThat(keys(1)).doesNotContain("secret");
+    cluster.broker(3).start();
+    cluster.await(() -> cluster.isr(TOPIC).contains(3));
+    assertThat(keys(3)).doesNotContain("secret");
+    assertThat(differences()).isEmpty();
+    assertThat(lostTails(3)).isEmpty();
+  }
+
+  @Test
+  void aCopyOfAPurgedLogKnowsThePurgeWhenItLeads() throws IOException {
+    startCompacted("min.insync.replicas", "1");
+    write("secret", "value");
+    stop(2);
+    stop(3);
+    write("secret", null);
+    compactTwice();
+    cluster.broker(2).start();
+    cluster.await(() -> cluster.isr(TOPIC).contains(2));
+    stop(1);
+    cluster.broker(2).kill();
+    cluster.broker(2).start();
+    cluster.broker(3).start();
+    cluster.await(() -> cluster.isr(TOPIC).contains(3) && cluster.isr(TOPIC).contains(2));
+    assertThat(keys(3)).doesNotContain("secret");
+    assertThat(differences()).isEmpty();
+  }
+
+  /** As after an earlier release, which kept no record of what its cleaner had removed. */
+  @Test
+  void aTombstoneThatWasMissedUnnoticedIsFoundByTheComparison() throws IOException {
+    startCompacted();
+    write("secret", "value");
+    stop(3);
+    write("secret", null);
+    compactTwice();
+    for (int broker : List.of(1, 2)) {
+      stop(broker);
+      folder(broker).delete(PurgeMark.FILE);
+      cluster.broker(broker).start();
+      cluster.await(() -> cluster.isr(TOPIC).contains(broker));
+    }
+    cluster.broker(3).start();
+    cluster.await(() -> cluster.isr(TOPIC).contains(3));
+    assertThat(keys(3)).doesNotContain("secret");
+    assertThat(differences())
+        .extracting(
+            ReplicaDifference::brokerId, ReplicaDifference::offset, ReplicaDifference::state)
+        .containsExactly(tuple(3, 0L, State.REPAIRED));
+  }
+}
