@@ -5,6 +5,7 @@ import dev.tidemark.env.Probe;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
 import dev.tidemark.membership.LeaderLease;
+import dev.tidemark.membership.Leaderships;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
@@ -16,14 +17,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
-import org.apache.kafka.image.TopicsDelta;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The leader's lease as requests meet it. Each data shard has one.
  *
  * <p>Whoever meets a lapsed lease waits for {@link LeaderLease#renewalWaitMs} and for a controller
- * election, or until the metadata say that others lead.
+ * election, or until the metadata take a leadership from this broker.
  */
 public final class ServingLease implements MetadataListener {
   private final LeaderLease lease;
@@ -78,10 +78,7 @@ public final class ServingLease implements MetadataListener {
   /** After the roles have changed. */
   @Override
   public void onMetadataUpdate(MetadataDelta delta, MetadataImage image) {
-    TopicsDelta topics = delta.topicsDelta();
-    if (!waiting.isEmpty()
-        && topics != null
-        && !topics.localChanges(nodeId).followers().isEmpty()) {
+    if (!waiting.isEmpty() && Leaderships.isAnyLost(delta, nodeId)) {
       endAll();
     }
   }

@@ -9,7 +9,7 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
 /** What a change of metadata takes from a broker that led. */
-final class Leaderships {
+public final class Leaderships {
   private Leaderships() {}
 
   /**
@@ -20,15 +20,16 @@ final class Leaderships {
     if (delta.topicsDelta() == null) {
       return false;
     }
-    if (isAnyStopping(image) || !delta.topicsDelta().deletedTopicIds().isEmpty()) {
-      return true;
-    }
-    for (TopicDelta topic : delta.topicsDelta().changedTopics().values()) {
-      if (takesFrom(topic, brokerId)) {
-        return true;
-      }
-    }
-    return false;
+    return isAnyStopping(image)
+        || !delta.topicsDelta().deletedTopicIds().isEmpty()
+        || isAnyLost(delta, brokerId);
+  }
+
+  /** True if the change takes the leadership of a partition from this broker. */
+  public static boolean isAnyLost(MetadataDelta delta, int brokerId) {
+    return delta.topicsDelta() != null
+        && delta.topicsDelta().changedTopics().values().stream()
+            .anyMatch(topic -> takesFrom(topic, brokerId));
   }
 
   /** True while a broker wants to stop, for which all others must know that it leads nothing. */

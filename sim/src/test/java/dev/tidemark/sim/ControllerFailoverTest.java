@@ -18,8 +18,8 @@ import org.apache.kafka.image.TopicImage;
 import org.junit.jupiter.api.Test;
 
 /**
- * Three brokers and three separate controllers with the shipped timeouts lose the active
- * controller. No write is retried, so every error counts.
+ * Three brokers and three controllers with the shipped timeouts lose the active controller. No
+ * write is retried, so every error counts.
  */
 class ControllerFailoverTest {
   private static final int SEEDS = Integer.getInteger("tidemark.failover.seeds", 20);
@@ -41,10 +41,21 @@ class ControllerFailoverTest {
     assertThat(troubles(ClusterNode::powerLoss)).isEmpty();
   }
 
+  /** The partitions of the dead node get new leaders before the others have their leases back. */
+  @Test
+  void killingACombinedNodeFailsNoWriteToTheOtherBrokers() throws IOException {
+    assertThat(troubles(false, ClusterNode::kill)).isEmpty();
+  }
+
   private static List<String> troubles(Consumer<ClusterNode> fault) throws IOException {
+    return troubles(true, fault);
+  }
+
+  private static List<String> troubles(boolean votersApart, Consumer<ClusterNode> fault)
+      throws IOException {
     List<String> all = new ArrayList<>();
     for (int seed = 1; seed <= SEEDS; seed++) {
-      Set<String> troubles = run(seed, fault);
+      Set<String> troubles = run(seed, votersApart, fault);
       if (!troubles.isEmpty()) {
         all.add("seed " + seed + ": " + troubles);
       }
@@ -52,10 +63,11 @@ class ControllerFailoverTest {
     return all;
   }
 
-  private static Set<String> run(int seed, Consumer<ClusterNode> fault) throws IOException {
+  private static Set<String> run(int seed, boolean votersApart, Consumer<ClusterNode> fault)
+      throws IOException {
     SimulatedCluster cluster =
         new SimulatedCluster(seed, null)
-            .formatted(new Layout(3, true, 3, 1).roles(), ClusterNode.SHIPPED_TIMEOUTS)
+            .formatted(new Layout(3, votersApart, 3, 1).roles(), ClusterNode.SHIPPED_TIMEOUTS)
             .startAll();
     assertThat(cluster.create(1, "t", 3, 3)).isEqualTo(Errors.NONE);
     // The fault meets each phase of the heartbeats and of the metadata fetches.
@@ -73,25 +85,27 @@ class ControllerFailoverTest {
           ClusterDriver.produceRequest("t", i % 2 == 0 ? -1 : 1, 5_000, "v");
       request.topicData().iterator().next().partitionData().get(0).setIndex(partition);
       int leader = topic.partitions().get(partition).leader;
-      writes.add(cluster.send(leader, ClusterNode.PORT, ApiKeys.PRODUCE, 9, request));
+      if (leader != active) {
+        writes.add(cluster.send(leader, ClusterNode.PORT, ApiKeys.PRODUCE, 9, request));
+      }
       cluster.scheduler.runForMs(WRITE_INTERVAL_MS);
-      noteFenced(cluster, troubles);
+      noteFenced(cluster, active, troubles);
     }
     cluster.await("all responses", () -> writes.stream().noneMatch(one -> one.isPending()));
     writes.stream()
         .map(ControllerFailoverTest::error)
         .filter(error -> error != Errors.NONE)
         .forEach(error -> troubles.add("a write failed with " + error));
-    assertThat(cluster.controller(1)).isNotEqualTo(active);
+    assertThat(cluster.controller(active == 1 ? 2 : 1)).isNotEqualTo(active);
     return troubles;
   }
 
-  private static void noteFenced(SimulatedCluster cluster, Set<String> troubles) {
+  private static void noteFenced(SimulatedCluster cluster, int lost, Set<String> troubles) {
     for (ClusterNode node : cluster.all()) {
       NodeInsight insight = node.insight();
       if (insight != null) {
         insight.committed().cluster().brokers().values().stream()
-            .filter(broker -> broker.fenced())
+            .filter(broker -> broker.fenced() && broker.id() != lost)
             .forEach(broker -> troubles.add("broker " + broker.id() + " was fenced"));
       }
     }
