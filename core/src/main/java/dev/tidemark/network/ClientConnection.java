@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * acknowledgements wait.
  *
  * <p>A producer with acks=0 may close as soon as it has written. Its requests therefore outlive the
- * socket, in their order and under their quota; all other requests end with it.
+ * socket, in their order and for a limited time under their quota; all other requests end with it.
  */
 public final class ClientConnection implements Connection.Listener, RequestOwner {
   private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
@@ -194,6 +194,9 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
       }
       if (throttle == null && quotas != null && isAuthenticated() && !quotas.image().isEmpty()) {
         throttle = new Throttle(quotas, shard, this::isFromBroker, this::onMuteChanged);
+        if (peerClosed) {
+          throttle.onPeerClosed();
+        }
       }
       if (throttle == null) {
         handle(request);
@@ -426,6 +429,9 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   public void onClosed(Connection from) {
     shard.requireCurrent();
     peerClosed = true;
+    if (throttle != null) {
+      throttle.onPeerClosed();
+    }
     for (Iterator<InboundFrame> frames = queued.iterator(); frames.hasNext(); ) {
       InboundFrame frame = frames.next();
       if (!isAuthenticated() || !hasNoAcks(frame)) {

@@ -42,6 +42,7 @@ final class Throttle {
   private long workingSinceNs = NOT_WORKING;
   private long mutedUntilMs;
   private Timers.@Nullable Timer unmute;
+  private Timers.@Nullable Timer deadline;
   private boolean closed;
 
   Throttle(
@@ -63,7 +64,7 @@ final class Throttle {
    */
   long holdMs(Request request) {
     Quota quota = byteQuota(request);
-    return quota != null && charged.add(quota.group().type())
+    return quota != null && !closed && charged.add(quota.group().type())
         ? Math.min(quotas.charge(quota, 0), quotas.maxHoldMs())
         : 0;
   }
@@ -186,8 +187,27 @@ final class Throttle {
     onMuteChanged.run();
   }
 
+  /**
+   * Limits how long the remaining requests wait. They occupy request memory that other clients
+   * need, and closing the connection can no longer free it. They are still charged.
+   */
+  void onPeerClosed() {
+    if (!closed) {
+      deadline = shard.timers().schedule(quotas.maxHoldMs(), this::onDeadline);
+    }
+  }
+
+  private void onDeadline() {
+    close();
+    onMuteChanged.run();
+  }
+
   void close() {
     closed = true;
+    if (deadline != null) {
+      deadline.cancel();
+      deadline = null;
+    }
     cancelTimer();
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 import dev.tidemark.env.OutboundFrame;
 import dev.tidemark.metrics.RequestMetrics;
 import dev.tidemark.quota.ClientQuotas;
+import dev.tidemark.quota.QuotaType;
 import dev.tidemark.virtual.FakeShard;
 import dev.tidemark.virtual.VirtualClock;
 import java.nio.ByteBuffer;
@@ -247,6 +248,26 @@ class ThrottleTest {
     assertThat(client.peer.framesInUse).isZero();
     assertThat(client.peer.sent).isEmpty();
     assertThat(shard.timers().size()).isZero();
+  }
+
+  @Test
+  void aClosedConnectionDoesNotKeepRequestMemoryUntilALargeDebtIsPaid() {
+    limit("producer_byte_rate", RATE);
+    new Client().send(produce(0, 100 * RATE), "app");
+    long before = used;
+    Client client = new Client();
+    for (int i = 0; i < 5; i++) {
+      client.send(produce(0, RATE), "app");
+    }
+
+    client.connection.onClosed(client.peer);
+    shard.advance(quotas.maxHoldMs());
+
+    assertThat(client.peer.framesInUse).isZero();
+    assertThat((used - before) / RATE).isEqualTo(5);
+    assertThat(quotas.charge(quotas.find(QuotaType.PRODUCE, "ANONYMOUS", "app"), 0))
+        .as("all of it is charged")
+        .isGreaterThan(94_000);
   }
 
   @Test
