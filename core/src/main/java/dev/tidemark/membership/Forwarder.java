@@ -33,14 +33,14 @@ public final class Forwarder {
   private static final long RETRY_MS = 50;
 
   private final KnownController known;
-  private final RoutedChannel channel;
+  private final ForwardingChannels channels;
   private final Shard data;
   private final Clock clock;
 
   /** {@code channel} is for this alone. */
   public Forwarder(KnownController known, RoutedChannel channel, Shard data) {
     this.known = known;
-    this.channel = channel;
+    this.channels = new ForwardingChannels(channel);
     this.data = data;
     this.clock = data.clock();
   }
@@ -101,7 +101,7 @@ public final class Forwarder {
             new TimeoutException(
                 "No active controller has answered within " + TIMEOUT_MS + " ms; try again"));
       } else {
-        channel.send(ApiKeys.ENVELOPE, envelope(), leftMs, this);
+        channels.send(header.apiKey(), envelope(), leftMs, this);
       }
     }
 

@@ -5,6 +5,8 @@ import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Shard;
 import dev.tidemark.protocol.PeerConnection;
 import dev.tidemark.quorum.QuorumAddress;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +23,7 @@ public final class RoutedChannel implements ControllerChannel {
   private final Dialer dialer;
   private final Shard data;
   private final String clientId;
+  private final List<RoutedChannel> siblings = new ArrayList<>();
   private @Nullable PeerConnection peer;
   private @Nullable QuorumAddress peerAddress;
   private Runnable whenLost = () -> {};
@@ -34,12 +37,25 @@ public final class RoutedChannel implements ControllerChannel {
    */
   public RoutedChannel(
       KnownController known, ControllerCalls here, Dialer dialer, Shard data, String clientId) {
+    this(known, new LocalController(here), dialer, data, clientId);
+  }
+
+  private RoutedChannel(
+      KnownController known, LocalController local, Dialer dialer, Shard data, String clientId) {
     this.known = known;
-    this.local = new LocalController(here);
+    this.local = local;
     this.dialer = dialer;
     this.data = data;
     this.clientId = clientId;
     known.onChange(this::onChange);
+  }
+
+  /** Another channel with a connection of its own, which is closed with this one. */
+  RoutedChannel newSibling() {
+    RoutedChannel sibling = new RoutedChannel(known, local, dialer, data, clientId);
+    sibling.closed = closed;
+    siblings.add(sibling);
+    return sibling;
   }
 
   /** What to do when the connection to another process has ended, or another one is called now. */
@@ -97,5 +113,6 @@ public final class RoutedChannel implements ControllerChannel {
   public void close() {
     closed = true;
     hangUp();
+    List.copyOf(siblings).forEach(RoutedChannel::close);
   }
 }
