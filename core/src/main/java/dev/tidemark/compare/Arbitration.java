@@ -105,14 +105,17 @@ final class Arbitration {
             });
   }
 
-  /** The same file may be missing on several brokers, so a hole never wins against records. */
+  /**
+   * The same file may be missing on several brokers, so a log that contradicts itself never wins
+   * against one that does not.
+   */
   private Loser loser() {
-    boolean leaderHasHole = difference.own().hasHole();
-    boolean followerHasHole = difference.reply().digest().hasHole();
-    if (2 * (withLeader.size() + 1) > replicas && (followerHasHole || !leaderHasHole)) {
+    boolean isLeaderWrong = difference.own().isInconsistent();
+    boolean isFollowerWrong = difference.reply().digest().isInconsistent();
+    if (2 * (withLeader.size() + 1) > replicas && (isFollowerWrong || !isLeaderWrong)) {
       return Loser.FOLLOWER;
     }
-    return 2 * withFollower.size() > replicas && (leaderHasHole || !followerHasHole)
+    return 2 * withFollower.size() > replicas && (isLeaderWrong || !isFollowerWrong)
         ? Loser.LEADER
         : Loser.UNDECIDED;
   }

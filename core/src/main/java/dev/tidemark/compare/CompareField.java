@@ -35,7 +35,7 @@ public final class CompareField {
 
   private static final int TAG = 10_072;
   private static final int MAX_CALL_BYTES = 80;
-  private static final int FIXED_REPLY_BYTES = 40;
+  private static final int FIXED_REPLY_BYTES = 41;
   private static final byte DIGEST = 0;
   private static final byte CONFIRM = 1;
   private static final byte DIFFERS = 2;
@@ -156,7 +156,8 @@ public final class CompareField {
       field.put(code(digest.status())).put((byte) digest.sums().size());
       digest.sums().forEach(field::putLong);
       field.putLong(digest.logStartOffset()).putLong(digest.firstOffset());
-      field.put((byte) (digest.isCompacted() ? 1 : 0)).put((byte) (digest.hasHole() ? 1 : 0));
+      field.put((byte) (digest.isCompacted() ? 1 : 0)).put((byte) (digest.isRewritten() ? 1 : 0));
+      field.put((byte) (digest.isInconsistent() ? 1 : 0));
       field.putLong(digest.bytesRead()).putLong(reply.verifiedOffset()).putInt(reply.generation());
     }
     return with(new DescribeLogDirsResponseData(), field);
@@ -186,6 +187,7 @@ public final class CompareField {
             sums,
             from.getLong(),
             from.getLong(),
+            from.get() != 0,
             from.get() != 0,
             from.get() != 0,
             from.getLong());

@@ -54,6 +54,9 @@ final class Comparison {
   private int attempts;
   private int slicesLeft;
 
+  /** A cleaner has run on one of the logs, and may have removed records without a key. */
+  private boolean wasCleaned;
+
   Comparison(
       PartitionLeader leader,
       FollowerProof follower,
@@ -122,13 +125,17 @@ final class Comparison {
     // No cleaner has used anything above what was committed, in this epoch or before it.
     long horizon = Math.max(endOffset, Math.max(leader.highWatermark(), leader.epochStartOffset()));
     Kind kind =
-        leader.log().settings().compact() ? Kind.LIVE_RECORDS : Kind.LIVE_AND_KEYLESS_RECORDS;
+        leader.log().settings().compact() || wasCleaned
+            ? Kind.LIVE_RECORDS
+            : Kind.LIVE_AND_KEYLESS_RECORDS;
     DigestQuery query = new DigestQuery(kind, startOffset, cursor, horizon, 1, keyBits, slice);
     compare(
         query,
         () -> nextSlice(keyBits, slice),
         (own, reply) -> {
-          if (own.firstDifference(reply.digest()) >= 0) {
+          if (kind == Kind.LIVE_AND_KEYLESS_RECORDS && wasCleaned) {
+            beginSlices(keyBits);
+          } else if (own.firstDifference(reply.digest()) >= 0) {
             narrow(query.within(0));
           } else {
             slicesLeft--;
@@ -190,6 +197,7 @@ final class Comparison {
                 requery); // the follower may have copied what was compacted after the leader's scan
           } else if (own.status() == Status.OK && theirs.status() == Status.OK) {
             attempts = 0;
+            wasCleaned |= own.isRewritten() || theirs.isRewritten();
             onDigests.onReply(own, reply);
           } else if (own.status() != Status.OK) {
             onNoDigest(own, -1, query, requery, requery);

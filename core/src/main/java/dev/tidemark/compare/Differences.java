@@ -90,10 +90,14 @@ final class Differences {
     listed.remove(new Key(id, brokerId));
   }
 
-  /** What is still open under another leader is found and listed again there. */
   List<ReplicaDifference> all() {
-    listed.entrySet().removeIf(entry -> isObsolete(entry.getKey(), entry.getValue()));
+    removeObsolete();
     return List.copyOf(listed.values());
+  }
+
+  /** What is still open under another leader is found and listed again there. */
+  void removeObsolete() {
+    listed.entrySet().removeIf(entry -> isObsolete(entry.getKey(), entry.getValue()));
   }
 
   private boolean isObsolete(Key key, ReplicaDifference difference) {

@@ -206,8 +206,9 @@ final class FollowerAudit {
           reply -> withdrawWith(outvoted, next + 1, offset));
     } else if (leader.isCurrent(follower)) {
       leader.marks().onDifference(offset);
-      owner.withdraw(
-          id, leader.leaderEpoch(), outvoted.stream().map(FollowerProof::brokerId).toList());
+      int epoch = leader.leaderEpoch();
+      List<Integer> peers = outvoted.stream().map(FollowerProof::brokerId).toList();
+      leader.afterCheckpoint(() -> owner.withdraw(id, epoch, peers));
     }
   }
 

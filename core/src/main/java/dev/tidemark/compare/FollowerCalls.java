@@ -56,7 +56,9 @@ public final class FollowerCalls {
     } else if (operation instanceof PeerCall.Differs differs) {
       marks.onDifference(differs.offset());
       if (differs.withdraws()) {
-        withdrawals.add(follower.log().id(), follower.leaderEpoch(), List.of());
+        // Or a crash would let it rejoin on its old verified offset.
+        int epoch = follower.leaderEpoch();
+        follower.afterCheckpoint(() -> withdrawals.add(follower.log().id(), epoch, List.of()));
       }
     } else if (operation instanceof PeerCall.Discard discard
         && discard.generation() == marks.generation()) {

@@ -153,6 +153,7 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
 
   @Override
   public void onMetadataUpdate(MetadataDelta delta, MetadataImage image) {
+    differences.removeObsolete();
     if (delta.clusterDelta() != null) {
       for (LaneKey key : List.copyOf(lanes.keySet())) {
         if (delta.clusterDelta().changedBrokers().containsKey(key.brokerId())) {

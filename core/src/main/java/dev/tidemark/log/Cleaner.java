@@ -78,6 +78,8 @@ public final class Cleaner {
     if (current == null) {
       List<CleaningPlan.Source> next = groups.poll();
       if (next == null) {
+        // Old segments that came back below the cleaner's offset would outlive their tombstones.
+        plan.folder().sync();
         return Progress.DONE;
       }
       current =

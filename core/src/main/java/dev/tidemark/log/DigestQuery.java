@@ -31,7 +31,7 @@ public record DigestQuery(
     CHECKED_BATCHES,
     /** The records that no compaction may remove, which are the same however far it has got. */
     LIVE_RECORDS,
-    /** The same with the records that have no key, for a topic that is no longer compacted. */
+    /** The same with the records that have no key, for gaps that no cleaner seems to have made. */
     LIVE_AND_KEYLESS_RECORDS;
 
     public boolean isOfRecords() {

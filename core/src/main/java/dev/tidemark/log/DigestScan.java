@@ -3,6 +3,7 @@ package dev.tidemark.log;
 import dev.tidemark.env.Shortage;
 import dev.tidemark.log.RangeDigest.Status;
 import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.protocol.BatchRecords;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -28,7 +29,8 @@ public final class DigestScan {
   private final long[] sums;
   private final @Nullable LiveRecords records;
   private final long logStartOffset;
-  private final long scanEndOffset;
+  private final long sumEndOffset;
+  private long scanEndOffset;
   private @Nullable CleanedTransactions transactions;
   private int segmentIndex = -1;
   private int position;
@@ -38,6 +40,13 @@ public final class DigestScan {
   private boolean skipsRecords = true;
   private boolean isCompacted;
   private boolean hasHole;
+  private boolean isRewritten;
+  private boolean isIndexWrong;
+
+  /** The producer whose next marker shows whether the index is right; -1 for none. */
+  private long awaitedProducerId = -1;
+
+  private boolean isAwaitedAborted;
 
   /**
    * On the log's shard; touches no file. What the log lacks from {@code expectedStartOffset} on
@@ -49,7 +58,8 @@ public final class DigestScan {
     this.query = query;
     this.sums = new long[query.parts()];
     this.records = query.kind().isOfRecords() ? new LiveRecords(query) : null;
-    this.scanEndOffset = records == null ? query.endOffset() : query.horizon();
+    this.sumEndOffset = records == null ? query.endOffset() : query.horizon();
+    this.scanEndOffset = sumEndOffset;
     this.nextOffset = query.startOffset();
     this.firstOffset = query.endOffset();
   }
@@ -142,12 +152,27 @@ public final class DigestScan {
   private void add(LogState log, BatchScanner scanner) throws IOException {
     BatchHeader batch = scanner.header();
     firstOffset = Math.min(firstOffset, batch.baseOffset());
-    isCompacted |= batch.baseOffset() > nextOffset;
-    if (batch.lastOffset() >= scanEndOffset) {
+    if (awaitedProducerId >= 0
+        && batch.isControl()
+        && batch.producerId() == awaitedProducerId
+        && batch.lastOffset() < query.horizon()) {
+      checkIndexAgainst(scanner);
+    }
+    isCompacted |= batch.baseOffset() > nextOffset && nextOffset < sumEndOffset;
+    if (batch.lastOffset() >= sumEndOffset) {
       return;
     }
-    isCompacted |= batch.recordCount() <= batch.lastOffsetDelta() || batch.hasDeleteHorizon();
+    isRewritten |= batch.recordCount() <= batch.lastOffsetDelta() || batch.hasDeleteHorizon();
     boolean isAborted = batch.isTransactional() && !batch.isControl() && isAborted(log, batch);
+    boolean isSingledOut =
+        query.endOffset() - query.startOffset() == 1
+            && query.kind() != DigestQuery.Kind.BATCHES
+            && batch.baseOffset() < query.endOffset();
+    if (isSingledOut && batch.isTransactional() && !batch.isControl() && batch.recordCount() > 0) {
+      awaitedProducerId = batch.producerId();
+      isAwaitedAborted = isAborted;
+      scanEndOffset = query.horizon();
+    }
     if (records == null) {
       sums[query.partOf(batch.lastOffset())] +=
           mix(mix(mix(batch.baseOffset(), batch.leaderEpoch()), batch.crc()), isAborted ? 1 : 0);
@@ -155,6 +180,15 @@ public final class DigestScan {
       scanner.loadWhole();
       records.add(scanner.header(), scanner.buffer(), isAborted);
     }
+  }
+
+  private void checkIndexAgainst(BatchScanner marker) throws IOException {
+    marker.loadWhole();
+    BatchRecords.EndMarker end =
+        BatchRecords.endMarker(marker.buffer(), marker.header().position());
+    isIndexWrong = end != null && end.commit() == isAwaitedAborted;
+    awaitedProducerId = -1;
+    scanEndOffset = sumEndOffset;
   }
 
   /** The entries themselves differ between healthy replicas, if one began within a transaction. */
@@ -178,8 +212,9 @@ public final class DigestScan {
         Arrays.stream(sums).boxed().toList(),
         logStartOffset,
         firstOffset,
-        isCompacted || (hasHole && log.settings.compact()),
-        hasHole,
+        isCompacted || isRewritten || (hasHole && log.settings.compact()),
+        isRewritten,
+        hasHole || isIndexWrong,
         bytesRead);
   }
 

@@ -9,7 +9,10 @@ import java.util.List;
  * @param firstOffset the base offset of the first batch that reaches into the range, or the range's
  *     end; with {@code DAMAGED}, where the scan failed
  * @param isCompacted whether compaction may have removed records from the range
- * @param hasHole whether a segment ends before the next one begins, as after the loss of a file
+ * @param isRewritten whether a batch shows that a cleaner has run, which a gap alone does not
+ * @param isInconsistent whether the log contradicts itself: a segment ends before the next begins,
+ *     or the transaction index disagrees with a marker. The latter is checked for a range of one
+ *     offset only
  */
 public record RangeDigest(
     Status status,
@@ -17,7 +20,8 @@ public record RangeDigest(
     long logStartOffset,
     long firstOffset,
     boolean isCompacted,
-    boolean hasHole,
+    boolean isRewritten,
+    boolean isInconsistent,
     long bytesRead) {
   /** The order is part of the wire format. */
   public enum Status {
@@ -40,7 +44,7 @@ public record RangeDigest(
   }
 
   static RangeDigest of(Status status, long logStartOffset, long firstOffset) {
-    return new RangeDigest(status, List.of(), logStartOffset, firstOffset, false, false, 0);
+    return new RangeDigest(status, List.of(), logStartOffset, firstOffset, false, false, false, 0);
   }
 
   /** The first part in which two results of one query differ, or -1. */

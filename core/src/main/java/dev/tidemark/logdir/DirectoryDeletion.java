@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -34,6 +35,7 @@ public final class DirectoryDeletion {
   private final ShardCheckpoint checkpoint;
   private final Runnable onNamesFreed;
   private final Set<String> occupied = new HashSet<>();
+  private final Set<LogId> leaving = new LinkedHashSet<>();
   private final ArrayDeque<Deletion> ready = new ArrayDeque<>(0);
   private boolean isRenaming;
   private @Nullable Runnable whenIdle;
@@ -65,6 +67,11 @@ public final class DirectoryDeletion {
     return !occupied.isEmpty() && occupied.contains(id.folderName());
   }
 
+  /** Reassigned partitions whose directories, with their lost tails, have yet to be renamed. */
+  public List<LogId> leaving() {
+    return List.copyOf(leaving);
+  }
+
   /** Runs {@code action} once no directory waits to be created or renamed. */
   public void whenIdle(Runnable action) {
     if (occupied.isEmpty()) {
@@ -83,6 +90,7 @@ public final class DirectoryDeletion {
       renameAfterSyncs(one);
       return;
     }
+    leaving.add(one.id());
     // It may be assigned here again, and must not count as missing then.
     folder.forget(one.id());
     checkpoint.forget(
@@ -151,6 +159,7 @@ public final class DirectoryDeletion {
   private void onRenamed(List<Deletion> batch) {
     isRenaming = false;
     batch.forEach(one -> occupied.remove(one.id().folderName()));
+    batch.forEach(one -> leaving.remove(one.id()));
     renameNext();
     onNamesFreed.run();
     Runnable action = whenIdle;

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * for the topic id it was written for, and all entries are of one moment.
  *
  * <p>The file: a version, the boot id of the kernel, the number of entries, the entries, their
- * verified offsets (which 0.1.0 neither writes nor reads), and the CRC-32C of all that. Numbers are
- * big-endian; texts have a length of 2 bytes and are UTF-8.
+ * verified and difference offsets (which 0.1.0 neither writes nor reads), and the CRC-32C of all
+ * that. Numbers are big-endian; texts have a length of 2 bytes and are UTF-8.
  */
 public final class LogDirCheckpoint {
   public static final String FILE = "tidemark-checkpoint";
@@ -67,6 +67,8 @@ public final class LogDirCheckpoint {
    * @param summary what spares a look at the files, if they are as they were
    * @param verifiedOffset the log has matched another replica below it; below the log start offset
    *     if its first segments are lost
+   * @param differenceOffset where it differs from another replica; {@link Long#MAX_VALUE} if
+   *     nowhere
    */
   public record Entry(
       LogId id,
@@ -74,7 +76,8 @@ public final class LogDirCheckpoint {
       long logStartOffset,
       long highWatermark,
       @Nullable LogSummary summary,
-      long verifiedOffset) {
+      long verifiedOffset,
+      long differenceOffset) {
     /** One of a log that has not been compared with another replica. */
     public Entry(
         LogId id,
@@ -82,7 +85,14 @@ public final class LogDirCheckpoint {
         long logStartOffset,
         long highWatermark,
         @Nullable LogSummary summary) {
-      this(id, recoveryPoint, logStartOffset, highWatermark, summary, logStartOffset);
+      this(
+          id,
+          recoveryPoint,
+          logStartOffset,
+          highWatermark,
+          summary,
+          logStartOffset,
+          Long.MAX_VALUE);
     }
 
     /** One whose next opening has to look at the files. */
@@ -92,7 +102,8 @@ public final class LogDirCheckpoint {
 
     /** The same, but the next opening has to look at the files. */
     public Entry withoutSummary() {
-      return new Entry(id, recoveryPoint, logStartOffset, highWatermark, null, verifiedOffset);
+      return new Entry(
+          id, recoveryPoint, logStartOffset, highWatermark, null, verifiedOffset, differenceOffset);
     }
 
     /** What still holds of it once the log ends at {@code endOffset}. */
@@ -103,11 +114,13 @@ public final class LogDirCheckpoint {
           Math.min(logStartOffset, endOffset),
           Math.min(highWatermark, endOffset),
           null,
-          Math.min(verifiedOffset, endOffset));
+          Math.min(verifiedOffset, endOffset),
+          differenceOffset < endOffset ? differenceOffset : Long.MAX_VALUE);
     }
 
-    private Entry withVerifiedOffset(long offset) {
-      return new Entry(id, recoveryPoint, logStartOffset, highWatermark, summary, offset);
+    private Entry withComparison(long verified, long difference) {
+      return new Entry(
+          id, recoveryPoint, logStartOffset, highWatermark, summary, verified, difference);
     }
   }
 
@@ -152,7 +165,8 @@ public final class LogDirCheckpoint {
       known.put(new Entry(id, recoveryPoint, logStartOffset, highWatermark, summary));
     }
     if (file.hasRemaining()) {
-      known.entries.replaceAll((name, entry) -> entry.withVerifiedOffset(file.getLong()));
+      known.entries.replaceAll(
+          (name, entry) -> entry.withComparison(file.getLong(), file.getLong()));
     }
     return known;
   }
@@ -181,7 +195,7 @@ public final class LogDirCheckpoint {
     putText(file, bootId);
     file.putInt(all.size());
     all.forEach(entry -> write(entry, file));
-    all.forEach(entry -> file.putLong(entry.verifiedOffset()));
+    all.forEach(entry -> file.putLong(entry.verifiedOffset()).putLong(entry.differenceOffset()));
     file.putInt(crc(file, file.position()));
     byte[] content = new byte[file.flip().remaining()];
     file.get(content);

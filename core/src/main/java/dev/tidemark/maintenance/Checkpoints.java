@@ -142,7 +142,8 @@ public final class Checkpoints {
         log.logStartOffset(),
         partition.highWatermark(),
         log.summary(),
-        partition.marks().verifiedOffset());
+        partition.marks().verifiedOffset(),
+        partition.marks().differenceOffset());
   }
 
   private void writeAll(LogDirectory folder, Round round) {

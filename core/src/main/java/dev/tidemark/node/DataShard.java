@@ -239,7 +239,11 @@ final class DataShard {
 
   HostedLostTails lostTails() {
     return new HostedLostTails(
-        config.nodeId(), partitions, storage().logs()::logDirs, replication().losses());
+        config.nodeId(),
+        partitions,
+        storage().logs()::logDirs,
+        storage().logs()::leaving,
+        replication().losses());
   }
 
   Shard shard() {

@@ -415,7 +415,8 @@ public final class FailedPartitions {
                 log.logStartOffset(),
                 replica.highWatermark(),
                 null,
-                replica.marks().verifiedOffset()));
+                replica.marks().verifiedOffset(),
+                replica.marks().differenceOffset()));
       }
       partitions.takeOffline(id, log.failure() + "; it is being opened again");
       port.wentOffline(id);

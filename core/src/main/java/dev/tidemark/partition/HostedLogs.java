@@ -182,6 +182,11 @@ public final class HostedLogs implements MetadataListener {
     return requireNonNull(deletions.get(folder), folder.directory().path());
   }
 
+  /** See {@link DirectoryDeletion#leaving}. */
+  public List<LogId> leaving() {
+    return deletions.values().stream().flatMap(one -> one.leaving().stream()).toList();
+  }
+
   void onNamesFreed() {
     newLogs.retryDelayed();
   }

@@ -32,13 +32,16 @@ public final class HostedLostTails {
   private final int nodeId;
   private final Partitions partitions;
   private final Supplier<List<LogDirStatus>> dirs;
+  private final Supplier<List<LogId>> leaving;
   private final @Nullable OpenLosses losses;
 
   public HostedLostTails(
       int nodeId,
       Partitions partitions,
       Supplier<List<LogDirStatus>> dirs,
+      Supplier<List<LogId>> leaving,
       @Nullable OpenLosses losses) {
+    this.leaving = leaving;
     this.nodeId = nodeId;
     this.partitions = partitions;
     this.dirs = dirs;
@@ -113,7 +116,9 @@ public final class HostedLostTails {
   private List<LostTailDirectory> hostedIn(LogDirStatus dir) {
     List<LogId> ids = new ArrayList<>(partitions.offline());
     partitions.forEachReplica(replica -> ids.add(replica.log().id()));
+    ids.addAll(leaving.get());
     return ids.stream()
+        .distinct()
         .filter(dir.holds())
         .map(id -> LostTailDirectory.of(id, dir.directory()))
         .toList();

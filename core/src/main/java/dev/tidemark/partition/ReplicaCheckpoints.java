@@ -42,7 +42,7 @@ record ReplicaCheckpoints(ShardCheckpoint file, Partitions partitions)
     if (hasLostStart) {
       marks.onStartLost(Math.min(known.verifiedOffset(), known.logStartOffset()));
     } else {
-      marks.restoreVerifiedOffset(known.verifiedOffset());
+      marks.restore(known.verifiedOffset(), known.differenceOffset());
     }
   }
 }

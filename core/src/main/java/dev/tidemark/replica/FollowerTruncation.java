@@ -53,6 +53,21 @@ final class FollowerTruncation {
 
   /** Keeps the records from {@code offset} on as a lost tail, and then removes them. */
   void truncateTo(long offset) throws IOException {
+    truncateTo(offset, offset);
+  }
+
+  /**
+   * The same where the leader has another history. If committed records go, the cleaner may have
+   * removed earlier ones in their favour, so a compacted log is emptied and copied again.
+   */
+  void truncateDiverged(long offset) throws IOException {
+    PartitionLog log = follower.log();
+    boolean mayLackRecords =
+        offset < follower.highWatermark() && log.settings().compact() && log.segmentCount() > 1;
+    truncateTo(offset, mayLackRecords ? Math.min(offset, log.logStartOffset()) : offset);
+  }
+
+  private void truncateTo(long offset, long endOffset) throws IOException {
     PartitionLog log = follower.log();
     Probe.FOLLOWER_TRUNCATES.reached();
     if (offset < follower.highWatermark()) {
@@ -72,7 +87,7 @@ final class FollowerTruncation {
     }
     follower.awaitTruncation();
     TailRemoval begun =
-        new TailRemoval(log, offset, follower, failure -> onTailKept(offset, failure));
+        new TailRemoval(log, offset, follower, failure -> onTailKept(endOffset, failure));
     removal = begun;
     begun.proceed();
   }

@@ -274,6 +274,10 @@ public final class PartitionFollower extends PartitionReplica {
     if (purged != null && !purged.mark().equals(marks().purgeMark())) {
       return onMissedPurge(purged, leaderStart);
     }
+    if (purged == null && marks().takeEmptied() && !marks().purgeMark().equals(PurgeMark.NONE)) {
+      adopt(PurgeMark.NONE); // the mark was of records that are gone
+      return step();
+    }
     if ((!compared && !answer.epochVerified() && cannotBeCompared(leaderStart))
         || (hasRecords && isAllBelow(leaderStart, requireNonNull(records)))) {
       truncation.truncateFullyAndStartAt(leaderStart); // and then fetches these records again
@@ -295,7 +299,8 @@ public final class PartitionFollower extends PartitionReplica {
   }
 
   /** This log may hold records that were deleted or aborted by what it can no longer fetch. */
-  private FollowerStep onMissedPurge(PurgeNotice purged, long leaderStartOffset) {
+  private FollowerStep onMissedPurge(PurgeNotice purged, long leaderStartOffset)
+      throws IOException {
     if (log().sizeInBytes() == 0) {
       adopt(purged.mark());
     } else if (purged.isCounted()) {
@@ -309,7 +314,11 @@ public final class PartitionFollower extends PartitionReplica {
           log().logEndOffset(),
           leaderId,
           purged.mark().endOffset());
-      truncation.truncateFullyAndStartAt(leaderStartOffset);
+      if (marks().differs()) {
+        truncation.truncateTo(log().logStartOffset()); // it may be the only right copy
+      } else {
+        truncation.truncateFullyAndStartAt(leaderStartOffset);
+      }
     }
     return step();
   }
@@ -317,6 +326,7 @@ public final class PartitionFollower extends PartitionReplica {
   /** A copy lacks what its source has removed, which matters once it leads. */
   private void adopt(PurgeMark mark) {
     isAdoptingMark = true;
+    boolean unused = marks().takeEmptied();
     Directory directory = log().folder();
     context()
         .background()
@@ -434,7 +444,7 @@ public final class PartitionFollower extends PartitionReplica {
       LOG.warn("[Partition {}] Broker {} tells no epoch at all", log().id(), leaderId);
       return FollowerStep.BACK_OFF; // not knowing is no divergence (KAFKA-9840)
     }
-    truncation.truncateTo(Divergence.truncationOffset(log(), leaders));
+    truncation.truncateDiverged(Divergence.truncationOffset(log(), leaders));
     if (need == FollowerStep.FETCH && isCurrent(asked)) {
       LOG.error(
           "[Partition {}] Broker {} tells that its log parts at {}, which leaves {} as it is",
@@ -496,7 +506,7 @@ public final class PartitionFollower extends PartitionReplica {
     if (log().logEndOffset() < startOffset) {
       truncation.truncateFullyAndStartAt(startOffset);
     } else if (endOffset < log().logEndOffset()) {
-      truncation.truncateTo(endOffset);
+      truncation.truncateDiverged(endOffset);
     } else {
       return FollowerStep.BACK_OFF; // it is inside by now; if not, this must not become a storm
     }

@@ -57,6 +57,11 @@ public abstract sealed class PartitionReplica implements AutoCloseable
     return context.brokerId();
   }
 
+  /** Runs {@code action} once the marks, as they are now, survive a crash. */
+  public final void afterCheckpoint(Runnable action) {
+    context.checkpoints().persistLogStart(log, action);
+  }
+
   public final ReplicaMarks marks() {
     return marks;
   }

@@ -17,6 +17,7 @@ public final class ReplicaMarks {
   private long differenceOffset = Long.MAX_VALUE;
   private long compactionHorizon;
   private int generation;
+  private boolean isEmptied;
 
   /** The offsets that digests of this generation have spanned. */
   private long digestsStartOffset = Long.MAX_VALUE;
@@ -59,9 +60,10 @@ public final class ReplicaMarks {
     lostStartOffset = offset;
   }
 
-  /** Takes over the checkpoint's value when the log has been opened. */
-  public void restoreVerifiedOffset(long offset) {
-    verifiedOffset = Math.min(offset, log.logEndOffset());
+  /** Takes over the checkpoint's values when the log has been opened. */
+  public void restore(long verified, long difference) {
+    verifiedOffset = Math.min(verified, log.logEndOffset());
+    differenceOffset = difference < log.logEndOffset() ? difference : Long.MAX_VALUE;
   }
 
   /** Whether a comparison has found records here that other replicas do not have. */
@@ -123,12 +125,29 @@ public final class ReplicaMarks {
 
   void onTruncated() {
     nextGeneration();
-    if (log.sizeInBytes() == 0) {
+    isEmptied = log.sizeInBytes() == 0;
+    if (isEmptied) {
       lostStartOffset = Long.MAX_VALUE;
     }
+    if (log.settings().compact() && verifiedOffset > log.logEndOffset()) {
+      verifiedOffset = 0; // the cleaner may have used what is gone
+    }
+    compactionHorizon = Math.min(compactionHorizon, log.logEndOffset());
     verifiedOffset = Math.min(verifiedOffset, log.logEndOffset());
     if (differenceOffset >= log.logEndOffset()) {
       differenceOffset = Long.MAX_VALUE;
     }
+  }
+
+  /** True once after a truncation has left no record. */
+  boolean takeEmptied() {
+    boolean was = isEmptied;
+    isEmptied = false;
+    return was;
+  }
+
+  /** Where the log was found to differ; {@link Long#MAX_VALUE} if it was not. */
+  public long differenceOffset() {
+    return differenceOffset;
   }
 }

@@ -105,33 +105,37 @@ final class Repair {
     if (!needsCopy || !mayCopy || inSync.isEmpty() || !isCurrent()) {
       callback.accept(Outcome.FAILED);
     } else {
-      verify(inSync, 0, 0);
+      verify(context.replicas().sources(id, inSync), 0, 0);
     }
   }
 
-  /** Any of them may lead next, so each must be intact up to this replica's high watermark. */
-  private void verify(List<Integer> inSync, int index, long offset) {
+  /**
+   * Whoever it will copy from must be intact up to its high watermark: the leader, or any successor
+   * of its own.
+   */
+  private void verify(List<Integer> sources, int index, long offset) {
     long endOffset = found.check().highWatermark();
-    if (index == inSync.size()) {
-      copyIfStillSpare(inSync);
+    if (index == sources.size()) {
+      copyIfStillSpare(sources);
     } else if (offset >= endOffset) {
-      verify(inSync, index + 1, 0);
+      verify(sources, index + 1, 0);
     } else {
       ask(
-          inSync.get(index),
+          sources.get(index),
           new CheckQuery(id.topic(), id.partition(), offset, endOffset, false),
           check -> {
             if (check == null || !isCurrent()) {
               callback.accept(Outcome.FAILED);
             } else {
-              verify(inSync, index, check.nextOffset());
+              verify(sources, index, check.nextOffset());
             }
           });
     }
   }
 
   private void copyIfStillSpare(List<Integer> verified) {
-    if (isCurrent() && context.replicas().inSyncIfSpare(id).equals(verified)) {
+    List<Integer> inSync = context.replicas().inSyncIfSpare(id);
+    if (isCurrent() && context.replicas().sources(id, inSync).equals(verified)) {
       found.log().scrubbing().condemn(damage);
       callback.accept(Outcome.COPYING);
     } else {

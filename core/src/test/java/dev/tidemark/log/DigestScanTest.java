@@ -120,7 +120,9 @@ class DigestScanTest {
         assertThat(batches.isCompacted() || batches.sums().equals(whole.sums()))
             .as("step %d", step)
             .isTrue();
-        assertThat(batches.hasHole()).isFalse();
+        assertThat(batches.isInconsistent()).isFalse();
+        assertThat(replica.digest(Kind.CHECKED_BATCHES, start, start + 1, 0, 0).isInconsistent())
+            .isFalse();
       }
     }
   }
@@ -134,6 +136,9 @@ class DigestScanTest {
     RangeDigest before = replica.digest(kind);
     replica.fixture.folder().delete(FileNames.of(0, FileNames.TXN_INDEX));
     assertThat(replica.digest(kind).firstDifference(before)).isZero();
+    if (kind != Kind.BATCHES) {
+      assertThat(replica.digest(kind, 0, 1, 0, 0).isInconsistent()).isTrue();
+    }
   }
 
   @Test

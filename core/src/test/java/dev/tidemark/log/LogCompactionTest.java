@@ -14,6 +14,8 @@ import org.apache.kafka.common.record.internal.Record;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LogCompactionTest {
   private static final CleanerBounds BOUNDS = new CleanerBounds(1 << 16, 0.9, 1 << 12);
@@ -474,5 +476,17 @@ class LogCompactionTest {
     log.truncateFullyAndStartAt(0);
     append("b", "1");
     assertThat(records()).containsExactly("0 b=1");
+  }
+
+  /** Otherwise the old records return below the cleaner's offset, and outlive their tombstones. */
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+  void aFinishedPassSurvivesAPowerLoss(long seed) throws Exception {
+    append("a", "1");
+    append("a", "2");
+    compact();
+    fixture.disk.powerLoss(seed);
+    log = fixture.open();
+    assertThat(records()).containsExactly("1 a=2");
   }
 }

@@ -12,6 +12,7 @@ import dev.tidemark.sim.load.KeyWriter;
 import dev.tidemark.virtual.SeededRandomness;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -133,10 +134,29 @@ final class ComparisonSetup {
     }
     List<Integer> nodes = checks.assigned(KeyHistory.TOPIC, 0);
     if (end.reached(
-        () -> "equal live records of " + KeyHistory.TOPIC,
-        () -> checks.isWhole() && nodes.stream().map(this::liveRecords).distinct().count() == 1)) {
+        () ->
+            "equal live records of "
+                + KeyHistory.TOPIC
+                + ": "
+                + unequal(nodes)
+                + " "
+                + checks.notInSync(),
+        () -> checks.isWhole() && unequal(nodes).isEmpty())) {
       nodes.forEach(id -> history.verify(id, liveRecords(id), violations));
     }
+  }
+
+  /** The live records that not all replicas have, with the nodes that have them. */
+  private Map<String, List<Integer>> unequal(List<Integer> nodes) {
+    Map<String, List<Integer>> holders = new TreeMap<>();
+    for (int id : nodes) {
+      liveRecords(id)
+          .forEach(
+              (key, record) ->
+                  holders.computeIfAbsent(key + "=" + record, any -> new ArrayList<>()).add(id));
+    }
+    holders.values().removeIf(ids -> ids.size() == nodes.size());
+    return holders;
   }
 
   private Map<String, String> liveRecords(int nodeId) {

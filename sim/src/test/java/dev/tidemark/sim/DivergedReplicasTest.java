@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -73,7 +74,10 @@ class DivergedReplicasTest {
   private void write(String key, String value) {
     var request = ClusterDriver.produceRequest(TOPIC, -1, 5_000, "");
     SimpleRecord record =
-        new SimpleRecord(1, key.getBytes(UTF_8), value == null ? null : value.getBytes(UTF_8));
+        new SimpleRecord(
+            1,
+            key == null ? null : key.getBytes(UTF_8),
+            value == null ? null : value.getBytes(UTF_8));
     request
         .topicData()
         .iterator()
@@ -375,5 +379,127 @@ class DivergedReplicasTest {
         .extracting(
             ReplicaDifference::brokerId, ReplicaDifference::offset, ReplicaDifference::state)
         .containsExactly(tuple(3, 0L, State.REPAIRED));
+  }
+
+  private void configure(String key, String value) {
+    assertThat(cluster.configure(ConfigResource.Type.TOPIC, TOPIC, key, value))
+        .isEqualTo(Errors.NONE);
+  }
+
+  private void writeKeys(int count) {
+    for (int i = 0; i < count; i++) {
+      write("u" + i, "value");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void replicasThatCompactedWithTruncatedRecordsCopyTheUncleanLeader(boolean restart)
+      throws IOException {
+    startCompacted("min.insync.replicas", "1", "unclean.leader.election.enable", "true");
+    writeKeys(10);
+    cluster.runForMs(2 * INTERVAL_MS);
+    stop(3);
+    writeKeys(10);
+    write(60);
+    cluster.runForMs(INTERVAL_MS);
+    for (int broker : List.of(2, 1)) {
+      cluster.broker(broker).machine().freeze();
+      cluster.await(() -> !cluster.isr(TOPIC).contains(broker));
+    }
+    cluster.broker(3).start();
+    cluster.runForMs(320_000);
+    assertThat(cluster.state(TOPIC).leader).isEqualTo(3);
+    for (int broker : List.of(1, 2)) {
+      cluster.broker(broker).machine().wake();
+      if (restart) {
+        cluster.broker(broker).kill();
+        cluster.broker(broker).start();
+      }
+    }
+    cluster.await(() -> cluster.isr(TOPIC).size() == 3);
+    assertThat(List.of(keys(1), keys(2), keys(3))).allSatisfy(keys -> assertThat(keys).hasSize(10));
+    assertThat(differences()).isEmpty();
+  }
+
+  @Test
+  void recordsWithoutAKeyThatOnlyOneCleanerRemovedAreNoDifference() throws IOException {
+    start(List.of(1, 2), "min.insync.replicas", "1", "min.cleanable.dirty.ratio", "0.01");
+    for (int i = 0; i < 20; i++) {
+      write(null, "value");
+    }
+    write(20);
+    stop(2);
+    configure("cleanup.policy", "compact");
+    cluster.runForMs(5_000);
+    configure("cleanup.policy", "delete");
+    cluster.broker(2).start();
+    cluster.runForMs(700_000);
+    assertThat(differences()).isEmpty();
+    assertThat(cluster.isr(TOPIC)).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aReplicaThatIsKilledAfterItsWithdrawalIsStillRepaired(int broker) throws IOException {
+    start(THREE);
+    write(40);
+    cluster.runForMs(3 * INTERVAL_MS);
+    ByteBuffer intact = log(3);
+    forge(broker, 3);
+    cluster.runForMs(570_000);
+    cluster.await(() -> !isElectable(broker));
+    cluster.broker(broker).kill();
+    cluster.runForMs(15_000);
+    cluster.broker(broker).start();
+    cluster.await(() -> isElectable(broker));
+    assertThat(log(broker)).isEqualTo(intact);
+  }
+
+  @Test
+  void aDisputedLogIsKeptWhenItsReplicaHasMissedATombstone() throws IOException {
+    start(
+        List.of(1, 2),
+        "cleanup.policy",
+        "compact",
+        "delete.retention.ms",
+        "1000",
+        "min.cleanable.dirty.ratio",
+        "0.01",
+        "min.insync.replicas",
+        "1");
+    writeKeys(5);
+    forge(1, 3);
+    cluster.await(() -> !isElectable(2));
+    stop(2);
+    write("u0", null);
+    compactTwice();
+    cluster.broker(2).start();
+    cluster.await(() -> isElectable(2));
+    assertThat(lostTails(2))
+        .singleElement()
+        .satisfies(tail -> assertThat(tail.removed().records()).isEqualTo(5));
+  }
+
+  @Test
+  void aRepairedLeaderThatLeadsAgainIsNotListedAsOpen() throws IOException {
+    start(THREE);
+    write(40);
+    ByteBuffer intact = log(2);
+    forge(1, 3);
+    awaitRepair(1, intact);
+    cluster.elect(TOPIC);
+    cluster.await(() -> cluster.leads(1, TOPIC));
+    assertThat(differences()).extracting(ReplicaDifference::state).containsOnly(State.REPAIRED);
+  }
+
+  @Test
+  void twoRunningFollowersThatLoseASegmentAreCopiedFromTheirIntactLeader() throws IOException {
+    start(THREE, "min.insync.replicas", "1");
+    write(40);
+    folder(2).delete(FIRST);
+    folder(3).delete(FIRST);
+    cluster.runForMs(600_000);
+    assertThat(List.of(log(2), log(3))).containsOnly(log(1));
   }
 }

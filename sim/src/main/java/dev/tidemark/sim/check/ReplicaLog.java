@@ -14,7 +14,7 @@ public final class ReplicaLog {
   /** The same without batches that lie below an offset. */
   public static ByteBuffer read(Directory dataFolder, String topic, int partition, long startOffset)
       throws IOException {
-    ByteBuffer all = read(dataFolder, topic, partition);
+    ByteBuffer all = readSegments(dataFolder, topic, partition, startOffset);
     BatchHeader header = new BatchHeader();
     while (all.remaining() >= BatchHeader.SIZE
         && header.wrap(all, all.position()).lastOffset() < startOffset) {
@@ -26,6 +26,12 @@ public final class ReplicaLog {
   /** Empty if there is no such folder. */
   public static ByteBuffer read(Directory dataFolder, String topic, int partition)
       throws IOException {
+    return readSegments(dataFolder, topic, partition, 0);
+  }
+
+  /** A segment that lies wholly below the offset awaits its deletion, and may be damaged. */
+  private static ByteBuffer readSegments(
+      Directory dataFolder, String topic, int partition, long startOffset) throws IOException {
     String name = topic + "-" + partition;
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     if (dataFolder.list().contains(name)) {
@@ -33,6 +39,9 @@ public final class ReplicaLog {
       List<String> segments =
           folder.list().stream().filter(file -> file.endsWith(".log")).sorted().toList();
       for (String segment : segments) {
+        if (Long.parseLong(segment.substring(0, segment.indexOf('.'))) <= startOffset) {
+          all.reset();
+        }
         all.write(folder.readAll(segment));
       }
     }

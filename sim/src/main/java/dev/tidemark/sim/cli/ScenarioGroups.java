@@ -110,7 +110,8 @@ final class ScenarioGroups {
               broken-disk follower-disk-fails replaced-disk rotten-replica rot-before-checkpoint
               shortened-replica shortened-before-checkpoint shortened-after-shutdown
               missing-first-segment missing-middle-segment missing-segment-after-upgrade
-              segment-vanishes last-copy-loses-a-segment restored-backup restored-hot-backup
+              segment-vanishes last-copy-loses-a-segment aborted-index-lost-twice
+              restored-backup restored-hot-backup
               eligible-cannot-open eligible-without-files last-copy-is-damaged
               last-leader-had-nothing last-leader-is-empty unclean-leader-without-files
               """));
