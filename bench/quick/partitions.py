@@ -39,6 +39,26 @@ def timed(title: str, step: Callable[[], None], target_s: float | None = None) -
     return met
 
 
+def write_selected(load: Generator, broker: str, timeout_s: float) -> None:
+    wait_for(
+        "a record in each partition",
+        lambda: load("write-selected", broker)["count"] == 0,
+        timeout_s,
+    )
+
+
+def fill(cluster: Cluster, load: Generator, partitions: int) -> None:
+    broker = cluster.brokers[0]
+
+    def fill_topic(topic: str, count: int) -> None:
+        load("create", broker, topic, count, 3)
+        wait_for(topic, lambda: load("select", broker, topic, -1)["count"] == count, 20)
+        write_selected(load, broker, 40)
+
+    for first in range(0, partitions, TOPIC_PARTITIONS):
+        fill_topic(f"many-{first:09}", min(TOPIC_PARTITIONS, partitions - first))
+
+
 def measure(cluster: Cluster, load: Generator, partitions: int) -> bool:
     def await_full_isr(broker: str, timeout_s: float) -> None:
         wait_for(
@@ -48,26 +68,11 @@ def measure(cluster: Cluster, load: Generator, partitions: int) -> bool:
             0.25,
         )
 
-    def write_selected(broker: str, timeout_s: float) -> None:
-        wait_for(
-            "a record in each partition",
-            lambda: load("write-selected", broker)["count"] == 0,
-            timeout_s,
-        )
-
-    def fill() -> None:
-        for first in range(0, partitions, TOPIC_PARTITIONS):
-            count = min(TOPIC_PARTITIONS, partitions - first)
-            fill_topic(f"many-{first:09}", count)
-
-    def fill_topic(topic: str, count: int) -> None:
-        broker = cluster.brokers[0]
-        load("create", broker, topic, count, 3)
-        wait_for(topic, lambda: load("select", broker, topic, -1)["count"] == count, 20)
-        write_selected(broker, 40)
-
     print(f"| {partitions:,} partitions, 3 replicas | Time | Target |\n|---|--:|--:|")
-    timed(f"Create and write a record to each, {TOPIC_PARTITIONS:,} at a time", fill)
+    timed(
+        f"Create and write a record to each, {TOPIC_PARTITIONS:,} at a time",
+        lambda: fill(cluster, load, partitions),
+    )
     os.sync()
     time.sleep(min(5, partitions / 1000))  # lets the compilers and checkpoints finish
     await_full_isr(cluster.brokers[0], 20)
@@ -81,7 +86,7 @@ def measure(cluster: Cluster, load: Generator, partitions: int) -> bool:
 
     def fail_over() -> None:
         os.kill(cluster.pids[victim], signal.SIGKILL)
-        write_selected(survivor, 30)
+        write_selected(load, survivor, 30)
 
     def restart() -> None:
         cluster.control("start-node", victim)
