@@ -218,8 +218,7 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: { severity: critical, instance: b1 }
-            exp_annotations:
-              { summary: "b1 found a replica with other records than its peers. Run: tidemark doctor" }
+            exp_annotations: { summary: "b1 found a replica with other records than its peers. Run: tidemark doctor" }
       - { alertname: TidemarkReplicaDiverged, eval_time: 80m }
 
   - name: HangingTransaction
