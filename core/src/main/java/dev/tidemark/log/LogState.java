@@ -28,7 +28,7 @@ final class LogState {
   final ProducerSnapshots snapshots;
   final ProducerState producers;
   final Flushes flushes;
-  final List<String> filesToDelete = new ArrayList<>(0);
+  List<String> filesToDelete = List.of();
   final CleanEnd cleanEnd;
   LogSettings settings;
   LeaderEpochs epochs = new LeaderEpochs();
@@ -181,6 +181,9 @@ final class LogState {
 
   /** Takes a segment's files out of the log; they are deleted later. */
   void drop(Segment segment) throws IOException {
+    if (filesToDelete.isEmpty()) {
+      filesToDelete = new ArrayList<>();
+    }
     filesToDelete.addAll(segment.markDeleted());
     changed = true;
     unsynced.noteNamesChanged();

@@ -5,6 +5,7 @@ import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
 import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The directory of a new log, which serves before the directory exists. A background thread calls
@@ -16,8 +17,9 @@ public final class NewLogDirectory implements Directory {
 
   private final LogId id;
   private final Directory folder;
-  private final Precondition precondition;
-  private volatile boolean isCreated;
+
+  /** Null once the directory exists. */
+  private volatile @Nullable Precondition precondition;
 
   /** Runs before anything is created, and throws if nothing may be. */
   public interface Precondition {
@@ -31,27 +33,28 @@ public final class NewLogDirectory implements Directory {
   }
 
   boolean isCreated() {
-    return isCreated;
+    return precondition == null;
   }
 
   /** Creates the directory with its first files, unsynced; without effect after a success. */
   @Override
   public synchronized void create() throws IOException {
-    if (isCreated) {
+    Precondition pending = precondition;
+    if (pending == null) {
       return;
     }
-    precondition.check();
+    pending.check();
     folder.create();
     if (!folder.list().isEmpty()) {
       throw new IOException(folder.path() + " exists and is not empty");
     }
     new UnsyncedFiles(folder).create(FileNames.METADATA, LogFolder.metadataOf(id));
     folder.open(FIRST_SEGMENT, OpenMode.READ_WRITE).close();
-    isCreated = true;
+    precondition = null;
   }
 
   private Directory created() throws IOException {
-    if (!isCreated) {
+    if (!isCreated()) {
       create();
     }
     return folder;
@@ -65,14 +68,14 @@ public final class NewLogDirectory implements Directory {
   /** The first files count from the start, or a truncation would leave the first segment behind. */
   @Override
   public boolean exists(String name) throws IOException {
-    return isCreated
+    return isCreated()
         ? folder.exists(name)
         : name.equals(FIRST_SEGMENT) || name.equals(FileNames.METADATA);
   }
 
   @Override
   public boolean isDirectory(String name) throws IOException {
-    return isCreated && folder.isDirectory(name);
+    return isCreated() && folder.isDirectory(name);
   }
 
   @Override

@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PartitionLog implements AutoCloseable {
   private final LogState state;
-  private final LogReader reader;
-  private final Truncation truncation;
   private final Retention retention;
   private final LogUse use;
   private final LogStatus status;
@@ -28,8 +26,6 @@ public final class PartitionLog implements AutoCloseable {
   private PartitionLog(LogState state) {
     this.state = state;
     state.cleanEnd.opened(state.logEndOffset);
-    this.reader = new LogReader(state);
-    this.truncation = new Truncation(state);
     this.retention = new Retention(state);
     this.status = new LogStatus(this);
     this.use = new LogUse(this, state, retention, status);
@@ -172,7 +168,7 @@ public final class PartitionLog implements AutoCloseable {
 
   private LogAppender appender() {
     if (appender == null) {
-      appender = new LogAppender(state, truncation);
+      appender = new LogAppender(state, truncation());
     }
     return appender;
   }
@@ -239,7 +235,7 @@ public final class PartitionLog implements AutoCloseable {
       throws OffsetOutOfRange, IOException {
     requireOpen();
     try {
-      return reader.read(startOffset, maxBytes, atLeastOneBatch, endOffsetExclusive);
+      return reader().read(startOffset, maxBytes, atLeastOneBatch, endOffsetExclusive);
     } catch (IOException e) {
       throw status.readFailed(e);
     }
@@ -262,14 +258,14 @@ public final class PartitionLog implements AutoCloseable {
   /** Bytes of the batches between two batch bounds, without those that were deleted. */
   public long bytesBetween(long startOffset, long endOffsetExclusive) throws IOException {
     requireOpen();
-    return reader.bytesBelow(endOffsetExclusive) - reader.bytesBelow(startOffset);
+    return reader().bytesBelow(endOffsetExclusive) - reader().bytesBelow(startOffset);
   }
 
   /** The aborted transactions that touch the range, by first offset. */
   public List<AbortedTxn> abortedTransactions(long startOffset, long endOffsetExclusive)
       throws IOException {
     requireOpen();
-    return reader.abortedTransactions(startOffset, endOffsetExclusive);
+    return reader().abortedTransactions(startOffset, endOffsetExclusive);
   }
 
   /** The first offset that a reader of committed records must not see; at most the watermark. */
@@ -281,13 +277,13 @@ public final class PartitionLog implements AutoCloseable {
   public @Nullable TimestampedOffset offsetForTimestamp(long timestampMs, long endOffsetExclusive)
       throws IOException {
     requireOpen();
-    return reader.offsetForTimestamp(timestampMs, endOffsetExclusive);
+    return reader().offsetForTimestamp(timestampMs, endOffsetExclusive);
   }
 
   /** The first of the newest records below the end offset (KIP-734); null without one. */
   public @Nullable TimestampedOffset maxTimestamp(long endOffsetExclusive) throws IOException {
     requireOpen();
-    return reader.maxTimestamp(endOffsetExclusive);
+    return reader().maxTimestamp(endOffsetExclusive);
   }
 
   public long logStartOffset() {
@@ -410,7 +406,7 @@ public final class PartitionLog implements AutoCloseable {
 
   /** The operations that the log cleaner runs on this log. */
   public Compaction compaction() {
-    return new Compaction(state, reader, use, status);
+    return new Compaction(state, reader(), use, status);
   }
 
   /**
@@ -430,10 +426,19 @@ public final class PartitionLog implements AutoCloseable {
     }
   }
 
+  // These two have no state of their own, and an idle partition should take little heap.
+  private LogReader reader() {
+    return new LogReader(state);
+  }
+
+  private Truncation truncation() {
+    return new Truncation(state);
+  }
+
   /** Names in the folder to be deleted, each told once. Deleting them may run anywhere. */
   public List<String> takeFilesToDelete() {
     List<String> names = List.copyOf(state.filesToDelete);
-    state.filesToDelete.clear();
+    state.filesToDelete = List.of();
     return names;
   }
 
@@ -459,7 +464,7 @@ public final class PartitionLog implements AutoCloseable {
    */
   public void truncateTo(long offset) throws IOException {
     boolean removesRecords = offset < state.logEndOffset;
-    shorten(() -> truncation.truncateTo(offset, null));
+    shorten(() -> truncation().truncateTo(offset, null));
     if (removesRecords) {
       flushAndWait();
     }
@@ -476,13 +481,13 @@ public final class PartitionLog implements AutoCloseable {
    */
   public FlushTask beginTruncateTo(long offset, @Nullable PreparedTruncation prepared)
       throws IOException {
-    shorten(() -> truncation.truncateTo(offset, prepared));
+    shorten(() -> truncation().truncateTo(offset, prepared));
     return flush();
   }
 
   /** As {@link #truncateFullyAndStartAt}, in the manner of {@link #beginTruncateTo}. */
   public FlushTask beginTruncateFullyAndStartAt(long offset) throws IOException {
-    shorten(() -> truncation.truncateFullyAndStartAt(offset));
+    shorten(() -> truncation().truncateFullyAndStartAt(offset));
     return flush();
   }
 

@@ -4,7 +4,6 @@ import dev.tidemark.env.Probe;
 import dev.tidemark.log.LogId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,16 +37,21 @@ final class InSyncSet {
   /** After a refusal of a new member its next fetches propose nothing. */
   static final long REFUSED_PAUSE_MS = 500;
 
-  /** Hears that the committed or the maximal ISR is another. */
+  /** The partition's leader. */
   @FunctionalInterface
   interface Owner {
+    /** The committed or the maximal ISR has changed. */
     void onInSyncSetChanged();
+
+    /** Has the follower's log compared with the leader's; false if comparisons are off. */
+    default boolean compareBeforeJoining(FollowerProof follower) {
+      return false;
+    }
   }
 
   private final LogId id;
   private final ReplicaContext context;
   private final Owner owner;
-  private final Predicate<FollowerProof> comparisons;
   private int leaderEpoch;
   private int partitionEpoch;
   private int minIsrCap;
@@ -71,9 +75,7 @@ final class InSyncSet {
   private long refusedUntilMs = Long.MIN_VALUE;
   private long requiredLogStart;
 
-  /** {@code comparisons} has a follower compared, and returns false if comparisons are off. */
-  InSyncSet(LogId id, ReplicaContext context, Owner owner, Predicate<FollowerProof> comparisons) {
-    this.comparisons = comparisons;
+  InSyncSet(LogId id, ReplicaContext context, Owner owner) {
     this.id = id;
     this.context = context;
     this.owner = owner;
@@ -386,7 +388,8 @@ final class InSyncSet {
 
   /** If it is not, this starts the comparison that may prove it. */
   private boolean isProven(ReplicaProgress follower) {
-    return follower.proof().admits(follower.endOffset()) || !comparisons.test(follower.proof());
+    return follower.proof().admits(follower.endOffset())
+        || !owner.compareBeforeJoining(follower.proof());
   }
 
   /**

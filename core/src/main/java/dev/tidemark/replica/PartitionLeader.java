@@ -30,7 +30,6 @@ public final class PartitionLeader extends PartitionReplica {
   private final Acknowledgements waitingForCommit = new Acknowledgements();
   private final Acknowledgements waitingForSync = new Acknowledgements();
   private final InSyncSet inSync;
-  private final FollowerReads reads;
   private final LeaderLogStart logStart;
   private final LeaderObservers observers = new LeaderObservers();
 
@@ -60,13 +59,7 @@ public final class PartitionLeader extends PartitionReplica {
     super(marks, committed.leaderEpoch(), knownHighWatermark, context);
     PartitionLog log = marks.log();
     this.minInSyncReplicas = minInSyncReplicas;
-    this.inSync =
-        new InSyncSet(
-            log.id(),
-            context,
-            this::onInSyncSetChanged,
-            follower -> context.repairs().compareBeforeJoining(this, follower));
-    this.reads = new FollowerReads(this, inSync);
+    this.inSync = new InSyncSet(log.id(), context, new InSyncOwner());
     this.logStart = new LeaderLogStart(log, inSync, context);
     beginEpoch(committed);
     if (before != null && before.leaderEpoch() < committed.leaderEpoch()) {
@@ -76,6 +69,23 @@ public final class PartitionLeader extends PartitionReplica {
       startFlush();
     }
     advanceHighWatermark();
+  }
+
+  private final class InSyncOwner implements InSyncSet.Owner {
+    @Override
+    public void onInSyncSetChanged() {
+      PartitionLeader.this.onInSyncSetChanged();
+    }
+
+    @Override
+    public boolean compareBeforeJoining(FollowerProof follower) {
+      return context().repairs().compareBeforeJoining(PartitionLeader.this, follower);
+    }
+  }
+
+  /** It has no state of its own, and an idle partition should take little heap. */
+  private FollowerReads reads() {
+    return new FollowerReads(this, inSync);
   }
 
   private void beginEpoch(CommittedPartition committed) {
@@ -401,7 +411,7 @@ public final class PartitionLeader extends PartitionReplica {
    */
   public void note(FollowerFetch fetch) {
     ReplicaProgress follower = inSync.progressOf(fetch.replicaId());
-    if (follower == null || reads.validate(fetch) != Errors.NONE) {
+    if (follower == null || reads().validate(fetch) != Errors.NONE) {
       return;
     }
     try {
@@ -415,7 +425,7 @@ public final class PartitionLeader extends PartitionReplica {
     } catch (OffsetOutOfRange e) {
       // Reading for it tells so.
       if (loss != null && fetch.fetchOffset() < log().logStartOffset()) {
-        loss.onFetch(fetch.replicaId(), fetch.fetchOffset(), reads.divergingOutside(fetch));
+        loss.onFetch(fetch.replicaId(), fetch.fetchOffset(), reads().divergingOutside(fetch));
       }
     }
   }
@@ -426,7 +436,7 @@ public final class PartitionLeader extends PartitionReplica {
    * @throws IOException if the records cannot be read
    */
   public FollowerAnswer read(FollowerFetch fetch) throws IOException {
-    return meters.onRead(inSync.progressOf(fetch.replicaId()), reads.read(fetch));
+    return meters.onRead(inSync.progressOf(fetch.replicaId()), reads().read(fetch));
   }
 
   private void onFollowerAt(ReplicaProgress follower, FollowerFetch fetch) {
@@ -547,6 +557,6 @@ public final class PartitionLeader extends PartitionReplica {
 
   /** The log end offset of the slowest follower that is fetching, or the leader's own. */
   long lowestFetchOffset() {
-    return reads.lowestFetchOffset();
+    return reads().lowestFetchOffset();
   }
 }

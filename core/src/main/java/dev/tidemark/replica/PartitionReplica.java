@@ -32,7 +32,7 @@ public abstract sealed class PartitionReplica implements AutoCloseable
   private final PartitionLog log;
   private final ReplicaMarks marks;
   private final ReplicaContext context;
-  private ArrayList<HighWatermarkListener> listeners = new ArrayList<>(0);
+  private List<HighWatermarkListener> listeners = List.of();
   private @Nullable Traffic traffic;
   private int leaderEpoch;
   private long highWatermark;
@@ -161,11 +161,16 @@ public abstract sealed class PartitionReplica implements AutoCloseable
 
   /** Tells {@code listener} of every move of the high watermark until it returns false. */
   public final void addListener(HighWatermarkListener listener) {
+    if (listeners.isEmpty()) {
+      listeners = new ArrayList<>(1);
+    }
     listeners.add(listener);
   }
 
   public final void removeListener(HighWatermarkListener listener) {
-    listeners.remove(listener);
+    if (!listeners.isEmpty()) {
+      listeners.remove(listener);
+    }
   }
 
   final void tellListeners() {
@@ -173,7 +178,7 @@ public abstract sealed class PartitionReplica implements AutoCloseable
       return;
     }
     // A listener may add or remove listeners while it is told.
-    ArrayList<HighWatermarkListener> told = listeners;
+    List<HighWatermarkListener> told = listeners;
     listeners = new ArrayList<>(told.size());
     for (HighWatermarkListener listener : told) {
       if (listener.onHighWatermark(this)) {

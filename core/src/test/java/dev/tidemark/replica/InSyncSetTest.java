@@ -72,7 +72,7 @@ class InSyncSetTest {
             new LagRule(LAG_MS, Long.MAX_VALUE),
             contacts,
             0);
-    isr = new InSyncSet(ID, context, () -> changes++, follower -> false);
+    isr = new InSyncSet(ID, context, () -> changes++);
     isr.transitionToEpoch(state(7, List.of(1, 2, 3), List.of(1, 2)), now());
   }
 
