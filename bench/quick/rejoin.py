@@ -1,11 +1,11 @@
 """Three nodes with the comparison of replicas on and off, and Apache Kafka.
 
 cpu: broker CPU per record; the clusters take turns. The comparison runs every second
-instead of every minute, so that each round pays for all that it wrote.
+instead of every minute, so that each round pays for what it writes.
 size: a follower is killed, misses some records and is started again. The time runs
 from the start of its process until the ISR is full.
-partitions: the same with 20,000 partitions, without Kafka. Those that one of the
-other nodes leads get a record while it is down.
+partitions: the same with 20,000 partitions and the default interval, without Kafka.
+Those that one of the other nodes leads get a record while it is down.
 """
 
 import argparse
@@ -23,7 +23,7 @@ from workloads import BATCHED, UNBATCHED, Workloads
 
 # Longer than a comparison interval and a checkpoint interval together.
 SETTLE_S = 8
-RETAINED_AND_MISSED_MB = ((100, 10), (1000, 10), (100, 100), (100, 1000))
+RETAINED_AND_MISSED_MB = ((100, 10), (1000, 10), (100, 1000))
 
 
 def tidemark(label: str, port_offset: int, interval_ms: int) -> Cluster:
@@ -48,10 +48,19 @@ def row(title: str, columns: list[list[float]], unit: str) -> None:
     )
 
 
+def background_percent(result: dict) -> float:
+    """Digests are computed there, and a share varies less than the total does."""
+    threads: dict[str, float] = result["threads"]
+    seconds = sum(s for name, s in threads.items() if name.startswith("background"))
+    return 100 * seconds / float(result["cpu_s"])
+
+
 def cpu(work: Workloads, clusters: list[Cluster], turns: int) -> None:
     for load, warm_up_s in ((UNBATCHED, 30), (BATCHED, 6)):
         results = work.throughput(clusters, load, warm_up_s, turns)
         row(f"CPU per record, {load.name}", [one["cpus"] for one in results], "µs")
+        on, off = (background_percent(one) for one in results[:2])
+        print(f"| Of it in background threads | {on:.1f} % | {off:.1f} % | | |")
 
 
 def await_isr(
@@ -142,14 +151,14 @@ def main() -> int:
     if options.turns < 1 or options.partitions < 3:
         parser.error("--turns must be at least 1, and --partitions at least 3")
     exit_on_sigterm()
-    ours = [tidemark("on", 10, 1000), tidemark("off", 20, 0)]
+    off = tidemark("off", 20, 0)
     class_path = compile_generator()
     print("| | On | Off | Kafka | On / off |\n|---|--:|--:|--:|--:|")
     with closing(Generator(class_path)) as admin:
         if options.only != "partitions":
             with ExitStack() as stack:
                 writer = stack.enter_context(closing(Generator(class_path)))
-                clusters = [*ours, Cluster("kafka", 3)]
+                clusters = [tidemark("on", 10, 1000), off, Cluster("kafka", 3)]
                 for cluster in clusters:
                     stack.enter_context(cluster.running(admin))
                 for name, part in (("cpu", cpu), ("size", size)):
@@ -157,7 +166,8 @@ def main() -> int:
                         part(Workloads(writer, admin, 1), clusters, options.turns)
         if options.only in (None, "partitions"):
             count = options.partitions
-            times = [many(admin, one, count, options.turns) for one in ours]
+            clusters = [tidemark("on", 10, 60_000), off]
+            times = [many(admin, one, count, options.turns) for one in clusters]
             row(f"Rejoin, {count:,} partitions", times, "s")
     return 0
 
