@@ -1,7 +1,7 @@
 package dev.tidemark.log;
 
 import static dev.tidemark.log.DigestScan.mix;
-import static java.util.Objects.requireNonNull;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.protocol.BatchRecords;
@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.record.internal.Record;
 
 /**
  * Sums what compaction must leave of a range: each key's last record below the horizon, unless it
@@ -56,12 +57,13 @@ final class LiveRecords {
       if (batch.isTransactional() && batch.lastOffset() < query.endOffset()) {
         openTransactions.putIfAbsent(batch.producerId(), batch.lastOffset());
       }
-      BatchRecords.forEachRecord(
-          buffer, batch.position(), (offset, key, value) -> add(offset, epoch, key, value));
+      BatchRecords.forEachRecord(buffer, batch.position(), record -> add(record, epoch));
     }
   }
 
-  private void add(long offset, int epoch, @Nullable ByteBuffer key, @Nullable ByteBuffer value) {
+  private void add(Record record, int epoch) {
+    long offset = record.offset();
+    ByteBuffer key = record.key();
     if (offset < query.startOffset()) {
       return;
     }
@@ -70,14 +72,25 @@ final class LiveRecords {
     if (((keyHash >>> Integer.SIZE) & sliceMask) != query.keySlice()) {
       return;
     }
-    boolean isLive = value != null && offset < query.endOffset();
-    long recordHash =
-        isLive ? mix(mix(mix(offset, epoch), keyHash), hash(requireNonNull(value))) : 0;
+    boolean isLive = record.hasValue() && offset < query.endOffset();
+    long recordHash = isLive ? mix(mix(mix(offset, epoch), keyHash), contentHash(record)) : 0;
     if (key != null) {
       put(keyHash, offset, recordHash);
     } else if (isLive && query.kind() == DigestQuery.Kind.LIVE_AND_KEYLESS_RECORDS) {
       keyless[query.partOf(offset)] += recordHash;
     }
+  }
+
+  private long contentHash(Record record) {
+    long hash = mix(hash(record.value()), record.timestamp());
+    for (Header header : record.headers()) {
+      byte[] value = header.value();
+      hash =
+          mix(
+              mix(hash, hash(UTF_8.encode(header.key()))),
+              value == null ? 0 : hash(ByteBuffer.wrap(value)));
+    }
+    return hash;
   }
 
   private long hash(ByteBuffer bytes) {

@@ -6,11 +6,18 @@ import dev.tidemark.log.DigestQuery.Kind;
 import dev.tidemark.log.RangeDigest.Status;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -181,6 +188,25 @@ class DigestScanTest {
     replica.append(plain("a", "1", "b", "2"));
     assertThat(
             List.of(replica.digest(Kind.BATCHES).sums(), replica.digest(Kind.LIVE_RECORDS).sums()))
-        .containsExactly(List.of(6018285135231463352L), List.of(-3148918568691826476L));
+        .containsExactly(List.of(6018285135231463352L), List.of(5422377996974521342L));
+  }
+
+  @Test
+  void aRecordsTimestampAndHeadersBelongToItsLiveDigest() throws Exception {
+    byte[] bytes = {1};
+    Set<List<Long>> sums = new HashSet<>();
+    List<SimpleRecord> variants =
+        List.of(
+            new SimpleRecord(1, bytes, bytes),
+            new SimpleRecord(2, bytes, bytes),
+            new SimpleRecord(1, bytes, bytes, new Header[] {new RecordHeader("a", null)}),
+            new SimpleRecord(1, bytes, bytes, new Header[] {new RecordHeader("b", null)}),
+            new SimpleRecord(1, bytes, bytes, new Header[] {new RecordHeader("a", bytes)}));
+    for (SimpleRecord record : variants) {
+      Replica replica = new Replica(true);
+      replica.append(MemoryRecords.withRecords(Compression.NONE, record).buffer());
+      sums.add(replica.digest(Kind.LIVE_RECORDS).sums());
+    }
+    assertThat(sums).hasSameSizeAs(variants);
   }
 }
