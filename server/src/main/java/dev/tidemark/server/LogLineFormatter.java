@@ -1,16 +1,23 @@
 package dev.tidemark.server;
 
 import java.io.PrintWriter;
-import java.io.StringWriter;
+import java.io.Writer;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.util.HexFormat;
 import java.util.logging.Formatter;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
+import org.jspecify.annotations.Nullable;
 
-/** One line per message in Kafka's form: {@code [2026-01-31 12:00:00,123] INFO text (logger)}. */
+/**
+ * One line per message in Kafka's form: {@code [2026-01-31 12:00:00,123] INFO text (logger)}.
+ * Messages quote users, so control characters are escaped here, once for all loggers.
+ */
 final class LogLineFormatter extends Formatter {
+  private static final int MAX_CHARS = 16 << 10;
+
   private final ZoneId zone = ZoneId.systemDefault();
 
   @Override
@@ -18,14 +25,64 @@ final class LogLineFormatter extends Formatter {
     StringBuilder line = new StringBuilder(160);
     line.append('[');
     appendTime(line, record.getInstant());
-    line.append("] ").append(level(record.getLevel())).append(' ').append(formatMessage(record));
+    line.append("] ").append(level(record.getLevel())).append(' ');
+    appendEscaped(line, String.valueOf(formatMessage(record)));
     line.append(" (").append(record.getLoggerName()).append(")\n");
     if (record.getThrown() != null) {
-      StringWriter trace = new StringWriter();
-      record.getThrown().printStackTrace(new PrintWriter(trace, true));
-      line.append(trace);
+      record.getThrown().printStackTrace(new EscapedLines(line));
     }
     return line.toString();
+  }
+
+  private static void appendEscaped(StringBuilder line, String text) {
+    if (text.length() > MAX_CHARS) {
+      appendEscaped(line, text.substring(0, MAX_CHARS / 2));
+      line.append("[").append(text.length() - MAX_CHARS).append(" characters left out]");
+      appendEscaped(line, text.substring(text.length() - MAX_CHARS / 2));
+      return;
+    }
+    for (int i = 0; i < text.length(); i++) {
+      char next = text.charAt(i);
+      if (next == '\n') {
+        line.append("\\n");
+      } else if (next != '\t' && isControl(next)) {
+        line.append("\\u").append(HexFormat.of().toHexDigits(next));
+      } else {
+        line.append(next);
+      }
+    }
+  }
+
+  private static boolean isControl(char character) {
+    return switch (Character.getType(character)) {
+      case Character.CONTROL,
+          Character.FORMAT,
+          Character.LINE_SEPARATOR,
+          Character.PARAGRAPH_SEPARATOR ->
+          true;
+      default -> false;
+    };
+  }
+
+  /** A stack trace is printed line by line, and each exception's message is within one of them. */
+  private static final class EscapedLines extends PrintWriter {
+    private final StringBuilder lines;
+
+    EscapedLines(StringBuilder lines) {
+      super(Writer.nullWriter());
+      this.lines = lines;
+    }
+
+    @Override
+    public void println(@Nullable Object line) {
+      appendEscaped(lines, String.valueOf(line));
+      lines.append('\n');
+    }
+
+    @Override
+    public void println(@Nullable String line) {
+      println((Object) line);
+    }
   }
 
   /** By hand: a DateTimeFormatter would cost start-up time. */
