@@ -14,6 +14,7 @@ import dev.tidemark.partition.HostedLogs;
 import dev.tidemark.partition.Partitions;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionReplica;
+import dev.tidemark.shard.RestartingShard;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -52,6 +53,7 @@ public final class LogCleaner {
   private long visits;
   private Timers.@Nullable Timer timer;
   private @Nullable Cleaner running;
+  private @Nullable LogId chosen;
   private boolean idles;
   private boolean stopped;
 
@@ -74,7 +76,7 @@ public final class LogCleaner {
       CleanerPermit permit,
       LogCleanerConfig settings) {
     this.permit = permit;
-    this.shard = shard;
+    this.shard = new RestartingShard(shard, "the log cleaner", this::restart);
     this.partitions = partitions;
     this.logs = logs;
     this.settings = settings;
@@ -119,8 +121,25 @@ public final class LogCleaner {
     }
   }
 
+  /**
+   * The log that was being compacted is left out for a while, so that it cannot starve the others.
+   */
+  private void restart() {
+    if (timer != null) {
+      timer.cancel();
+    }
+    if (running != null) {
+      abandon(running);
+    }
+    if (chosen != null) {
+      quarantine(chosen, new IllegalStateException("an internal error, which is logged next"));
+    }
+    lookAfter(settings.backoffMs());
+  }
+
   private void lookAfter(long delayMs) {
     running = null;
+    chosen = null;
     idles = true;
     if (hasPermit) {
       hasPermit = false;
@@ -154,6 +173,7 @@ public final class LogCleaner {
       lookAfter(settings.backoffMs());
     } else if (hasPermit || permit.acquire(shard, this::onPermit)) {
       hasPermit = true;
+      chosen = best.partition().log().id();
       beginWhenSynced(best, 0);
     }
   }

@@ -84,7 +84,8 @@ public final class ReplicationMonitor {
         all(pages, ShardMonitor.Page::events).sorted(ReplicationHistory.OLDEST_FIRST).toList(),
         listed,
         all(pages, ShardMonitor.Page::damage).toList(),
-        all(pages, ShardMonitor.Page::differences).toList());
+        all(pages, ShardMonitor.Page::differences).toList(),
+        all(pages, ShardMonitor.Page::failures).toList());
   }
 
   private static <T> Stream<T> all(

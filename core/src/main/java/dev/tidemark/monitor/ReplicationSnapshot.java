@@ -19,6 +19,7 @@ import java.util.Objects;
  * @param groups the groups that it coordinates, if requested
  * @param damage what its scrubber has found and not repaired
  * @param differences what comparisons have found in the partitions that it leads
+ * @param failures for each shard, the first internal error from which it has not recovered
  */
 public record ReplicationSnapshot(
     int brokerId,
@@ -30,16 +31,28 @@ public record ReplicationSnapshot(
     List<ReplicationEvent> events,
     List<GroupStatus> groups,
     List<DamagedRange> damage,
-    List<ReplicaDifference> differences) {
+    List<ReplicaDifference> differences,
+    List<String> failures) {
 
   public ReplicationSnapshot {
-    differences =
-        Objects.requireNonNullElse(differences, List.of()); // absent from earlier releases
+    // Earlier releases send neither.
+    differences = Objects.requireNonNullElse(differences, List.of());
+    failures = Objects.requireNonNullElse(failures, List.of());
   }
 
   /** Returns this snapshot with the replicas of all its pages. */
   public ReplicationSnapshot withReplicas(List<ReplicaStatus> all) {
     return new ReplicationSnapshot(
-        brokerId, timestampMs, serving, summary, all, false, events, groups, damage, differences);
+        brokerId,
+        timestampMs,
+        serving,
+        summary,
+        all,
+        false,
+        events,
+        groups,
+        damage,
+        differences,
+        failures);
   }
 }

@@ -33,6 +33,7 @@ public final class ShardMonitor {
   private final int brokerId;
   private final Partitions partitions;
   private final ReplicationHistory history;
+  private final EventFailures failures = new EventFailures();
   private @Nullable Scrubber scrubber;
   private @Nullable ReplicaComparer comparer;
 
@@ -45,7 +46,8 @@ public final class ShardMonitor {
       boolean hasMore,
       List<ReplicationEvent> events,
       List<DamagedRange> damage,
-      List<ReplicaDifference> differences) {}
+      List<ReplicaDifference> differences,
+      List<String> failures) {}
 
   public ShardMonitor(int brokerId, Shard shard, Share share, Partitions partitions) {
     this.brokerId = brokerId;
@@ -63,9 +65,14 @@ public final class ShardMonitor {
     view.addListener(history);
   }
 
+  public EventFailures failures() {
+    return failures;
+  }
+
   /** Reports the shard's counters and commit latency. */
   public void visit(MetricVisitor visitor) {
     history.visit(visitor);
+    failures.visit(visitor);
     if (scrubber != null) {
       scrubber.visit(visitor);
     }
@@ -88,7 +95,8 @@ public final class ShardMonitor {
         selected.size() > PAGE_SIZE,
         history.eventsSince(query.eventsSinceMs()),
         scrubber == null || query.after() != null ? List.of() : scrubber.damage(),
-        comparer == null || query.after() != null ? List.of() : comparer.differences());
+        comparer == null || query.after() != null ? List.of() : comparer.differences(),
+        failures.unrecovered());
   }
 
   private List<PartitionReplica> select(SnapshotQuery query) {

@@ -160,6 +160,13 @@ public final class Broker {
     return dataShards.all().get(0).records();
   }
 
+  /** Counts what an event of a data shard has thrown; on that shard, once the start is done. */
+  public void onEventFailed(int shard, Throwable failure) {
+    if (shard < dataShards.all().size()) {
+      dataShards.all().get(shard).monitor().failures().add(failure);
+    }
+  }
+
   /** The metrics of one data shard; to be asked there, once the start is done. */
   public NodeMetrics metrics(int shard) {
     ControllerMetrics controller =

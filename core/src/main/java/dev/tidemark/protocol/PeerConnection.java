@@ -1,6 +1,7 @@
 package dev.tidemark.protocol;
 
 import dev.tidemark.env.Connection;
+import dev.tidemark.env.ContainedException;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.InboundFrame;
 import dev.tidemark.env.OutboundFrame;
@@ -46,7 +47,7 @@ public final class PeerConnection implements AutoCloseable {
     DISCONNECTED,
     /** The answer did not come in time. */
     TIMED_OUT,
-    /** What came is no answer to the request. */
+    /** The response could not be decoded, or the request could not be encoded. */
     UNREADABLE;
 
     /** Kafka's word for it. */
@@ -95,7 +96,13 @@ public final class PeerConnection implements AutoCloseable {
       throw new IllegalStateException("The connection to " + host + ":" + port + " is closed");
     }
     int id = correlationId++;
-    OutboundFrame frame = RequestEncoder.encode(api, version, id, clientId, request);
+    OutboundFrame frame;
+    try {
+      frame = RequestEncoder.encode(api, version, id, clientId, request);
+    } catch (RuntimeException e) {
+      failUnencodable(new Sent(id, api, version, OutboundFrame.of(List.of()), answer), e);
+      return;
+    }
     Sent sent = new Sent(id, api, version, frame, answer);
     unanswered.add(sent);
     sent.timer = timers.schedule(timeoutMs, () -> onTimedOut(sent));
@@ -106,6 +113,21 @@ public final class PeerConnection implements AutoCloseable {
     } else {
       current.send(sent);
     }
+  }
+
+  /** Its sender waits for one of the two callbacks, so an exception would leave it waiting. */
+  private void failUnencodable(Sent sent, RuntimeException cause) {
+    sent.written = true;
+    unanswered.add(sent);
+    timers.schedule(
+        0,
+        () -> {
+          if (unanswered.contains(sent)) {
+            failAll(Failure.UNREADABLE);
+          }
+          throw new ContainedException(
+              "a %s request to %s:%d fails".formatted(sent.api.name, host, port), cause);
+        });
   }
 
   /** Ends the connection. What has no answer yet gets none. */

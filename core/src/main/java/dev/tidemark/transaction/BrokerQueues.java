@@ -147,7 +147,14 @@ final class BrokerQueues<T> implements MetadataListener {
 
     @Override
     public void onFailed(PeerConnection.Failure failure) {
+      // Or items with one key would wait out one timeout each. Their senders retry.
+      List<T> overdue = List.of();
+      if (failure == PeerConnection.Failure.TIMED_OUT) {
+        overdue = List.copyOf(queued);
+        queued.clear();
+      }
       finish(null);
+      codec.onResponse(overdue, null);
     }
 
     private void finish(@Nullable ApiMessage response) {

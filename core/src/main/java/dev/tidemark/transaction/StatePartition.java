@@ -145,7 +145,7 @@ final class StatePartition {
       LOG.info(
           "Aborting the transaction of producer {} ({}): it exceeded its transaction.timeout.ms of {}",
           open.producer().id(),
-          id.name().replaceAll("\\p{Cntrl}", "?"),
+          id.name(),
           open.timeoutMs());
     }
   }

@@ -2,9 +2,11 @@ package dev.tidemark.transaction;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.tidemark.env.ContainedException;
 import dev.tidemark.env.Probe;
 import dev.tidemark.env.Timers;
 import dev.tidemark.metadata.Reply;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -127,7 +129,20 @@ final class TransactionalId {
   }
 
   private void write(Operation operation, TransactionRecord next, Runnable whenCommitted) {
-    Errors error = append(next);
+    ByteBuffer batch;
+    try {
+      batch = encode(next);
+    } catch (RuntimeException e) {
+      operation.fail(Errors.UNKNOWN_SERVER_ERROR);
+      context()
+          .shard()
+          .execute(
+              () -> {
+                throw new ContainedException("a request to the transaction coordinator fails", e);
+              });
+      return;
+    }
+    Errors error = partition.log().append(batch);
     if (error != Errors.NONE) {
       operation.fail(error);
       return;
@@ -146,11 +161,9 @@ final class TransactionalId {
             });
   }
 
-  private Errors append(TransactionRecord next) {
+  private ByteBuffer encode(TransactionRecord next) {
     boolean flexible = context().writesFlexibleRecords();
-    return partition
-        .log()
-        .append(TransactionLogFormat.batch(name, next, flexible, context().clock().wallMs()));
+    return TransactionLogFormat.batch(name, next, flexible, context().clock().wallMs());
   }
 
   private void allocateProducerId(Operation operation) {
@@ -200,7 +213,7 @@ final class TransactionalId {
    */
   private void complete(TransactionRecord prepared) {
     TransactionRecord completed = prepared.completed(context().clock().wallMs());
-    if (append(completed) == Errors.NONE) {
+    if (partition.log().append(encode(completed)) == Errors.NONE) {
       Probe.TXN_COMPLETED.reached();
       record = completed;
       proceed();

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
@@ -223,5 +224,28 @@ class LogCleanerTest {
     client().delete("compacted");
     broker.advanceMs(SOON_MS);
     assertThat(folder().list()).noneMatch(name -> name.startsWith("compacted"));
+  }
+
+  @Test
+  void theCleanerRestartsAfterAnUnexpectedException() {
+    client().create("compacted", COMPACT);
+    write("compacted", 50);
+    long full = size("compacted");
+    AtomicBoolean hasThrown = new AtomicBoolean();
+    disk.faults()
+        .failWhere(
+            path -> {
+              boolean isAdopting =
+                  StackWalker.getInstance()
+                      .walk(frames -> frames.anyMatch(one -> one.getMethodName().equals("adopt")));
+              if (isAdopting && !hasThrown.getAndSet(true)) {
+                throw new IllegalStateException("injected");
+              }
+              return false;
+            });
+
+    assertThatThrownBy(() -> broker.advanceMs(SOON_MS)).hasStackTraceContaining("injected");
+    broker.advanceMs(10 * SOON_MS);
+    assertThat(size("compacted")).isLessThan(full / 5);
   }
 }

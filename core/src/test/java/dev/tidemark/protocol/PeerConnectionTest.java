@@ -3,9 +3,11 @@ package dev.tidemark.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.Connection;
+import dev.tidemark.env.ContainedException;
 import dev.tidemark.env.InboundFrame;
 import dev.tidemark.env.OutboundFrame;
 import dev.tidemark.protocol.PeerConnection.Failure;
+import dev.tidemark.virtual.FakeShard;
 import dev.tidemark.virtual.Scheduler;
 import dev.tidemark.virtual.SimNode;
 import dev.tidemark.virtual.SimShard;
@@ -82,9 +84,13 @@ class PeerConnectionTest {
   }
 
   private void ask(String key) {
+    ask(peer, key);
+  }
+
+  private void ask(PeerConnection connection, String key) {
     shard.execute(
         () ->
-            peer.send(
+            connection.send(
                 ApiKeys.FIND_COORDINATOR,
                 VERSION,
                 new FindCoordinatorRequestData().setKey(key),
@@ -205,5 +211,26 @@ class PeerConnectionTest {
     scheduler.runForMs(5_000);
     assertThat(ends).isEmpty();
     assertThat(network.openEnds()).isZero();
+  }
+
+  @Test
+  void aRequestThatCannotBeEncodedFailsAndLaterOnesAreServed() {
+    listen();
+    List<RuntimeException> reported = new ArrayList<>();
+    FakeShard timers = new FakeShard();
+    PeerConnection connection =
+        new PeerConnection(new VirtualDialer(shard), timers.timers(), "node-1", "far", PORT);
+    ask(connection, "x".repeat(40_000));
+    scheduler.runForMs(10);
+    try {
+      timers.advance(1);
+    } catch (ContainedException e) {
+      reported.add(e);
+    }
+    ask(connection, "next");
+    scheduler.runForMs(100);
+
+    assertThat(ends).map(end -> end.replaceAll("^x+", "")).containsExactly(" UNREADABLE", "next");
+    assertThat(reported).hasSize(1);
   }
 }

@@ -2,8 +2,10 @@ package dev.tidemark.transaction;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.config.HeapBudget;
+import dev.tidemark.env.ContainedException;
 import dev.tidemark.log.AbortedTxn;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.node.SimBroker;
@@ -22,6 +24,7 @@ import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
@@ -413,5 +416,20 @@ class TransactionsTest {
         .extracting(AbortedTxn::firstOffset)
         .containsExactly(400L, 402L, 404L);
     assertThat(log.abortedTransactions(600, 601)).isEmpty();
+  }
+
+  @Test
+  void anIdWhoseRecordCannotBeEncodedFailsAndIsForgotten() {
+    producer(true);
+    var request =
+        new InitProducerIdRequestData()
+            .setTransactionalId("x".repeat(40_000))
+            .setTransactionTimeoutMs(1_000);
+    List<Errors> results = new ArrayList<>();
+    broker.transactions().initProducerId(request, result -> results.add(result.error()));
+
+    assertThatThrownBy(() -> broker.advanceMs(100)).isInstanceOf(ContainedException.class);
+    assertThat(results).containsExactly(Errors.UNKNOWN_SERVER_ERROR);
+    producer(true).send("a", "served");
   }
 }

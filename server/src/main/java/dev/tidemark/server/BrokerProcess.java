@@ -5,11 +5,13 @@ import static java.util.Objects.requireNonNull;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.HeapBudget;
 import dev.tidemark.controller.BrokerIncarnation;
+import dev.tidemark.env.ContainedException;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Shard;
 import dev.tidemark.logdir.LogDirIdentity;
 import dev.tidemark.logdir.LogDirectories;
 import dev.tidemark.metadata.MetadataNotApplied;
+import dev.tidemark.monitor.EventFailures;
 import dev.tidemark.node.Broker;
 import dev.tidemark.node.NodeControls;
 import dev.tidemark.node.NodeInsight;
@@ -73,7 +75,7 @@ public final class BrokerProcess {
   private final ProcessProbe probe;
   private final NodeSasl sasl;
   private @Nullable NodeHttp http;
-  private @Nullable Broker broker;
+  private volatile @Nullable Broker broker;
   private boolean hasLeft;
   private volatile boolean stoppingShards;
   private @Nullable NodeNetwork network;
@@ -337,18 +339,37 @@ public final class BrokerProcess {
       LOG.error("The broker stops: an event on {} failed: {}", shard, failure.toString(), failure);
       probe.onFatalFailure("an event on " + shard + " failed: " + failure);
       fatalFailure.countDown();
+      return;
+    }
+    if (failure instanceof ContainedException) {
+      LOG.error("An internal error on {}: {}.", shard, failure.getMessage(), failure.getCause());
     } else {
-      LOG.error("An event on {} failed; the broker goes on.", shard, failure);
+      LOG.error(
+          "An internal error on {} may have stopped some of this node's work. Restart it.",
+          shard,
+          failure);
+      probe.onInternalError(
+          "an internal error (%s) may have stopped some work; restart this node"
+              .formatted(EventFailures.describe(failure)));
+    }
+    Broker running = broker;
+    for (int i = 0; running != null && i < data.size(); i++) {
+      if (data.get(i).isCurrent()) {
+        running.onEventFailed(i, failure);
+      }
     }
   }
 
   /**
    * True when nobody can say what state the process is in: it lacks memory or classes, or a part of
-   * it no longer agrees with the metadata log, which only the control shard writes. Other events
-   * concern one connection or one partition.
+   * it no longer agrees with the metadata log, which only the control shard writes. After other
+   * failures, what they did not touch is still served correctly.
    */
   static boolean isFatal(String shard, Throwable failure) {
-    return failure instanceof Error
+    if (failure instanceof ContainedException) {
+      return false;
+    }
+    return (failure instanceof Error && !(failure instanceof StackOverflowError))
         || failure instanceof MetadataNotApplied
         || shard.equals(CONTROL);
   }

@@ -2,6 +2,7 @@ package dev.tidemark.server;
 
 import dev.tidemark.config.ListenerProtocols;
 import dev.tidemark.env.Connection;
+import dev.tidemark.env.ContainedException;
 import dev.tidemark.env.OutboundFrame;
 import dev.tidemark.network.ClientErrorLogLimiter;
 import io.netty.buffer.ByteBuf;
@@ -395,7 +396,11 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
       frame.release();
       return;
     }
-    target.onFrame(this, frame);
+    try {
+      target.onFrame(this, frame);
+    } catch (RuntimeException | StackOverflowError e) {
+      onListenerFailure(e);
+    }
     if (heldFrames > 0) {
       becomeHolder();
     }
@@ -548,8 +553,25 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
     Listener target = listener;
     listener = null;
     if (target != null && !network.shard().hasCrashed()) {
-      target.onClosed(this);
+      try {
+        target.onClosed(this);
+      } catch (RuntimeException | StackOverflowError e) {
+        onListenerFailure(e);
+      }
     }
+  }
+
+  /**
+   * A client's connection concerns only that client, but a component waits for a peer's response.
+   */
+  private void onListenerFailure(Throwable cause) {
+    close();
+    network
+        .shard()
+        .onFailure(
+            owner.isOutbound()
+                ? cause
+                : new ContainedException("connection " + id + " is closed", cause));
   }
 
   @Override
@@ -564,7 +586,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
           cause.getMessage());
     } else if (cause instanceof IOException) {
       LOG.debug("Closing connection {}: {}", id, cause.getMessage());
-    } else {
+    } else if (network.mistakes().mayTell(ClientErrorLogLimiter.Kind.FAILED_REQUEST)) {
       LOG.error("Closing connection {} after an unexpected failure.", id, cause);
     }
     close();

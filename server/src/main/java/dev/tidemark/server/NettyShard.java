@@ -83,6 +83,11 @@ public final class NettyShard implements Shard {
     }
   }
 
+  /** Treats what a socket's callback has thrown like the failure of any other event. */
+  void onFailure(Throwable failure) {
+    onFailure.accept(name, failure);
+  }
+
   /** Where the frames of all its connections get their memory from; used on the shard only. */
   ByteBufAllocator frames() {
     return frames;

@@ -19,6 +19,7 @@ final class ProcessProbe {
   private volatile Supplier<Optional<String>> readiness = Optional::empty;
   private volatile @Nullable String notServing = "the broker starts";
   private volatile @Nullable String fatalFailure;
+  private volatile @Nullable String internalError;
 
   /**
    * @param serving the data shards of a broker; the control shard of a node that is none
@@ -43,6 +44,13 @@ final class ProcessProbe {
     fatalFailure = why;
   }
 
+  /** The node serves what it still can, but is not ready again before a restart. */
+  void onInternalError(String why) {
+    if (internalError == null) {
+      internalError = why;
+    }
+  }
+
   boolean isServing() {
     return notServing == null;
   }
@@ -55,6 +63,7 @@ final class ProcessProbe {
   /** Why clients should go elsewhere; empty if they are served. */
   CompletableFuture<Optional<String>> whyNotReady() {
     String why = notServing;
+    why = why == null ? internalError : why;
     return why == null ? check(readiness) : CompletableFuture.completedFuture(Optional.of(why));
   }
 

@@ -3,7 +3,13 @@ package dev.tidemark.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.tidemark.cli.health.Doctor;
+import dev.tidemark.cli.survey.ClusterCalls;
+import dev.tidemark.cli.survey.Survey;
+import dev.tidemark.env.ContainedException;
+import dev.tidemark.env.Shard;
 import dev.tidemark.process.FreePorts;
+import dev.tidemark.server.contract.Finding;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -264,5 +270,59 @@ class BrokerMetricsTest {
 
   private static HttpResponse<String> get(BrokerProcess broker, String path) throws Exception {
     return Http.get("http://localhost:" + broker.httpPort() + path);
+  }
+
+  @Test
+  void anEventThatFailsWithoutRecoveryShowsInReadinessMetricsAndDoctor() throws Exception {
+    List<Shard> shards = new ArrayList<>();
+    Embedding embedding =
+        new Embedding() {
+          @Override
+          public Shard dataShard(Shard shard) {
+            shards.add(shard);
+            return shard;
+          }
+        };
+    Map<String, String> config =
+        Map.of(
+            "listeners", "PLAINTEXT://127.0.0.1:0",
+            "tidemark.http.listener", "127.0.0.1:0",
+            "log.dirs", folder.toString());
+    BrokerProcess broker = BrokerProcess.start(config, FormatOptions.DEFAULTS, embedding);
+    try {
+      throwOn(
+          broker,
+          shards.get(0),
+          new ContainedException("it restarts", new IllegalStateException()));
+      assertThat(get(broker, "/readyz").statusCode()).isEqualTo(200);
+      assertThat(findings(broker)).doesNotContain("internal-error");
+
+      throwOn(broker, shards.get(0), new IllegalStateException("secret of a user"));
+      assertThat(get(broker, "/livez").statusCode()).isEqualTo(200);
+      assertThat(get(broker, "/readyz").body())
+          .contains("IllegalStateException", "BrokerMetricsTest", "restart")
+          .doesNotContain("secret");
+      assertThat(get(broker, "/metrics").body())
+          .containsPattern("tidemark_event_failures_total\\{recovered=\"true\"} 1")
+          .containsPattern("tidemark_event_failures_total\\{recovered=\"false\"} 1");
+      assertThat(findings(broker)).first().isEqualTo("internal-error");
+    } finally {
+      broker.stop();
+    }
+  }
+
+  private static void throwOn(BrokerProcess broker, Shard shard, RuntimeException failure)
+      throws Exception {
+    shard.execute(
+        () -> {
+          throw failure;
+        });
+    broker.ask(insight -> true);
+  }
+
+  private static List<String> findings(BrokerProcess broker) throws IOException {
+    Survey survey =
+        Survey.take(new ClusterCalls(broker.callers().brokers(), "127.0.0.1", broker.port()));
+    return Doctor.examine(survey, Map.of(), List.of()).stream().map(Finding::check).toList();
   }
 }

@@ -3,6 +3,7 @@ package dev.tidemark.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.tidemark.env.ContainedException;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -92,6 +93,9 @@ class BrokerProcessTest {
     RuntimeException mistake = new IllegalStateException("for this test");
     assertThat(BrokerProcess.isFatal("shard-0", mistake)).isFalse();
     assertThat(BrokerProcess.isFatal("control", mistake)).isTrue();
+    assertThat(BrokerProcess.isFatal("control", new ContainedException("it fails", mistake)))
+        .isFalse();
+    assertThat(BrokerProcess.isFatal("shard-0", new StackOverflowError())).isFalse();
     assertThat(BrokerProcess.isFatal("shard-0", new OutOfMemoryError("for this test"))).isTrue();
   }
 }

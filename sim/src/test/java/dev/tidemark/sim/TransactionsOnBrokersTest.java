@@ -103,4 +103,15 @@ class TransactionsOnBrokersTest {
     ClusterNode coordinator = stage.node(2);
     coordinator.onDataShard(() -> coordinator.insight().transactions().holdMarkers(hold));
   }
+
+  @Test
+  void writesThatWaitForAFrozenCoordinatorEndWithTheirTimeout() {
+    TransactionClient producer = begin("app", true);
+    stage.cluster.network.cut("n1", "n2");
+    Write write = write(producer, "a");
+    stage.cluster.scheduler.runForMs(2_100);
+
+    assertThat(write.isAnswered()).isTrue();
+    assertThat(write.error()).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
+  }
 }

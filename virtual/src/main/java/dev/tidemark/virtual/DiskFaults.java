@@ -128,7 +128,7 @@ public final class DiskFaults {
     failWhere(path -> prefix != null && path.startsWith(prefix));
   }
 
-  void failWhere(Predicate<String> paths) {
+  public void failWhere(Predicate<String> paths) {
     failingPaths = paths;
   }
 

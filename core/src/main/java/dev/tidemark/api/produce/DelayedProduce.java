@@ -35,6 +35,11 @@ final class DelayedProduce {
     this.leaders = leaders;
   }
 
+  /** Runs {@code action} when the request's timeout has passed, but not within {@code minMs}. */
+  Timers.Timer whenOverdue(long minMs, Runnable action) {
+    return timers.schedule(Math.max(minMs, timeoutMs), action);
+  }
+
   /** Adds a topic, and returns the list for the results of its partitions. */
   List<PartitionProduceResponse> nextTopic(String name, Uuid id) {
     TopicProduceResponse topic = new TopicProduceResponse().setName(name).setTopicId(id);

@@ -72,7 +72,8 @@ final class ProduceRun {
   void start(WriteVerifier verifier) {
     ProduceRequestData data = request.data(ProduceRequestData.class);
     if (data.transactionalId() != null) {
-      verification = new ProduceVerification(data.transactionalId(), request.version(), router);
+      verification =
+          new ProduceVerification(data.transactionalId(), request.version(), router, response);
       for (TopicProduceData one : data.topicData()) {
         String name = nameOf(one);
         for (int i = 0; name != null && i < one.partitionData().size(); i++) {
@@ -83,6 +84,7 @@ final class ProduceRun {
       }
       if (verification.start(verifier, () -> resume(this::appendAll), request::onHandlerFailure)) {
         request.takesLonger();
+        request.whenAbandoned(verification::giveUp);
         return;
       }
     }

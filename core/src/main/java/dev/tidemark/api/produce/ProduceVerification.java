@@ -1,6 +1,9 @@
 package dev.tidemark.api.produce;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.tidemark.env.Probe;
+import dev.tidemark.env.Timers;
 import dev.tidemark.log.TransactionGuard;
 import dev.tidemark.partition.PartitionRouter;
 import dev.tidemark.partition.TransactionalWrite;
@@ -23,17 +26,27 @@ import org.jspecify.annotations.Nullable;
  * a transaction.
  */
 final class ProduceVerification {
+  /** Kafka applies no timeout here, so clients that send a very short one must still succeed. */
+  private static final long MIN_TIMEOUT_MS = 1_000;
+
   private final String transactionalId;
   private final Mode mode;
   private final PartitionRouter router;
+  private final DelayedProduce response;
   private final Map<TopicPartition, TransactionGuard> guards = new LinkedHashMap<>();
   private final List<TopicPartition> transactional = new ArrayList<>();
   private int missingGuards;
   private Function<TopicPartition, Errors> verdicts = partition -> Errors.NONE;
   private long producerId = -1;
   private short producerEpoch;
+  private Timers.@Nullable Timer timeout;
 
-  ProduceVerification(String transactionalId, short version, PartitionRouter router) {
+  /** Set while the coordinator's response is awaited. */
+  private @Nullable Runnable onVerdicts;
+
+  ProduceVerification(
+      String transactionalId, short version, PartitionRouter router, DelayedProduce response) {
+    this.response = response;
     this.transactionalId = transactionalId;
     this.mode = Mode.ofProduce(version);
     this.router = router;
@@ -85,6 +98,8 @@ final class ProduceVerification {
     if (guards.isEmpty()) {
       return false;
     }
+    onVerdicts = done;
+    timeout = response.whenOverdue(MIN_TIMEOUT_MS, this::giveUp);
     verifier.verify(
         transactionalId,
         producerId,
@@ -93,10 +108,24 @@ final class ProduceVerification {
         mode,
         results -> {
           Probe.TXN_VERIFIED.reached();
-          verdicts = results;
-          done.run();
+          finish(results);
         });
     return true;
+  }
+
+  /** Stops waiting for the coordinator, with the error that every producer retries. */
+  void giveUp() {
+    finish(partition -> Errors.NOT_ENOUGH_REPLICAS);
+  }
+
+  private void finish(Function<TopicPartition, Errors> results) {
+    Runnable done = onVerdicts;
+    if (done != null) {
+      onVerdicts = null;
+      requireNonNull(timeout).cancel();
+      verdicts = results;
+      done.run();
+    }
   }
 
   TransactionalWrite resultFor(TopicPartition partition) {

@@ -3,6 +3,7 @@ package dev.tidemark.cli.health;
 import dev.tidemark.cli.survey.BrokerReport;
 import dev.tidemark.cli.survey.ControllerReport;
 import dev.tidemark.cli.survey.Survey;
+import dev.tidemark.monitor.ReplicationSnapshot;
 import dev.tidemark.server.contract.Finding;
 import dev.tidemark.server.contract.Finding.Severity;
 import java.util.List;
@@ -66,9 +67,25 @@ final class NodeChecks {
                     ? "tidemark failover --broker " + node.id()
                     : "tidemark broker list"));
       } else {
+        checkFailures(report, subject, found);
         checkLease(survey, report, subject, found);
         checkDisks(report, subject, found);
       }
+    }
+  }
+
+  private static void checkFailures(BrokerReport report, String subject, List<Finding> found) {
+    ReplicationSnapshot snapshot = report.snapshot();
+    if (snapshot != null && !snapshot.failures().isEmpty()) {
+      found.add(
+          new Finding(
+              Severity.CRITICAL,
+              "internal-error",
+              subject,
+              "It had an internal error (%s), and some of its work may have stopped."
+                  .formatted(snapshot.failures().get(0)),
+              "Keep its log for a bug report, and restart it after:",
+              "tidemark failover --broker " + report.node().id()));
     }
   }
 

@@ -71,6 +71,7 @@ class SurveyDecisionsTest {
                 List.of(),
                 List.of(),
                 List.of(),
+                List.of(),
                 List.of())));
   }
 

@@ -1,0 +1,91 @@
+package dev.tidemark.shard;
+
+import dev.tidemark.env.Background;
+import dev.tidemark.env.Clock;
+import dev.tidemark.env.ContainedException;
+import dev.tidemark.env.Randomness;
+import dev.tidemark.env.Shard;
+import dev.tidemark.env.Timers;
+
+/**
+ * A component's view of its shard, which restarts the component when one of its events throws. That
+ * suits a component that is one chain of events and keeps no state that it cannot derive again.
+ */
+public final class RestartingShard implements Shard, Timers, Background {
+  private final Shard shard;
+  private final String component;
+  private final Runnable restart;
+
+  /** {@code restart} releases what the component holds, and schedules its next event. */
+  public RestartingShard(Shard shard, String component, Runnable restart) {
+    this.shard = shard;
+    this.component = component;
+    this.restart = restart;
+  }
+
+  private void guard(Runnable event) {
+    try {
+      event.run();
+    } catch (RuntimeException e) {
+      restart.run();
+      throw new ContainedException(component + " restarts", e);
+    }
+  }
+
+  @Override
+  public void execute(Runnable event) {
+    shard.execute(() -> guard(event));
+  }
+
+  @Override
+  public Timer schedule(long delayMs, Runnable task) {
+    return shard.timers().schedule(delayMs, () -> guard(task));
+  }
+
+  @Override
+  public <T> void run(String queue, Work<T> work, Completion<T> completion) {
+    shard
+        .background()
+        .run(queue, work, (result, failure) -> guard(() -> completion.onDone(result, failure)));
+  }
+
+  @Override
+  public String name() {
+    return shard.name();
+  }
+
+  @Override
+  public boolean isCurrent() {
+    return shard.isCurrent();
+  }
+
+  @Override
+  public Clock clock() {
+    return shard.clock();
+  }
+
+  @Override
+  public Timers timers() {
+    return this;
+  }
+
+  @Override
+  public Background background() {
+    return this;
+  }
+
+  @Override
+  public Randomness randomness() {
+    return shard.randomness();
+  }
+
+  @Override
+  public Clock replicaClock() {
+    return shard.replicaClock();
+  }
+
+  @Override
+  public Shard inApplicationTime() {
+    return new RestartingShard(shard.inApplicationTime(), component, restart);
+  }
+}
