@@ -24,6 +24,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.image.ScramImage;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A node's SASL: the mechanisms of its listeners and its own logins. They run on threads of their
@@ -31,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * listener it loads no mechanism and starts no thread.
  */
 final class NodeSasl {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeSasl.class);
   private static final String HTTP = SecurityConfigs.HTTP_LISTENER;
 
   /** A mechanism that blocks takes one thread for each shard; the rest serve the others. */
@@ -155,8 +158,14 @@ final class NodeSasl {
     if (settings.cluster().isBroker()) {
       settings.allListeners().controllers().forEach(one -> chosen.remove(one.name()));
     }
-    if (chosen.size() > 1) {
-      chosen.remove(settings.cluster().interBrokerListener());
+    String interBrokerListener = settings.cluster().interBrokerListener();
+    if (chosen.size() > 1
+        && chosen.remove(interBrokerListener) != null
+        && settings.httpListener().isPresent()) {
+      LOG.info(
+          "HTTP accepts the users of {}, not those of the inter-broker listener {}. To change that, set listener.name.http.sasl.enabled.mechanisms.",
+          chosen.keySet(),
+          interBrokerListener);
     }
     return List.copyOf(chosen.values());
   }

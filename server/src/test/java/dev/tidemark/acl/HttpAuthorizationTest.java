@@ -260,4 +260,30 @@ class HttpAuthorizationTest {
     return Http.send(
         method, "http://127.0.0.1:" + node.httpPort() + RECORDS, body, "Authorization", login);
   }
+
+  @Test
+  void usersOfTheInterBrokerListenerNeedMechanismsOfTheHttpListener() throws Exception {
+    String jaas =
+        "org.apache.kafka.common.security.plain.PlainLoginModule required user_%s=\"%s\";";
+    Map<String, String> config =
+        new HashMap<>(
+            Map.of(
+                "listeners",
+                "USERS://127.0.0.1:0,OTHER://127.0.0.1:0,CONTROLLER://127.0.0.1:"
+                    + nodes.controllerPort(),
+                "listener.security.protocol.map",
+                "USERS:SASL_PLAINTEXT,OTHER:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT",
+                "inter.broker.listener.name",
+                "USERS",
+                "listener.name.other.plain.sasl.jaas.config",
+                jaas.formatted("bob", SecuredNodes.password("bob")),
+                "listener.name.http.sasl.enabled.mechanisms",
+                "PLAIN",
+                "listener.name.http.plain.sasl.jaas.config",
+                jaas.formatted("admin", SecuredNodes.password("admin"))));
+    BrokerProcess node = nodes.start("broker,controller", config);
+
+    assertThat(status(node, "GET /metrics", "admin")).isEqualTo(200);
+    assertThat(status(node, "GET /metrics", "bob")).isEqualTo(401);
+  }
 }

@@ -10,12 +10,14 @@ import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
 import java.io.ByteArrayOutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -33,6 +35,7 @@ public final class HttpCall {
   private final ByteArrayOutputStream body = new ByteArrayOutputStream(0);
   private final SocketAddress peer;
   private volatile @Nullable KafkaPrincipal principal;
+  private boolean isAuthenticating;
 
   HttpCall(HttpRequest head, MemoryBudget.Account memory, Channel channel) {
     this.peer = channel.remoteAddress();
@@ -51,6 +54,22 @@ public final class HttpCall {
           UNSUPPORTED_MEDIA_TYPE,
           "UNSUPPORTED_COMPRESSION_TYPE",
           "Compressed request bodies are not supported. Send the body uncompressed.");
+    }
+    int hosts = head.headers().getAll("Host").size();
+    if (hosts > 1 || (hosts == 0 && head.protocolVersion().equals(HttpVersion.HTTP_1_1))) {
+      throw HttpError.invalid(
+          "An HTTP/1.1 request has exactly one Host header; this one has " + hosts + ".");
+    }
+    // It would be stored whole as one record, which no sender of that type means.
+    if (head.headers()
+        .get("Content-Type", "")
+        .strip()
+        .toLowerCase(Locale.ROOT)
+        .startsWith("application/vnd.kafka.")) {
+      throw new HttpError(
+          UNSUPPORTED_MEDIA_TYPE,
+          "UNSUPPORTED_MEDIA_TYPE",
+          "This is not Confluent's REST proxy. Send application/json with string values; see /v1/openapi.json.");
     }
   }
 
@@ -99,6 +118,15 @@ public final class HttpCall {
 
   boolean isAuthenticated() {
     return principal != null;
+  }
+
+  /** Whether its credentials are being checked. On the event loop. */
+  boolean isAuthenticating() {
+    return isAuthenticating;
+  }
+
+  void setAuthenticating(boolean authenticating) {
+    isAuthenticating = authenticating;
   }
 
   void authenticateAs(KafkaPrincipal user) {

@@ -3,17 +3,20 @@ package dev.tidemark.server.http;
 import static io.netty.handler.codec.http.HttpResponseStatus.CONTINUE;
 import static io.netty.handler.codec.http.HttpResponseStatus.REQUEST_TIMEOUT;
 
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpResponseEncoder;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
@@ -32,7 +35,10 @@ import org.slf4j.event.Level;
 /** Serves one connection's requests in order, one at a time. Runs on the listener's event loop. */
 final class HttpConnection extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
-  private static final int MAX_PIPELINED_PARTS = 128;
+  private static final int MAX_PIPELINED_REQUESTS = 64;
+
+  /** Reading pauses while a request waits, so only what one read has brought can pile up. */
+  private static final int MAX_WAITING_BYTES = 256 << 10;
 
   /** Each state has a time limit that the peer cannot extend by sending or reading a little. */
   private enum State {
@@ -58,6 +64,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   private State state = State.RECEIVING;
   private int secondsInState;
   private boolean inputEnded;
+  private int waitingRequests;
+  private int waitingBytes;
   private @Nullable HttpCall call;
   private @Nullable Future<?> ticker;
 
@@ -74,8 +82,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     ticker = channel.eventLoop().scheduleWithFixedDelay(this::tick, 1, 1, TimeUnit.SECONDS);
   }
 
-  boolean waitsForPeer() {
-    return state != State.HANDLING;
+  /** Whether closing it abandons no work. A login counts as none, since anybody can attempt one. */
+  boolean isDispensable() {
+    return state != State.HANDLING || (call != null && call.isAuthenticating());
   }
 
   int secondsInState() {
@@ -112,17 +121,46 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
       ReferenceCountUtil.release(part);
       return;
     }
-    received.add((HttpObject) part);
-    if (received.size() > MAX_PIPELINED_PARTS) {
+    enqueue((HttpObject) part);
+    drain();
+    if (waitingRequests > MAX_PIPELINED_REQUESTS || waitingBytes > MAX_WAITING_BYTES) {
       var unused = channel.close();
-    } else {
-      drain();
+    }
+  }
+
+  /** Joins the chunks of a waiting body: the decoder emits an object for each, however small. */
+  private void enqueue(HttpObject part) {
+    waitingRequests += part instanceof HttpRequest ? 1 : 0;
+    waitingBytes += bytesOf(part);
+    if (received.isEmpty()
+        || !(part instanceof HttpContent chunk)
+        || part instanceof LastHttpContent
+        || part.decoderResult().isFailure()) {
+      received.add(part);
+      return;
+    }
+    if (!(received.peekLast() instanceof JoinedChunks)) {
+      received.add(new JoinedChunks());
+    }
+    ((JoinedChunks) received.getLast()).content().writeBytes(chunk.content());
+    chunk.release();
+  }
+
+  private static int bytesOf(HttpObject part) {
+    return part instanceof HttpContent content ? content.content().readableBytes() : 0;
+  }
+
+  private static final class JoinedChunks extends DefaultHttpContent {
+    JoinedChunks() {
+      super(Unpooled.buffer());
     }
   }
 
   private void drain() {
     while ((state == State.IDLE || state == State.RECEIVING) && !received.isEmpty()) {
       HttpObject part = received.remove();
+      waitingRequests -= part instanceof HttpRequest ? 1 : 0;
+      waitingBytes -= bytesOf(part);
       try {
         accept(part);
       } catch (HttpError e) {
@@ -160,7 +198,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
       var unused =
           router
               .handle(current)
-              .thenAcceptAsync(reply -> send(reply, current.keepsAlive()), channel.eventLoop());
+              .thenAcceptAsync(
+                  reply -> send(reply, current.keepsAlive() && !isRejectedLogin(reply)),
+                  channel.eventLoop());
     }
   }
 
@@ -183,6 +223,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                   }
                 },
                 channel.eventLoop());
+  }
+
+  /** Its connection ends, or pipelined attempts would hold it for one failure delay each. */
+  private static boolean isRejectedLogin(HttpReply reply) {
+    return reply.status().equals(HttpResponseStatus.UNAUTHORIZED);
   }
 
   private void inviteBody(HttpRequest head) {
@@ -232,7 +277,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   /** A request that is being handled keeps its place, so that reconnecting cannot pile up work. */
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    if (waitsForPeer()) {
+    if (isDispensable()) {
       close();
     }
   }

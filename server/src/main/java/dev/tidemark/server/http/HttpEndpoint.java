@@ -8,7 +8,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketChannel;
 import java.net.InetSocketAddress;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -26,7 +26,7 @@ public final class HttpEndpoint {
   private final Consumer<Channel> security;
   private final MemoryBudget memory =
       new MemoryBudget(Runtime.getRuntime().maxMemory() / HEAP_SHARE);
-  private final Set<HttpConnection> connections = new HashSet<>();
+  private final Set<HttpConnection> connections = new LinkedHashSet<>();
   private @Nullable Router router;
 
   /** {@code security} prepares each channel that is kept. */
@@ -59,9 +59,10 @@ public final class HttpEndpoint {
       router = routes.get();
     }
     if (connections.size() >= MAX_CONNECTIONS) {
-      // Silent peers must not lock out a health check.
+      // Silent or unauthenticated peers must not lock out a health check. Of equals, the oldest
+      // goes.
       connections.stream()
-          .filter(HttpConnection::waitsForPeer)
+          .filter(HttpConnection::isDispensable)
           .max(Comparator.comparingInt(HttpConnection::secondsInState))
           .ifPresent(HttpConnection::close);
     }

@@ -79,10 +79,12 @@ public final class HttpSecurity {
     if (header.isEmpty() || credentials.challenges().isEmpty()) {
       return CompletableFuture.failedFuture(unauthenticated("This node requires authentication."));
     }
+    call.setAuthenticating(true);
     return credentials
         .authenticate(header)
         .handleAsync(
             (principal, failure) -> {
+              call.setAuthenticating(false);
               if (failure != null) {
                 throw overloaded(failure);
               }
@@ -109,17 +111,23 @@ public final class HttpSecurity {
 
   private HttpError unauthenticated(String cause) {
     List<String> challenges = credentials.challenges();
-    HttpError error =
-        new HttpError(
-            HttpResponseStatus.UNAUTHORIZED,
-            "UNAUTHENTICATED",
-            cause
-                + (challenges.isEmpty()
-                    ? " Present a client certificate over https, which needs tidemark.http.ssl.enable=true."
-                    : " Send a SASL user's name and password (curl -u), or a bearer token."));
-    return challenges.isEmpty()
-        ? error
-        : error.withHeader("WWW-Authenticate", String.join(", ", challenges));
+    String remedy;
+    if (challenges.isEmpty()) {
+      remedy =
+          " Present a client certificate over https, which needs tidemark.http.ssl.enable=true.";
+    } else if (challenges.stream().allMatch(one -> one.startsWith("Bearer"))) {
+      remedy =
+          " Send a bearer token. Passwords need listener.name.http.sasl.enabled.mechanisms on this node.";
+    } else {
+      remedy = " Send a SASL user's name and password (curl -u), or a bearer token.";
+    }
+    // RFC 9110 requires a challenge in every 401, and has no scheme for certificates.
+    return new HttpError(HttpResponseStatus.UNAUTHORIZED, "UNAUTHENTICATED", cause + remedy)
+        .withHeader(
+            "WWW-Authenticate",
+            challenges.isEmpty()
+                ? "ClientCertificate realm=\"tidemark\""
+                : String.join(", ", challenges));
   }
 
   /** Fails with a 401, 403 or 503 error unless the caller passes. Completes on the event loop. */

@@ -8,6 +8,10 @@ import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpVersion;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
 
 /**
  * Writes a response piece by piece, so that a slow reader holds little of the broker's direct
@@ -15,6 +19,9 @@ import io.netty.handler.codec.http.HttpVersion;
  */
 final class ReplyWriter {
   private static final int PIECE_BYTES = 32 << 10;
+  private static final DateTimeFormatter HTTP_DATE =
+      DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.ROOT)
+          .withZone(ZoneOffset.UTC);
 
   private ReplyWriter() {}
 
@@ -25,6 +32,7 @@ final class ReplyWriter {
     head.headers()
         .add("Content-Type", reply.contentType())
         .addInt("Content-Length", reply.body().length)
+        .add("Date", HTTP_DATE.format(Instant.now()))
         .add("Cache-Control", "no-store")
         .add("X-Content-Type-Options", "nosniff")
         .add("Connection", keepAlive ? "keep-alive" : "close");

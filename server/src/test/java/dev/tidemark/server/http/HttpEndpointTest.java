@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.network.SaslMechanisms;
 import dev.tidemark.server.sasl.HttpAuthenticator;
+import dev.tidemark.server.sasl.ListenerMechanisms;
+import dev.tidemark.server.sasl.ListenerSaslConfig;
 import dev.tidemark.virtual.FakeShard;
 import dev.tidemark.virtual.VirtualClock;
 import io.netty.buffer.ByteBuf;
@@ -17,6 +20,8 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.AttributeKey;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +39,8 @@ class HttpEndpointTest {
   private final CompletableFuture<HttpReply> slow = new CompletableFuture<>();
   private String boundHost = "127.0.0.1";
   private Map<String, String> properties = Map.of();
+  private List<SaslMechanisms> mechanisms = List.of();
+  private final List<Runnable> checks = new ArrayList<>();
   private final List<Route> routes =
       List.of(
           Route.post(
@@ -41,6 +48,8 @@ class HttpEndpointTest {
               RouteRule.cluster(ALTER),
               (call, parameters) ->
                   CompletableFuture.completedFuture(HttpReply.ok("text/plain", call.body()))),
+          Route.get(
+              "/secret", Route.Access.OPEN, RouteRule.cluster(ALTER), (call, parameters) -> slow),
           Route.get("/slow", Route.Access.OPEN, RouteRule.PUBLIC, (call, parameters) -> slow),
           Route.get(
               "/open",
@@ -54,7 +63,7 @@ class HttpEndpointTest {
   private HttpSecurity security() {
     return new HttpSecurity(
         BrokerConfig.parse(properties),
-        new HttpAuthenticator(List.of(), () -> ScramImage.EMPTY, Runnable::run, 0),
+        new HttpAuthenticator(mechanisms, () -> ScramImage.EMPTY, checks::add, 0),
         new FakeShard(new VirtualClock(0), 1),
         null);
   }
@@ -95,7 +104,11 @@ class HttpEndpointTest {
   @Test
   void pipelinedResponsesKeepTheirOrder() {
     EmbeddedChannel channel = connect();
-    assertThat(send(channel, "GET /slow HTTP/1.1\r\n\r\nGET /open HTTP/1.1\r\n\r\n")).isEmpty();
+    assertThat(
+            send(
+                channel,
+                "GET /slow HTTP/1.1\r\nHost: localhost\r\n\r\nGET /open HTTP/1.1\r\nHost: localhost\r\n\r\n"))
+        .isEmpty();
     slow.complete(text("first"));
     assertThat(received(channel)).containsSubsequence("first", "fine");
   }
@@ -168,7 +181,8 @@ class HttpEndpointTest {
     EmbeddedChannel certified = connect();
     certified.attr(AttributeKey.valueOf("tidemark.tls.principal")).set(Optional.of("alice"));
 
-    assertThat(send(connect(), POST + "\r\n")).contains("401", "client certificate");
+    assertThat(send(connect(), POST + "\r\n"))
+        .contains("401", "client certificate", "WWW-Authenticate: ");
     assertThat(send(certified, POST + "\r\n")).startsWith("HTTP/1.1 200");
   }
 
@@ -195,10 +209,10 @@ class HttpEndpointTest {
               @Override
               public void flush(ChannelHandlerContext context) {}
             });
-    send(channel, "GET /open HTTP/1.1\r\n\r\n");
+    send(channel, "GET /open HTTP/1.1\r\nHost: localhost\r\n\r\n");
     pass(channel, 30);
     assertThat(channel.isOpen()).isTrue();
-    assertThat(send(connect(), "GET /open HTTP/1.1\r\n\r\n")).contains("fine");
+    assertThat(send(connect(), "GET /open HTTP/1.1\r\nHost: localhost\r\n\r\n")).contains("fine");
     pass(channel, 1);
     assertThat(channel.isOpen()).isFalse();
   }
@@ -207,7 +221,7 @@ class HttpEndpointTest {
   void atTheConnectionLimitOnlyASilentPeerMakesRoom() {
     EmbeddedChannel silent = connect();
     for (int i = 0; i < HttpEndpoint.MAX_CONNECTIONS; i++) {
-      send(connect(), "GET /slow HTTP/1.1\r\n\r\n");
+      send(connect(), "GET /slow HTTP/1.1\r\nHost: localhost\r\n\r\n");
     }
     assertThat(silent.isOpen()).isFalse();
     assertThat(connect().isOpen()).isFalse();
@@ -228,10 +242,97 @@ class HttpEndpointTest {
   @Test
   void otherPathsAndMethodsAreRefused() {
     EmbeddedChannel channel = connect();
-    assertThat(send(channel, "GET /open/x HTTP/1.1\r\n\r\n")).contains("404", "/readyz");
-    assertThat(send(channel, "POST /open HTTP/1.1\r\n\r\n")).contains("405", "Allow: GET, HEAD");
-    assertThat(send(channel, "HEAD /open HTTP/1.1\r\n\r\n"))
+    assertThat(send(channel, "GET /open/x HTTP/1.1\r\nHost: localhost\r\n\r\n"))
+        .contains("404", "/readyz");
+    assertThat(send(channel, "POST /open HTTP/1.1\r\nHost: localhost\r\n\r\n"))
+        .contains("405", "Allow: GET, HEAD");
+    assertThat(send(channel, "HEAD /open HTTP/1.1\r\nHost: localhost\r\n\r\n"))
         .contains("Content-Length: 5")
         .endsWith("\r\n\r\n");
+  }
+
+  private void requirePassword() {
+    String jaas =
+        "org.apache.kafka.common.security.plain.PlainLoginModule required user_ann=\"right\";";
+    properties =
+        Map.of(
+            "listeners",
+            "SASL_PLAINTEXT://:9092",
+            "sasl.enabled.mechanisms",
+            "PLAIN",
+            "listener.name.sasl_plaintext.plain.sasl.jaas.config",
+            jaas);
+    mechanisms =
+        List.of(
+            new ListenerMechanisms(
+                new ListenerSaslConfig("SASL_PLAINTEXT", BrokerConfig.parse(properties).security()),
+                () -> ScramImage.EMPTY));
+  }
+
+  private static String login(String password) {
+    return "Authorization: Basic "
+        + Base64.getEncoder().encodeToString(("ann:" + password).getBytes(UTF_8))
+        + "\r\n";
+  }
+
+  @Test
+  void connectionsThatWaitForAuthenticationMakeRoomForAProbe() {
+    requirePassword();
+    String attempt = "GET /secret HTTP/1.1\r\nHost: localhost\r\n" + login("wrong") + "\r\n";
+    List<EmbeddedChannel> waiting = new ArrayList<>();
+    for (int i = 0; i < HttpEndpoint.MAX_CONNECTIONS; i++) {
+      EmbeddedChannel channel = connect();
+      send(channel, i < 64 ? attempt : "GET /slow HTTP/1.1\r\nHost: localhost\r\n\r\n");
+      waiting.add(channel);
+    }
+    EmbeddedChannel probe = connect();
+    connect();
+
+    assertThat(send(probe, "GET /open HTTP/1.1\r\nHost: localhost\r\n\r\n")).contains("fine");
+    assertThat(waiting.subList(0, 2)).noneMatch(EmbeddedChannel::isOpen);
+  }
+
+  @Test
+  void aRejectedLoginEndsItsConnection() {
+    requirePassword();
+    String attempt = "GET /secret HTTP/1.1\r\nHost: localhost\r\n\r\n";
+    assertThat(send(connect(), attempt + attempt))
+        .containsOnlyOnce("401")
+        .contains("Connection: close");
+  }
+
+  @Test
+  void aBodyOfManyChunksWaitsForItsAuthentication() {
+    requirePassword();
+    EmbeddedChannel channel = connect();
+    send(
+        channel,
+        POST
+            + login("right")
+            + "Transfer-Encoding: chunked\r\n\r\n"
+            + "2\r\nab\r\n".repeat(5_000)
+            + "0\r\n\r\n");
+    checks.forEach(Runnable::run);
+
+    assertThat(received(channel)).startsWith("HTTP/1.1 200").endsWith("\r\n" + "ab".repeat(5_000));
+  }
+
+  @Test
+  void responsesHaveADateAndVersionOnePointOneNeedsOneHost() {
+    assertThat(send(connect(), "GET /open HTTP/1.0\r\n\r\n"))
+        .contains("fine")
+        .containsPattern("Date: \\w{3}, .* GMT");
+    assertThat(send(connect(), "GET /open HTTP/1.1\r\n\r\n"))
+        .startsWith("HTTP/1.1 400")
+        .contains("Host");
+    assertThat(send(connect(), "GET /open HTTP/1.1\r\nHost: a\r\nHost: b\r\n\r\n"))
+        .startsWith("HTTP/1.1 400");
+  }
+
+  @Test
+  void aBodyForConfluentsRestProxyIsRejected() {
+    assertThat(send(connect(), POST + "Content-Type: application/vnd.kafka.json.v2+json\r\n\r\n"))
+        .startsWith("HTTP/1.1 415")
+        .contains("application/json");
   }
 }
