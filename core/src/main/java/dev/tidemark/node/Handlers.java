@@ -157,6 +157,7 @@ final class Handlers {
     registerTopics(registry, controller, room);
     registerConfigs(registry, controller);
     SecurityHandlers.register(registry, view::image, controller.here(), controller::deciding);
+    SecurityHandlers.registerDelegationTokens(registry);
     registerGroups(registry, first.lease());
   }
 

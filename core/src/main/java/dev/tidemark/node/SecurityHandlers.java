@@ -5,6 +5,7 @@ import dev.tidemark.api.ControllerResponder;
 import dev.tidemark.controller.ControllerCalls;
 import dev.tidemark.network.AccessRule;
 import dev.tidemark.network.HandlerRegistry;
+import dev.tidemark.network.NoDelegationTokensHandler;
 import dev.tidemark.network.NoSaslHandler;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
@@ -50,6 +51,16 @@ final class SecurityHandlers {
             ApiKeys.ALTER_CLIENT_QUOTAS,
             AccessRule.cluster(AclOperation.ALTER_CONFIGS),
             deciding.apply(request -> alterQuotas(request, controller)));
+  }
+
+  /** For client listeners only. */
+  static void registerDelegationTokens(HandlerRegistry registry) {
+    RequestHandler rejecting = new NoDelegationTokensHandler();
+    registry
+        .add(ApiKeys.CREATE_DELEGATION_TOKEN, AccessRule.OPEN, rejecting)
+        .add(ApiKeys.RENEW_DELEGATION_TOKEN, AccessRule.OPEN, rejecting)
+        .add(ApiKeys.EXPIRE_DELEGATION_TOKEN, AccessRule.OPEN, rejecting)
+        .add(ApiKeys.DESCRIBE_DELEGATION_TOKEN, AccessRule.OPEN, rejecting);
   }
 
   private static void describeQuotas(Request request, MetadataImage image) {

@@ -31,13 +31,6 @@ final class AbsentApis {
 
   private static Map<String, List<ApiKeys>> reasons() {
     Map<String, List<ApiKeys>> all = new LinkedHashMap<>();
-    all.put(
-        "No delegation tokens",
-        List.of(
-            ApiKeys.CREATE_DELEGATION_TOKEN,
-            ApiKeys.RENEW_DELEGATION_TOKEN,
-            ApiKeys.EXPIRE_DELEGATION_TOKEN,
-            ApiKeys.DESCRIBE_DELEGATION_TOKEN));
     all.put("Controllers do not register", List.of(ApiKeys.UNREGISTER_CONTROLLER));
     all.put(
         "No client metrics plugin; Kafka also omits them without one",
