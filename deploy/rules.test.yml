@@ -119,6 +119,18 @@ tests:
             exp_annotations:
               { summary: "An unclean election may have lost committed records. Run: tidemark lost-tail list" }
 
+  - name: events between a node's start and its first scrape
+    interval: 1m
+    input_series:
+      - { series: 'process_start_time_seconds{instance="b1"}', values: 0x80 }
+      - { series: 'tidemark_build_info{instance="b1", version="1"}', values: 1x80 }
+      - { series: 'kafka_controller_controllerstats_uncleanleaderelections_total{instance="b1"}', values: 1x80 }
+      - { series: 'tidemark_scrub_repaired_ranges_total{instance="b1"}', values: 1x80 }
+      - { series: 'tidemark_compare_found_differences_total{instance="b1"}', values: 1x80 }
+    promql_expr_test:
+      - { expr: count(ALERTS), eval_time: 5m, exp_samples: [{ labels: "{}", value: 3 }] }
+      - { expr: count(ALERTS), eval_time: 70m, exp_samples: [] }
+
   - name: NoActiveController
     interval: 1m
     input_series:

@@ -10,6 +10,10 @@ groups:
             - ignoring (group) group_right ()
             max by (job, group, topic, partition) (tidemark_group_committed_offset), 0)
 
+      # increase() misses what a node counts before its first scrape, and elections follow a start at once.
+      - record: tidemark:started_within_an_hour
+        expr: time() - process_start_time_seconds < 3600 and on (job, instance) tidemark_build_info
+
       - alert: TidemarkUnderReplicated
         expr: max by (job, topic, partition) (kafka_cluster_partition_replicascount - kafka_cluster_partition_insyncreplicascount) > 0
         for: 5m
@@ -54,7 +58,9 @@ groups:
           summary: "{{ $labels.instance }} truncated records in the last hour. Run: tidemark lost-tail list"
 
       - alert: TidemarkUncleanElection
-        expr: increase(kafka_controller_controllerstats_uncleanleaderelections_total[1h]) > 0
+        expr: >-
+          increase(kafka_controller_controllerstats_uncleanleaderelections_total[1h]) > 0
+          or kafka_controller_controllerstats_uncleanleaderelections_total > 0 and on (job, instance) tidemark:started_within_an_hour
         labels: { severity: critical }
         annotations:
           summary: "An unclean election may have lost committed records. Run: tidemark lost-tail list"
@@ -95,7 +101,9 @@ groups:
           summary: "{{ $labels.instance }} has damaged records that it cannot repair. Run: tidemark doctor"
 
       - alert: TidemarkReplicaRepaired
-        expr: increase(tidemark_scrub_repaired_ranges_total[1h]) > 0
+        expr: >-
+          increase(tidemark_scrub_repaired_ranges_total[1h]) > 0
+          or tidemark_scrub_repaired_ranges_total > 0 and on (job, instance) tidemark:started_within_an_hour
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} repaired damaged records, so its disk may be failing. Run: tidemark verify"
@@ -108,7 +116,9 @@ groups:
           summary: "{{ $labels.instance }} leads a partition whose replicas differ or cannot be compared. Run: tidemark doctor"
 
       - alert: TidemarkReplicaDiverged
-        expr: increase(tidemark_compare_found_differences_total[1h]) > 0
+        expr: >-
+          increase(tidemark_compare_found_differences_total[1h]) > 0
+          or tidemark_compare_found_differences_total > 0 and on (job, instance) tidemark:started_within_an_hour
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} found a replica with other records than its peers. Run: tidemark doctor"

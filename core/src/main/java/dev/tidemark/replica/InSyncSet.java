@@ -247,6 +247,14 @@ final class InSyncSet {
     return committed.size() == requiredSize(minInSyncReplicas);
   }
 
+  /**
+   * The replicas without those that a reassignment adds, as Kafka's metrics count them. It exceeds
+   * the ISR while there is an ELR, whose members have dropped out.
+   */
+  int replicationFactor() {
+    return Math.min(minIsrCap, replicas.size());
+  }
+
   int requiredSize(int minInSyncReplicas) {
     int minIsr = Math.min(minInSyncReplicas, minIsrCap);
     return quorum == null ? minIsr : Math.max(minIsr, quorum.minIsr());

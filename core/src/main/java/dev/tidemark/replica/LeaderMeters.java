@@ -67,6 +67,7 @@ final class LeaderMeters {
     }
     return new LeaderStatus(
         inSync.committed(),
+        inSync.replicationFactor(),
         leader.isBelowMinimum(),
         writeRate,
         commits == null || writeRate.recordsPerSecond() == 0 ? 0 : commits.averageMs(),

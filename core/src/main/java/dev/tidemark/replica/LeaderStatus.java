@@ -6,6 +6,7 @@ import java.util.List;
  * What only the leader knows of a partition.
  *
  * @param isr the committed ISR
+ * @param replicationFactor without the replicas that a reassignment adds; 0 from a 0.1.0 broker
  * @param underMinIsr whether {@code acks=all} is rejected
  * @param commitLatencyMs a moving average of the time from append to commit; 0 without recent
  *     writes
@@ -13,6 +14,7 @@ import java.util.List;
  */
 public record LeaderStatus(
     List<Integer> isr,
+    int replicationFactor,
     boolean underMinIsr,
     Throughput writeRate,
     double commitLatencyMs,

@@ -224,9 +224,9 @@ public final class PartitionLeader extends PartitionReplica {
     return inSync.isAlone();
   }
 
-  /** True when a replica is not in the committed ISR. */
+  /** True when the committed ISR is smaller than the replication factor. */
   public boolean isUnderReplicated() {
-    return inSync.committed().size() < inSync.replicas().size();
+    return inSync.committed().size() < inSync.replicationFactor();
   }
 
   /** Whether the topic is leaving quorum commit, and the whole ISR has all committed records. */

@@ -62,6 +62,17 @@ class PartitionLeaderTest {
   }
 
   @Test
+  void aReplicaThatIsBeingAddedDoesNotMakeThePartitionUnderReplicated() throws Exception {
+    PartitionLeader leader = leader(LogSettings.defaults());
+    leader.onCommitted(new CommittedPartition(1, 0, 1, List.of(1, 2, 3), List.of(1, 2), 2));
+    assertThat(leader.isUnderReplicated()).isFalse();
+    assertThat(leader.status().replicationFactor()).isEqualTo(2);
+
+    leader.onCommitted(new CommittedPartition(1, 0, 2, List.of(1, 2, 3), List.of(1), 2));
+    assertThat(leader.isUnderReplicated()).isTrue();
+  }
+
+  @Test
   void aTopicThatSyncsAcknowledgesOnlyWhatIsSynced() throws Exception {
     PartitionLeader leader = leader(LogSettings.defaults().withFlushMessages(1));
     produce(leader, "a");

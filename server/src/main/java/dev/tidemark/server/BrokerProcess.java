@@ -241,9 +241,12 @@ public final class BrokerProcess {
       http.advertised(endpoints.get(0).host()).ifPresent(endpoints::add);
     }
     started.start(endpoints, sockets.advertisedControllers(), startOutcome);
+    boolean isBroker = settings.cluster().isBroker();
+    if (http != null) {
+      http.onStarting(new NodeScraper(started, isBroker, List.of(), control, sockets));
+    }
     startOutcome.await("start", START_TIMEOUT_MS);
     sockets.acceptClients(started.shardCount());
-    boolean isBroker = settings.cluster().isBroker();
     if (http != null) {
       http.onServing(
           new NodeScraper(

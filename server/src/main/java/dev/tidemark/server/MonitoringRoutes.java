@@ -40,7 +40,7 @@ record MonitoringRoutes(
             (call, parameters) -> probe.whyNotReady().thenApply(MonitoringRoutes::health)),
         Route.get(
             "/metrics",
-            Route.Access.OPEN,
+            Route.Access.PRIVATE_NAME,
             publicMetrics ? RouteRule.PUBLIC : RouteRule.cluster(DESCRIBE),
             (call, parameters) -> CompletableFuture.supplyAsync(this::metrics, worker)),
         Route.get(
@@ -64,9 +64,12 @@ record MonitoringRoutes(
   private HttpReply metrics() {
     try {
       Scrape scrape = new Scrape();
+      boolean serving = probe.isServing(); // first, since the scraper is replaced before it is set
       Optional<NodeScraper> node = scraper.get();
-      if (node.isPresent() && probe.isServing()) {
+      if (node.isPresent() && serving) {
         node.get().collect(scrape);
+      } else if (node.isPresent()) {
+        node.get().collectController(scrape);
       }
       ByteArrayOutputStream text = new ByteArrayOutputStream();
       scrape.writeTo(text);

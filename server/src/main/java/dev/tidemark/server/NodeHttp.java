@@ -170,6 +170,10 @@ final class NodeHttp {
     return Optional.of(HttpAddresses.endpoint(host, port, local.config().usesHttps()));
   }
 
+  void onStarting(NodeScraper node) {
+    scraper = node;
+  }
+
   void onServing(NodeScraper node) {
     scraper = node;
     authorizing.set(node.broker());

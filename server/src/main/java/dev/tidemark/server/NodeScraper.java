@@ -48,6 +48,24 @@ record NodeScraper(
         .ifPresent(state -> ReplicationMetrics.addQuorumLag(scrape, state));
   }
 
+  /**
+   * What a node can report while it starts or stops. A cluster without a quorum never gets further,
+   * and alerts have to see that no controller is active.
+   */
+  void collectController(Scrape scrape) throws InterruptedException, ExecutionException {
+    CompletableFuture.supplyAsync(
+            () -> {
+              MetricTotals totals = new MetricTotals();
+              broker.controllerMetrics().visit(totals);
+              return totals;
+            },
+            control::execute)
+        .exceptionally(notOpen -> new MetricTotals())
+        .completeOnTimeout(new MetricTotals(), QUORUM_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+        .get()
+        .visit(scrape);
+  }
+
   private void collectBroker(Scrape scrape)
       throws InterruptedException, ExecutionException, TimeoutException {
     MetricTotals totals = new MetricTotals();

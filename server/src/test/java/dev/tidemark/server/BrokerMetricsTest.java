@@ -1,5 +1,6 @@
 package dev.tidemark.server;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,11 +9,14 @@ import dev.tidemark.cli.survey.ClusterCalls;
 import dev.tidemark.cli.survey.Survey;
 import dev.tidemark.env.ContainedException;
 import dev.tidemark.env.Shard;
+import dev.tidemark.process.Await;
 import dev.tidemark.process.FreePorts;
 import dev.tidemark.server.contract.Finding;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -179,6 +184,70 @@ class BrokerMetricsTest {
       assertThat(get(controller, "/readyz").body()).contains("no active controller");
     } finally {
       controller.stop();
+    }
+  }
+
+  @Test
+  void aBrokerThatWaitsForItsQuorumReportsThatNoControllerIsActive() throws Exception {
+    List<Integer> ports = FreePorts.take(3);
+    Map<String, String> configs =
+        Map.of(
+            "process.roles",
+            "broker,controller",
+            "controller.listener.names",
+            "CONTROLLER",
+            "listeners",
+            "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:" + ports.get(0),
+            "controller.quorum.voters",
+            "1@127.0.0.1:%d,2@127.0.0.1:%d".formatted(ports.get(0), ports.get(1)),
+            "log.dirs",
+            folder.toString(),
+            "tidemark.http.listener",
+            "127.0.0.1:" + ports.get(2));
+    var format = new FormatOptions(Uuid.randomUuid().toString(), FormatOptions.Voters.DEFAULT, "");
+    ExecutorService starter = Executors.newSingleThreadExecutor();
+    try {
+      var unused = starter.submit(() -> BrokerProcess.start(configs, format));
+      Await.until(
+          "the controller's metrics",
+          () -> scrape(ports.get(2), "localhost").contains("activecontrollercount 0"));
+      assertThat(scrape(ports.get(2), "localhost")).contains("uncleanleaderelections_total 0");
+    } finally {
+      starter.shutdownNow();
+      assertThat(starter.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
+    }
+  }
+
+  @Test
+  void metricsOnLoopbackAreServedUnderNoNameThatAWebSiteCanOwn() throws Exception {
+    BrokerProcess broker = start("127.0.0.1:0");
+    try {
+      for (String host :
+          List.of(
+              "localhost:9404",
+              "10.1.2.3:9404",
+              "[fd00::1]:9404",
+              "node-1",
+              "host.docker.internal:9404",
+              "node-1.tidemark.default.svc.cluster.local")) {
+        assertThat(scrape(broker.httpPort(), host)).as(host).startsWith("HTTP/1.1 200");
+      }
+      for (String host : List.of("rebound.test", "local.rebound.test:9404", "1.2.3.4.test")) {
+        assertThat(scrape(broker.httpPort(), host)).as(host).startsWith("HTTP/1.1 403");
+      }
+    } finally {
+      broker.stop();
+    }
+  }
+
+  /** The whole response, or nothing while the port is closed. */
+  private static String scrape(int port, String host) throws IOException {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      String request = "GET /metrics HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n";
+      socket.getOutputStream().write(request.getBytes(UTF_8));
+      return new String(socket.getInputStream().readAllBytes(), UTF_8);
+    } catch (ConnectException e) {
+      return "";
     }
   }
 

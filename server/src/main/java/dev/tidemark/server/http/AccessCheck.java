@@ -11,6 +11,10 @@ final class AccessCheck {
   private static final Pattern LOOPBACK_NAME =
       Pattern.compile("(?i)localhost|127(\\.\\d{1,3}){3}|\\[(::1|0:0:0:0:0:0:0:1)]");
 
+  /** Addresses, and names that public DNS does not resolve: those of proxies and containers. */
+  private static final Pattern PRIVATE_NAME =
+      Pattern.compile("(?i)[^.]*|[\\d.]+|\\[.*]|.*\\.(internal|local|localhost|svc)\\.?");
+
   private final InetSocketAddress listener;
   private final boolean authenticates;
 
@@ -30,6 +34,9 @@ final class AccessCheck {
           "Records are served only on a loopback listener, because this node authenticates nobody. Bind tidemark.http.listener to 127.0.0.1, enable SASL (docs/security.md), or use a Kafka client.");
     }
     String host = call.header("Host");
+    if (access == Route.Access.PRIVATE_NAME && (!loopback || isPrivate(host))) {
+      return;
+    }
     if (loopback && !isLocal(host)) {
       throw HttpError.forbidden(
           "Host '" + host + "' is not a loopback name. Use localhost or 127.0.0.1 in the URL.");
@@ -47,8 +54,16 @@ final class AccessCheck {
 
   /** A site can point its own name at 127.0.0.1 (DNS rebinding). The port may be a tunnel's. */
   private boolean isLocal(String host) {
-    int colon = host.lastIndexOf(':');
-    String name = colon > host.lastIndexOf(']') ? host.substring(0, colon) : host;
+    String name = withoutPort(host);
     return name.equalsIgnoreCase(listener.getHostString()) || LOOPBACK_NAME.matcher(name).matches();
+  }
+
+  private boolean isPrivate(String host) {
+    return isLocal(host) || PRIVATE_NAME.matcher(withoutPort(host)).matches();
+  }
+
+  private static String withoutPort(String host) {
+    int colon = host.lastIndexOf(':');
+    return colon > host.lastIndexOf(']') ? host.substring(0, colon) : host;
   }
 }

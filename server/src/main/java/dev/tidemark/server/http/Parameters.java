@@ -26,7 +26,7 @@ public final class Parameters {
             QueryStringDecoder.decodeComponent(segments[i].replace("+", "%2B")));
       }
     }
-    if (route.access() == Route.Access.OPEN) {
+    if (route.access() == Route.Access.OPEN || route.access() == Route.Access.PRIVATE_NAME) {
       return;
     }
     new QueryStringDecoder(uri, UTF_8, MAX_PARAMETERS, true)

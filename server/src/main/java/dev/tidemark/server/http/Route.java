@@ -20,6 +20,8 @@ public record Route(
   public enum Access {
     /** Anyone, with any headers and query: monitors reach a node under many names. */
     OPEN,
+    /** The same, but on loopback not under a name that a web site can own. */
+    PRIVATE_NAME,
     /** Requests that pass the Host and Origin checks. */
     SAME_ORIGIN,
     /** The same, and only if the listener authenticates or is bound to a loopback address. */

@@ -42,7 +42,7 @@ public final class ReplicationMetrics {
 
   private static void addLeader(Scrape scrape, Labels labels, LeaderStatus leader) {
     scrape.gauge("kafka_cluster_partition_insyncreplicascount", labels, leader.isr().size());
-    scrape.gauge("kafka_cluster_partition_replicascount", labels, leader.followers().size() + 1);
+    scrape.gauge("kafka_cluster_partition_replicascount", labels, leader.replicationFactor());
     scrape.gauge(
         "tidemark_partition_write_bytes_per_second", labels, leader.writeRate().bytesPerSecond());
     scrape.gauge("tidemark_partition_stalled_seconds", labels, leader.stalledMs() / MS_PER_SECOND);
