@@ -1,5 +1,6 @@
 package dev.tidemark.controller;
 
+import dev.tidemark.env.SuggestedCommand;
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.Refusal;
 import java.util.Map;
@@ -53,9 +54,13 @@ final class CommitConfigRules {
       requireFullIsrs(topic);
     } else if (before.slack() != wanted.slack()) {
       throw invalid(
-          "%s of %s cannot change from %d to %d in one step: run 'tidemark topic alter %s --commit isr' first."
+          "%s of %s cannot change from %d to %d in one step: run '%s' first."
               .formatted(
-                  CommitConfig.SLACK, topic.name(), before.slack(), wanted.slack(), topic.name()));
+                  CommitConfig.SLACK,
+                  topic.name(),
+                  before.slack(),
+                  wanted.slack(),
+                  SuggestedCommand.of("topic alter", topic.name(), "--commit isr")));
     } else if (wanted.isQuorum() && !wanted.draining()) {
       checkQuorum(topic.name(), fewestReplicas(topic), proposed);
     }

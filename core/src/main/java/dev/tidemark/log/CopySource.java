@@ -1,5 +1,6 @@
 package dev.tidemark.log;
 
+import dev.tidemark.env.SuggestedCommand;
 import dev.tidemark.protocol.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -131,8 +132,12 @@ public final class CopySource {
       String fault = faultIn(batches, copy.logEndOffset());
       if (fault != null) {
         throw new IOException(
-            "%s is damaged at or after offset %d (%s). Run 'tidemark verify %s', then move it again"
-                .formatted(copy.id(), read.startOffset(), fault, copy.id().topic()));
+            "%s is damaged at or after offset %d (%s). Run '%s', then move it again"
+                .formatted(
+                    copy.id(),
+                    read.startOffset(),
+                    fault,
+                    SuggestedCommand.of("verify", copy.id().topic(), "")));
       }
       try {
         copy.appendReplicated(batches);

@@ -34,6 +34,7 @@ final class BrokerDrainCommand extends AdminCommand {
   void run(Admin admin) throws CommandFailure, InterruptedException {
     ClusterState state = ClusterState.ask(admin);
     state.requireRegistered(id);
+    state.requireComplete(bootstrap.calls());
     Map<TopicPartition, List<Integer>> there = state.replicas(id);
     List<Integer> others = new ArrayList<>(state.serving());
     others.remove(Integer.valueOf(id));

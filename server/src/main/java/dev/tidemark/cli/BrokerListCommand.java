@@ -1,5 +1,6 @@
 package dev.tidemark.cli;
 
+import dev.tidemark.cli.survey.HiddenTopics;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,6 +33,9 @@ final class BrokerListCommand extends AdminCommand {
           "No active controller answers now. This is as of the last metadata that the broker has"
               + " which was asked; which brokers serve is unknown. If it stays so, start the"
               + " controllers that are down.");
+    }
+    if (Topics.areSomeHidden(bootstrap.calls())) {
+      System.err.println(HiddenTopics.CAUSE + "; the counts leave them out.");
     }
     output.print(documents, () -> printText(documents));
   }

@@ -22,6 +22,7 @@ final class BrokerUnregisterCommand extends AdminCommand {
   void run(Admin admin) throws CommandFailure, InterruptedException {
     ClusterState state = ClusterState.ask(admin);
     state.requireRegistered(id);
+    state.requireComplete(bootstrap.calls());
     Map<?, ?> replicas = state.replicas(id);
     if (!replicas.isEmpty()) {
       throw CommandFailure.failed(

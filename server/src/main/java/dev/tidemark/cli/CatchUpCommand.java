@@ -7,6 +7,7 @@ import dev.tidemark.cli.health.CatchUp;
 import dev.tidemark.cli.health.FollowerLoad;
 import dev.tidemark.cli.health.Units;
 import dev.tidemark.cli.survey.ClusterCalls;
+import dev.tidemark.cli.survey.HiddenTopics;
 import dev.tidemark.cli.survey.Survey;
 import java.io.IOException;
 import java.time.Duration;
@@ -123,11 +124,14 @@ final class CatchUpCommand implements Callable<Integer> {
                 one ->
                     selected.test(one.getKey().topic()) && !last.isServing(one.getValue().leader()))
             .count();
-    return new Report(
-        followers,
-        missing == 0
-            ? List.of()
-            : List.of("Partitions left out for lack of a responsive leader: " + missing + "."));
+    List<String> unknown = new ArrayList<>();
+    if (missing > 0) {
+      unknown.add("Partitions left out for lack of a responsive leader: " + missing + ".");
+    }
+    if (topic == null && last.hidesTopics()) {
+      unknown.add(HiddenTopics.CAUSE + "; they are left out.");
+    }
+    return new Report(followers, unknown);
   }
 
   private static void print(Report report) {

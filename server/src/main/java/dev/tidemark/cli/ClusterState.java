@@ -1,5 +1,8 @@
 package dev.tidemark.cli;
 
+import dev.tidemark.cli.survey.ClusterCalls;
+import dev.tidemark.cli.survey.HiddenTopics;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -35,6 +38,20 @@ record ClusterState(List<Node> brokers, Map<TopicPartition, TopicPartitionInfo> 
     }
     return new ClusterState(
         nodes.stream().sorted(Comparator.comparingInt(Node::id)).toList(), partitions);
+  }
+
+  /** For commands that take {@link #partitions} to be all there are. */
+  void requireComplete(ClusterCalls calls) throws CommandFailure {
+    try {
+      if (HiddenTopics.exist(calls, brokers)) {
+        throw CommandFailure.failed(
+            HiddenTopics.CAUSE
+                + ", and this broker may have replicas of them; nothing was changed; "
+                + HiddenTopics.REMEDY);
+      }
+    } catch (IOException e) {
+      throw CommandFailure.failed(e);
+    }
   }
 
   /** The ids of the brokers that serve. */

@@ -1,5 +1,6 @@
 package dev.tidemark.cli;
 
+import dev.tidemark.cli.survey.HiddenTopics;
 import dev.tidemark.cli.survey.Survey;
 import dev.tidemark.server.contract.Contract;
 import java.io.IOException;
@@ -74,10 +75,16 @@ final class ContractCommand implements Callable<Integer> {
                 .filter(isMet.negate())
                 .forEach(one -> unmet.add(one.topic() + " does not promise " + text)));
     List<String> unknown = unknown(survey);
+    if (topic == null && survey.hidesTopics()) {
+      unknown.add(HiddenTopics.CAUSE + ".");
+      requirements
+          .keySet()
+          .forEach(text -> unmet.add(HiddenTopics.CAUSE + ", which may not promise " + text));
+    }
     output.print(
         new Report(contracts, unmet, unknown),
         () -> {
-          if (contracts.isEmpty()) {
+          if (contracts.isEmpty() && !survey.hidesTopics()) {
             System.out.println("There are no topics.");
           }
           contracts.forEach(this::print);

@@ -1,5 +1,6 @@
 package dev.tidemark.cli;
 
+import dev.tidemark.env.SuggestedCommand;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
@@ -25,8 +26,9 @@ final class Offsets {
     } catch (CommandFailure e) {
       throw isWithoutLeader(e)
           ? CommandFailure.failed(
-              "the leader of %s does not answer; 'tidemark topic describe %s' shows who it is"
-                  .formatted(partition, partition.topic()),
+              "the leader of %s does not answer; '%s' shows who it is"
+                  .formatted(
+                      partition, SuggestedCommand.of("topic describe", partition.topic(), "")),
               e.getCause())
           : e;
     }

@@ -2,6 +2,7 @@ package dev.tidemark.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.tidemark.env.SuggestedCommand;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -142,8 +143,8 @@ final class ProduceCommand implements Callable<Integer> {
       }
       if (!Brokers.createTopicsOnUse(admin)) {
         throw CommandFailure.failed(
-            "there is no topic %s, and the broker creates none on use (auto.create.topics.enable=false); create it with 'tidemark topic create %s'"
-                .formatted(topic, topic));
+            "there is no topic %s, and the broker creates none on use (auto.create.topics.enable=false); create it with '%s'"
+                .formatted(topic, SuggestedCommand.of("topic create", topic, "")));
       }
       if (printToken) {
         Topics.createIfAbsent(admin, new NewTopic(topic, Optional.empty(), Optional.empty()));

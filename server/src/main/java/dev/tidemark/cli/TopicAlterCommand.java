@@ -1,5 +1,6 @@
 package dev.tidemark.cli;
 
+import dev.tidemark.env.SuggestedCommand;
 import dev.tidemark.metadata.CommitConfig;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -109,8 +110,8 @@ final class TopicAlterCommand extends AdminCommand {
     while (!CommitConfig.of(Topics.ownConfigs(admin, name)).equals(wanted)) {
       if (System.nanoTime() - startNs > TIMEOUT.toNanos()) {
         throw CommandFailure.failed(
-            "the switch has not finished after %d s. It goes on, and needs a leader and min ISR caught-up replicas in every partition; see 'tidemark topic describe %s'"
-                .formatted(TIMEOUT.toSeconds(), name));
+            "the switch has not finished after %d s. It goes on, and needs a leader and min ISR caught-up replicas in every partition; see '%s'"
+                .formatted(TIMEOUT.toSeconds(), SuggestedCommand.of("topic describe", name, "")));
       }
       Thread.sleep(POLL_MS);
     }

@@ -1,5 +1,6 @@
 package dev.tidemark.cli;
 
+import dev.tidemark.cli.survey.HiddenTopics;
 import dev.tidemark.metadata.CommitConfig;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -50,17 +51,25 @@ final class TopicDescribeCommand extends AdminCommand {
         topics.put(topic, Topics.ownConfigs(admin, topic.name()));
       }
     }
+    boolean isPartial = name == null && Topics.areSomeHidden(bootstrap.calls());
     List<Object> documents = new ArrayList<>();
     topics.forEach((topic, settings) -> documents.add(document(topic, settings)));
     output.print(
         name == null ? documents : documents.get(0),
         () -> {
           topics.forEach(this::printText);
-          if (topics.keySet().stream().allMatch(topic -> selected(topic).isEmpty())) {
+          if (!isPartial && topics.keySet().stream().allMatch(topic -> selected(topic).isEmpty())) {
             System.err.println(
                 underReplicated ? "No partition is under-replicated." : "No topics.");
           }
         });
+    if (isPartial && underReplicated) {
+      throw CommandFailure.failed(
+          HiddenTopics.CAUSE + ", which may be under-replicated; " + HiddenTopics.REMEDY);
+    }
+    if (isPartial) {
+      System.err.println(HiddenTopics.CAUSE + "; they are left out.");
+    }
   }
 
   private List<TopicPartitionInfo> selected(TopicDescription topic) {

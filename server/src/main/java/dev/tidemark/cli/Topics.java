@@ -1,5 +1,8 @@
 package dev.tidemark.cli;
 
+import dev.tidemark.cli.survey.ClusterCalls;
+import dev.tidemark.cli.survey.HiddenTopics;
+import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +58,15 @@ final class Topics {
         AdminCommand.await(admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
     return List.copyOf(
         new TreeMap<>(AdminCommand.await(admin.describeTopics(names).allTopicNames())).values());
+  }
+
+  /** Whether {@link #describeAll} leaves out topics that the caller may not describe. */
+  static boolean areSomeHidden(ClusterCalls calls) throws CommandFailure {
+    try {
+      return HiddenTopics.areReported(calls);
+    } catch (IOException e) {
+      throw CommandFailure.failed(e);
+    }
   }
 
   /** Whether there is such a topic. */

@@ -1,6 +1,7 @@
 package dev.tidemark.cli;
 
 import dev.tidemark.cli.health.Units;
+import dev.tidemark.cli.survey.HiddenTopics;
 import dev.tidemark.cli.survey.Survey;
 import dev.tidemark.cli.verify.ClusterVerification;
 import dev.tidemark.cli.verify.PartitionVerdict;
@@ -65,6 +66,10 @@ final class VerifyCommand implements Callable<Integer> {
     }
     Survey survey = Survey.take(bootstrap.calls());
     survey.requireSnapshots("verify");
+    if (topics.isEmpty() && survey.hidesTopics()) {
+      throw CommandFailure.failed(
+          HiddenTopics.CAUSE + "; name the topics, or " + HiddenTopics.REMEDY);
+    }
     List<TopicPartition> selected = select(survey);
     List<PartitionVerdict> verdicts =
         new ClusterVerification(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.tidemark.process.Await;
 import dev.tidemark.server.BrokerProcess;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,7 +13,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -115,12 +115,9 @@ class AbsentNodesTest {
   void aFolderThatABrokerCannotReadIsTold() throws Exception {
     BrokerProcess asked = running.get(1);
     run(asked, "topic", "create", "tides", "--replication-factor", "3").requireSuccess();
-    List<Path> found;
-    try (Stream<Path> all = Files.walk(folder)) {
-      found = all.filter(path -> path.endsWith("tides-0")).toList();
-    }
-    assertThat(found).hasSize(3);
-    Files.writeString(found.get(0).resolve("lost-tails"), "rot");
+    Path log = folder.resolve("broker-1/tides-0");
+    Await.until("the partition's directory", () -> Files.exists(log.resolve("partition.metadata")));
+    Files.writeString(log.resolve("lost-tails"), "rot");
 
     CommandUnderTest text = run(asked, "lost-tail", "list");
     assertThat(text.exitCode()).isEqualTo(1);

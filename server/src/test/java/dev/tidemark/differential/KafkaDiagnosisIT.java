@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.tidemark.cli.CommandUnderTest;
+import dev.tidemark.config.AuthorizerConfigs;
 import dev.tidemark.process.Await;
 import java.nio.file.Path;
 import java.util.Map;
@@ -44,6 +45,30 @@ class KafkaDiagnosisIT {
           .containsExactly("unclean-election-enabled", "single-replica", "not-synced");
       assertThat(doctor.get("unknown").toString()).contains("commit latency", "lost tails");
       assertThat(run.apply("failover --broker 1").err()).contains("Apache Kafka");
+    }
+  }
+
+  @Test
+  void topicsThatKafkasAclsHideAreNoticed(@TempDir Path directory) throws Exception {
+    Map<String, String> config =
+        Map.of(
+            "node.id",
+            "1",
+            "authorizer.class.name",
+            AuthorizerConfigs.STANDARD_AUTHORIZER,
+            "allow.everyone.if.no.acl.found",
+            "true");
+    try (KafkaUnderTest kafka = KafkaUnderTest.format(directory, config)) {
+      kafka.start().awaitListening(60_000);
+      Function<String, CommandUnderTest> run =
+          line -> CommandUnderTest.against(kafka.bootstrap(), "", line);
+      Await.until("the broker", () -> run.apply("broker list").out().contains("serves"));
+      run.apply("topic create secret").requireSuccess();
+      assertThat(run.apply("doctor").out()).doesNotContain("topics-hidden");
+
+      run.apply("acl add --principal User:owner --topic secret --operation all").requireSuccess();
+      Await.until("the finding", () -> run.apply("doctor").out().contains("topics-hidden"));
+      assertThat(run.apply("broker unregister 1").err()).contains("ACLs hide");
     }
   }
 }

@@ -9,6 +9,7 @@ import dev.tidemark.acl.Permissions;
 import dev.tidemark.api.AuthorizedOperations;
 import dev.tidemark.network.AccessRule;
 import dev.tidemark.network.Request;
+import dev.tidemark.protocol.FilteredField;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import org.apache.kafka.common.Uuid;
@@ -47,6 +48,12 @@ final class DiscoveryRules {
     boolean all = ((MetadataRequest) request.body()).isAllTopics();
     filter.amend(
         response -> {
+          FilteredField.respond(
+              data,
+              response,
+              () ->
+                  !caller.topics().topicsByName().keySet().stream()
+                      .allMatch(name -> caller.has(DESCRIBE, TOPIC, name)));
           // Version 0 takes a request from which every topic was removed for one for all topics.
           if (!all && data.topics().isEmpty()) {
             response.topics().clear();

@@ -14,6 +14,7 @@ import static org.apache.kafka.common.resource.ResourceType.TRANSACTIONAL_ID;
 import dev.tidemark.acl.Permissions;
 import dev.tidemark.network.AccessRule;
 import dev.tidemark.network.Request;
+import dev.tidemark.protocol.FilteredField;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -113,11 +114,15 @@ final class TxnRules {
   static boolean list(Request request, Permissions caller) {
     return new Filter<>(request, ListTransactionsResponseData.class)
         .amend(
-            response ->
-                response.setTransactionStates(
-                    Filter.only(
-                        response.transactionStates(),
-                        state -> caller.has(DESCRIBE, TRANSACTIONAL_ID, state.transactionalId()))))
+            response -> {
+              int all = response.transactionStates().size();
+              response.setTransactionStates(
+                  Filter.only(
+                      response.transactionStates(),
+                      state -> caller.has(DESCRIBE, TRANSACTIONAL_ID, state.transactionalId())));
+              FilteredField.respond(
+                  request.body().data(), response, () -> response.transactionStates().size() < all);
+            })
         .admit();
   }
 

@@ -1,6 +1,7 @@
 package dev.tidemark.cli.failover;
 
 import dev.tidemark.cli.survey.ControllerReport;
+import dev.tidemark.cli.survey.HiddenTopics;
 import dev.tidemark.cli.survey.Survey;
 import dev.tidemark.monitor.ReplicaStatus;
 import dev.tidemark.server.contract.PartitionFacts;
@@ -53,6 +54,10 @@ public final class FailoverPlan {
   public static FailoverPlan ofBroker(Survey survey, int broker, @Nullable Integer to) {
     FailoverPlan plan = new FailoverPlan(survey);
     plan.checkVoters(survey.broker(broker).id());
+    if (survey.hidesTopics()) {
+      plan.blockers.add(HiddenTopics.CAUSE + "; " + HiddenTopics.REMEDY + ".");
+      return plan;
+    }
     survey
         .partitions()
         .forEach(

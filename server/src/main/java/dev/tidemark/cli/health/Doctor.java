@@ -2,6 +2,7 @@ package dev.tidemark.cli.health;
 
 import dev.tidemark.cli.survey.BrokerReport;
 import dev.tidemark.cli.survey.HangingTransaction;
+import dev.tidemark.cli.survey.HiddenTopics;
 import dev.tidemark.cli.survey.Survey;
 import dev.tidemark.replica.LostTailEntry;
 import dev.tidemark.server.contract.Finding;
@@ -23,6 +24,16 @@ public final class Doctor {
       Survey survey, Map<String, LostTailEntry> lostTails, List<HangingTransaction> hanging) {
     List<Finding> found = new ArrayList<>();
     NodeChecks.run(survey, found);
+    if (survey.hidesTopics()) {
+      found.add(
+          new Finding(
+              Severity.CRITICAL,
+              "topics-hidden",
+              "cluster",
+              HiddenTopics.CAUSE + ", so their partitions may be offline or under-replicated.",
+              "Grant this user Describe and DescribeConfigs on all topics; see its ACLs:",
+              "tidemark acl list"));
+    }
     checkIsrs(survey, found);
     survey.snapshots().forEach(snapshot -> ReplicationChecks.run(snapshot, found));
     lostTails.forEach((id, tail) -> found.add(lostTail(id, tail)));

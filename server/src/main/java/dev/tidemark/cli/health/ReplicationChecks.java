@@ -1,6 +1,7 @@
 package dev.tidemark.cli.health;
 
 import dev.tidemark.compare.ReplicaDifference;
+import dev.tidemark.env.SuggestedCommand;
 import dev.tidemark.monitor.ReplicaStatus;
 import dev.tidemark.monitor.ReplicationEvent;
 import dev.tidemark.monitor.ReplicationSnapshot;
@@ -55,7 +56,7 @@ final class ReplicationChecks {
               range.topic() + "-" + range.partition(),
               "Broker %d has damage at %s.".formatted(snapshot.brokerId(), range.damage()),
               "Start the other replicas, so that the scrubber can repair it, and check the disk.",
-              "tidemark verify --partition %d %s".formatted(range.partition(), range.topic())));
+              SuggestedCommand.of("verify --partition " + range.partition(), range.topic(), "")));
     }
     snapshot.differences().forEach(one -> found.add(finding(one)));
     for (ReplicaStatus replica : snapshot.replicas()) {
@@ -68,7 +69,7 @@ final class ReplicationChecks {
   private static Finding finding(ReplicaDifference difference) {
     String subject = difference.topic() + "-" + difference.partition();
     String verify =
-        "tidemark verify --partition %d %s".formatted(difference.partition(), difference.topic());
+        SuggestedCommand.of("verify --partition " + difference.partition(), difference.topic(), "");
     String lostTails = "tidemark lost-tail list --topic=" + difference.topic();
     return switch (difference.state()) {
       case NO_MAJORITY ->

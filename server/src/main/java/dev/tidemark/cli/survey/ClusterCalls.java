@@ -19,9 +19,12 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.NodeApiVersions;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AccessControlEntryFilter;
+import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.DescribeAclsResponseData;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -31,6 +34,10 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeAclsRequest;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePatternFilter;
+import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -133,6 +140,18 @@ public final class ClusterCalls {
     return caller.call(broker.host(), broker.port(), request, version, timeoutMs);
   }
 
+  boolean hasAuthorizer(Node broker) throws IOException {
+    var request =
+        new DescribeAclsRequest.Builder(
+                new AclBindingFilter(
+                    new ResourcePatternFilter(ResourceType.CLUSTER, null, PatternType.ANY),
+                    AccessControlEntryFilter.ANY))
+            .build()
+            .data();
+    var response = (DescribeAclsResponseData) call(broker, request, TIMEOUT_MS);
+    return response.errorCode() != Errors.SECURITY_DISABLED.code();
+  }
+
   boolean isTidemark() throws IOException {
     return versions(preferred).supportedFeatures().containsKey("tidemark.version");
   }
@@ -158,16 +177,7 @@ public final class ClusterCalls {
    */
   public SortedMap<TopicPartition, PartitionFacts> partitions(@Nullable Collection<String> topics)
       throws IOException {
-    var request =
-        new MetadataRequestData()
-            .setAllowAutoTopicCreation(false)
-            .setTopics(
-                topics == null
-                    ? null
-                    : topics.stream()
-                        .distinct()
-                        .map(name -> new MetadataRequestData.MetadataRequestTopic().setName(name))
-                        .toList());
+    MetadataRequestData request = metadataRequest(topics);
     SortedMap<TopicPartition, PartitionFacts> partitions =
         new TreeMap<>(
             Comparator.comparing(TopicPartition::topic)
@@ -186,6 +196,18 @@ public final class ClusterCalls {
       }
     }
     return partitions;
+  }
+
+  static MetadataRequestData metadataRequest(@Nullable Collection<String> topics) {
+    return new MetadataRequestData()
+        .setAllowAutoTopicCreation(false)
+        .setTopics(
+            topics == null
+                ? null
+                : topics.stream()
+                    .distinct()
+                    .map(name -> new MetadataRequestData.MetadataRequestTopic().setName(name))
+                    .toList());
   }
 
   /** Returns the effective configs by resource name, without topics that were deleted meanwhile. */

@@ -2,12 +2,15 @@ package dev.tidemark.cli.survey;
 
 import dev.tidemark.monitor.ReplicaStatus;
 import dev.tidemark.monitor.ReplicationSnapshot;
+import dev.tidemark.protocol.FilteredField;
 import dev.tidemark.server.contract.PartitionFacts;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
@@ -44,13 +47,22 @@ public record HangingTransaction(
    * record until after its marker. So a transaction hangs if it is open both before and after a
    * moment at which no coordinator knows it.
    *
-   * @throws IOException if a leader or coordinator does not respond, which leaves the answer open
+   * @throws IOException if a leader or coordinator does not respond, or ACLs hide what it knows,
+   *     which leaves the answer open
    */
   public static List<HangingTransaction> findAll(ClusterCalls calls, Survey survey)
       throws IOException {
     List<HangingTransaction> suspects = open(calls, survey);
     if (suspects.isEmpty()) {
       return suspects;
+    }
+    // DescribeTransactions leaves out hidden topics, and a hidden state topic hides the
+    // coordinators.
+    Set<String> visible = survey.topicConfigs().keySet();
+    if (survey.hidesTopics()
+        && !(visible.contains(Topic.TRANSACTION_STATE_TOPIC_NAME)
+            && suspects.stream().allMatch(one -> visible.contains(one.topic())))) {
+      throw new IOException(HiddenTopics.CAUSE + "; " + HiddenTopics.REMEDY);
     }
     Map<Integer, Integer> coordinatorEpochs = coordinatorEpochs(survey.partitions());
     for (Node broker : survey.brokers()) {
@@ -149,8 +161,19 @@ public record HangingTransaction(
             .setStateFilters(UNFINISHED)
             .setProducerIdFilters(suspects.stream().map(HangingTransaction::producerId).toList());
     var listed =
-        (ListTransactionsResponseData) calls.call(coordinator, list, ClusterCalls.TIMEOUT_MS);
+        (ListTransactionsResponseData)
+            calls.call(coordinator, FilteredField.ask(list), ClusterCalls.TIMEOUT_MS);
     ClusterCalls.check("ListTransactions", listed.errorCode(), null);
+    Optional<Boolean> isFiltered = FilteredField.isFiltered(listed);
+    if (isFiltered.orElse(false)) {
+      throw new IOException(
+          "ACLs hide some transactions from this user; run it as a user with Describe on all transactional ids");
+    }
+    if (isFiltered.isEmpty() && calls.hasAuthorizer(coordinator)) {
+      throw new IOException(
+          "broker %d is too old to say whether ACLs hide transactions from this user; upgrade it"
+              .formatted(coordinator.id()));
+    }
     var describe =
         new DescribeTransactionsRequestData()
             .setTransactionalIds(

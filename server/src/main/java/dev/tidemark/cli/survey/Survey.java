@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * @param brokers the registered brokers, by id
  * @param unresponsive why an unfenced broker has no report
  * @param controller null if no active controller responded
+ * @param hidesTopics whether ACLs hide topics from the caller, so that {@code partitions} lacks
+ *     some
  */
 public record Survey(
     boolean tidemark,
@@ -38,7 +40,8 @@ public record Survey(
     Map<String, Map<String, String>> topicConfigs,
     Map<Integer, BrokerReport> reports,
     Map<Integer, String> unresponsive,
-    @Nullable ControllerReport controller) {
+    @Nullable ControllerReport controller,
+    boolean hidesTopics) {
 
   /** Asks all brokers at once, so that hung ones cost one timeout together. */
   public static Survey take(ClusterCalls calls) throws IOException {
@@ -97,8 +100,17 @@ public record Survey(
                               one.isr(),
                               adding)));
     }
+    boolean hidesTopics =
+        HiddenTopics.exist(calls, reports.values().stream().map(BrokerReport::node).toList());
     return new Survey(
-        calls.isTidemark(), brokers, partitions, configs, reports, unresponsive, controller);
+        calls.isTidemark(),
+        brokers,
+        partitions,
+        configs,
+        reports,
+        unresponsive,
+        controller,
+        hidesTopics);
   }
 
   private static @Nullable ControllerReport controller(ClusterCalls calls) {

@@ -1,5 +1,7 @@
 package dev.tidemark.server.contract;
 
+import dev.tidemark.env.SuggestedCommand;
+
 /**
  * A problem and its remedy. Component names are JSON fields of {@code contract} and {@code doctor}.
  *
@@ -26,6 +28,7 @@ public record Finding(
 
   /** Returns this finding with options appended to its command. */
   public Finding withOptions(String options) {
-    return new Finding(severity, check, subject, problem, remedy, command + options);
+    return new Finding(
+        severity, check, subject, problem, remedy, SuggestedCommand.withOptions(command, options));
   }
 }

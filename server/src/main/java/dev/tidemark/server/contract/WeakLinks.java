@@ -1,5 +1,6 @@
 package dev.tidemark.server.contract;
 
+import dev.tidemark.env.SuggestedCommand;
 import dev.tidemark.metadata.ReadConfig;
 import dev.tidemark.server.contract.Finding.Severity;
 import java.util.ArrayList;
@@ -60,7 +61,7 @@ final class WeakLinks {
           brokers.tidemark()
               ? "tidemark failover --partition=%s-%d --dry-run"
                   .formatted(topic, offline.get(0).partition())
-              : "tidemark topic describe " + topic);
+              : SuggestedCommand.of("topic describe", topic, ""));
     }
     List<PartitionFacts> belowMin =
         partitions.stream().filter(one -> one.leader() >= 0 && rules.copiesNow(one) == 0).toList();
@@ -140,8 +141,11 @@ final class WeakLinks {
           "single-rack",
           "All replicas of " + names(confined) + " are in one rack.",
           "Move a replica of each to another rack.",
-          "tidemark topic reassign %s --partition %d --replicas %s"
-              .formatted(topic, first.partition(), join(replicas.stream())));
+          SuggestedCommand.of(
+              "topic reassign",
+              topic,
+              "--partition %d --replicas %s"
+                  .formatted(first.partition(), join(replicas.stream()))));
     }
   }
 
@@ -164,10 +168,8 @@ final class WeakLinks {
   }
 
   private String reassign() {
-    return "tidemark topic reassign "
-        + topic
-        + " --brokers "
-        + join(brokers.racks().keySet().stream().sorted());
+    return SuggestedCommand.of(
+        "topic reassign", topic, "--brokers " + join(brokers.racks().keySet().stream().sorted()));
   }
 
   private String set(String config) {

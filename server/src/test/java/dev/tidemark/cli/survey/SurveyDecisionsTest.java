@@ -83,7 +83,8 @@ class SurveyDecisionsTest {
         Map.of("t", Map.of()),
         reports,
         Map.of(),
-        new ControllerReport(9, List.of(9), List.of(), Map.of()));
+        new ControllerReport(9, List.of(9), List.of(), Map.of()),
+        false);
   }
 
   @Test

@@ -1,0 +1,34 @@
+package dev.tidemark.protocol;
+
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.protocol.Message;
+
+/**
+ * Says whether ACLs hide entries of a listing from the caller, in a tagged field of Metadata (for
+ * all topics, whichever are requested) and ListTransactions. The response has it only if the
+ * request does and the node has an authorizer.
+ */
+public final class FilteredField {
+  private static final int TAG = 10_100;
+
+  private FilteredField() {}
+
+  public static <T extends Message> T ask(T request) {
+    TaggedLong.put(request, TAG, 0);
+    return request;
+  }
+
+  /** Adds the field to {@code response} if {@code request} asks for it. */
+  public static void respond(Message request, Message response, BooleanSupplier isFiltered) {
+    if (isFiltered(request).isPresent()) {
+      TaggedLong.put(response, TAG, isFiltered.getAsBoolean() ? 1 : 0);
+    }
+  }
+
+  /** Empty if the broker does not say. */
+  public static Optional<Boolean> isFiltered(Message response) {
+    long value = TaggedLong.get(response, TAG, -1);
+    return value < 0 ? Optional.empty() : Optional.of(value > 0);
+  }
+}

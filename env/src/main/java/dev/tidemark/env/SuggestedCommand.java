@@ -1,0 +1,24 @@
+package dev.tidemark.env;
+
+/** A command line that a message suggests, built so that a topic's name stays an operand. */
+public final class SuggestedCommand {
+  private static final String END_OF_OPTIONS = " -- ";
+
+  private SuggestedCommand() {}
+
+  /** A topic may be named {@code --dry-run}; such a name goes last, after {@code --}. */
+  public static String of(String subcommand, String topic, String options) {
+    String rest = options.isEmpty() ? "" : " " + options;
+    return "tidemark "
+        + subcommand
+        + (topic.startsWith("-") ? rest + END_OF_OPTIONS + topic : " " + topic + rest);
+  }
+
+  /** Adds {@code options}, which begin with a space, where they still count as options. */
+  public static String withOptions(String command, String options) {
+    int end = command.indexOf(END_OF_OPTIONS);
+    return end < 0
+        ? command + options
+        : command.substring(0, end) + options + command.substring(end);
+  }
+}

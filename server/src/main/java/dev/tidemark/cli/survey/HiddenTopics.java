@@ -1,0 +1,68 @@
+package dev.tidemark.cli.survey;
+
+import dev.tidemark.protocol.FilteredField;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Finds out whether ACLs hide topics from the caller. Metadata leaves those out without an error.
+ */
+public final class HiddenTopics {
+  public static final String CAUSE = "ACLs hide some topics from this user";
+  public static final String REMEDY = "run it as a user with Describe on all topics";
+
+  private HiddenTopics() {}
+
+  /**
+   * Apache Kafka and earlier releases do not say. There, the topics that {@code brokers} host are
+   * tried, which misses those whose brokers are all down.
+   */
+  public static boolean exist(ClusterCalls calls, List<Node> brokers) throws IOException {
+    Optional<Boolean> said = ask(calls);
+    if (said.isPresent() || !calls.hasAuthorizer(calls.preferred())) {
+      return said.orElse(false);
+    }
+    List<String> hosted =
+        brokers.stream()
+            .filter(node -> !node.isFenced())
+            .flatMap(node -> logDirs(calls, node).stream())
+            .flatMap(dir -> dir.topics().stream())
+            .map(topic -> topic.name())
+            .toList();
+    return metadata(calls, ClusterCalls.metadataRequest(hosted)).topics().stream()
+        .anyMatch(topic -> topic.errorCode() == Errors.TOPIC_AUTHORIZATION_FAILED.code());
+  }
+
+  /** One request, which needs no permission. */
+  public static boolean areReported(ClusterCalls calls) throws IOException {
+    return ask(calls).orElse(false);
+  }
+
+  private static Optional<Boolean> ask(ClusterCalls calls) throws IOException {
+    return FilteredField.isFiltered(
+        metadata(calls, FilteredField.ask(ClusterCalls.metadataRequest(List.of()))));
+  }
+
+  private static MetadataResponseData metadata(ClusterCalls calls, MetadataRequestData request)
+      throws IOException {
+    return (MetadataResponseData) calls.any(request, ClusterCalls.TIMEOUT_MS);
+  }
+
+  private static List<DescribeLogDirsResult> logDirs(ClusterCalls calls, Node broker) {
+    try {
+      var request = new DescribeLogDirsRequestData().setTopics(null);
+      return ((DescribeLogDirsResponseData) calls.call(broker, request, ClusterCalls.TIMEOUT_MS))
+          .results();
+    } catch (IOException e) {
+      return List.of(); // like a broker that is down
+    }
+  }
+}
