@@ -45,6 +45,11 @@ public final class AuthorizerConfigs {
   /** Checks the keys against each other, and drops those without effect from {@code texts}. */
   static void check(Map<String, String> texts, ListenerConfig listeners, List<String> warnings) {
     if (texts.getOrDefault(CLASS_NAME.name(), "").isEmpty()) {
+      if ("false".equalsIgnoreCase(texts.get(ALLOW_EVERYONE.name()))) {
+        throw new InvalidConfigException(
+            "%s=false asks for ACLs, but without an authorizer everyone may do everything. Set %s=%s, or remove the key."
+                .formatted(ALLOW_EVERYONE.name(), CLASS_NAME.name(), STANDARD_AUTHORIZER));
+      }
       for (ConfigDefinition<?> key : ALL.subList(1, ALL.size())) {
         if (texts.remove(key.name()) != null) {
           warnings.add(key.name() + " is ignored: authorizer.class.name is not set.");
@@ -53,6 +58,7 @@ public final class AuthorizerConfigs {
       return;
     }
     String superUsers = texts.getOrDefault(SUPER_USERS.name(), "");
+    Placeholders.requireNone(SUPER_USERS.name(), superUsers);
     if (!arePrincipals(superUsers)) {
       throw InvalidConfigException.of(
           SUPER_USERS.name(),

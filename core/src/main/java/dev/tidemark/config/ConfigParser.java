@@ -23,6 +23,7 @@ public final class ConfigParser {
   private final Map<String, String> texts = new TreeMap<>();
   private final Map<String, String> security = new TreeMap<>();
   private final List<String> warnings = new ArrayList<>();
+  private final Map<String, String> unknownKeys = new TreeMap<>();
   private ListenerConfig listeners = ListenerConfig.NONE;
 
   private ConfigParser() {}
@@ -34,7 +35,12 @@ public final class ConfigParser {
     parser.fitSessionToHeartbeats();
     parser.checkRoles();
     parser.listeners = ListenerConfig.parse(parser::value);
-    parser.security.keySet().forEach(parser::warnIfIgnored);
+    new TreeMap<>(properties)
+        .forEach(
+            new ProtectionCheck(properties, parser::value, parser.listeners, parser.warnings)
+                ::check);
+    parser.security.forEach(parser::checkSecurityKey);
+    parser.warnIfSynonymsDiffer();
     parser.checkQuorum();
     parser.checkGroups();
     AuthorizerConfigs.check(parser.texts, parser.listeners, parser.warnings);
@@ -55,6 +61,11 @@ public final class ConfigParser {
     return List.copyOf(warnings);
   }
 
+  /** The keys that neither Tidemark nor Kafka knows, each with its line of {@link #warnings}. */
+  public Map<String, String> unknownKeys() {
+    return new TreeMap<>(unknownKeys);
+  }
+
   public ListenerConfig listeners() {
     return listeners;
   }
@@ -63,21 +74,47 @@ public final class ConfigParser {
     return new SecurityConfigs(security);
   }
 
-  private void warnIfIgnored(String securityKey) {
-    String plain = SecurityConfigs.withoutListener(securityKey);
+  private void checkSecurityKey(String key, String text) {
+    if (Placeholders.isProviderKey(key)) {
+      return;
+    }
+    String plain = SecurityConfigs.withoutListener(key);
     if (plain.startsWith("ssl.") && !BrokerSecurityConfigs.CONFIG_DEF.names().contains(plain)) {
       warnings.add(unknown(plain));
       return;
     }
-    if (Boolean.TRUE.equals(value(SupportedConfigs.TIDEMARK_HTTP_SSL_ENABLE))
-        && (securityKey.startsWith("ssl.")
-            || securityKey.startsWith(
-                SecurityConfigs.prefixOf(SecurityConfigs.HTTP_LISTENER) + "ssl."))) {
-      return;
-    }
-    String why = SecurityConfigs.whyIgnored(securityKey, listeners);
+    boolean isForHttps =
+        Boolean.TRUE.equals(value(SupportedConfigs.TIDEMARK_HTTP_SSL_ENABLE))
+            && (key.startsWith("ssl.")
+                || key.startsWith(
+                    SecurityConfigs.prefixOf(SecurityConfigs.HTTP_LISTENER) + "ssl."));
+    String why = isForHttps ? null : SecurityConfigs.whyIgnored(key, listeners);
     if (why != null) {
-      warnings.add(securityKey + " is ignored: " + why + ".");
+      warnings.add(key + " is ignored: " + why + ".");
+    }
+    // The HTTP listener can take the general SASL keys on a node without a SASL listener.
+    boolean mayApply =
+        why == null
+            || (key.startsWith("sasl.") && value(SupportedConfigs.TIDEMARK_HTTP_LISTENER) != null);
+    if (mayApply && !Placeholders.isPemKey(key)) {
+      Placeholders.requireNone(key, text);
+    }
+  }
+
+  private void warnIfSynonymsDiffer() {
+    warnIfOverridden(SupportedConfigs.LOG_DIR, SupportedConfigs.LOG_DIRS);
+    if (number(SupportedConfigs.BROKER_ID) >= 0) {
+      warnIfOverridden(SupportedConfigs.BROKER_ID, SupportedConfigs.NODE_ID);
+    }
+  }
+
+  private void warnIfOverridden(ConfigDefinition<?> weaker, ConfigDefinition<?> stronger) {
+    Object ignored = values.get(weaker.name());
+    Object used = values.get(stronger.name());
+    if (ignored != null && used != null && !ignored.equals(used)) {
+      warnings.add(
+          "%s is ignored, because %s has another value; remove one of them."
+              .formatted(weaker.name(), stronger.name()));
     }
   }
 
@@ -112,7 +149,13 @@ public final class ConfigParser {
       }
       return;
     }
-    warnings.add(DynamicOnlyKeys.find(name) == null ? unknown(name) : dynamicOnly(name, text));
+    if (DynamicOnlyKeys.find(name) == null) {
+      String warning = unknown(name);
+      unknownKeys.put(name, warning);
+      warnings.add(warning);
+    } else {
+      warnings.add(dynamicOnly(name, text));
+    }
   }
 
   private static String dynamicOnly(String name, String text) {

@@ -45,6 +45,18 @@ public record ListenerConfig(
     <T> @Nullable T value(ConfigDefinition<T> setting);
   }
 
+  /** Parses only the keys about listeners; throws {@link InvalidConfigException}. */
+  public static ListenerConfig of(Map<String, String> properties) {
+    return parse(
+        new Values() {
+          @Override
+          public <T> @Nullable T value(ConfigDefinition<T> setting) {
+            String text = properties.get(setting.name());
+            return text == null ? setting.defaultValue() : setting.parse(text);
+          }
+        });
+  }
+
   /** Throws {@link InvalidConfigException}. */
   static ListenerConfig parse(Values values) {
     List<String> roles = orEmpty(values.value(SupportedConfigs.PROCESS_ROLES));

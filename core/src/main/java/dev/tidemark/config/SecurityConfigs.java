@@ -102,6 +102,7 @@ public final class SecurityConfigs {
     String plain = withoutListener(key);
     // SASL keys of a listener have the mechanism as a further prefix.
     return DETAIL_PREFIXES.stream().anyMatch(plain::startsWith)
+        || Placeholders.isProviderKey(key)
         || plain.contains(".sasl.")
         || plain.endsWith(".connections.max.reauth.ms");
   }
@@ -132,6 +133,12 @@ public final class SecurityConfigs {
   static String withLowerCaseListener(String key) {
     String plain = withoutListener(key);
     return key.substring(0, key.length() - plain.length()).toLowerCase(Locale.ROOT) + plain;
+  }
+
+  /** The name in a key's listener prefix, in capitals; null without one. */
+  static @Nullable String listenerOf(String key) {
+    int end = key.length() - withoutListener(key).length() - 1;
+    return end < 0 ? null : key.substring(LISTENER_PREFIX.length(), end).toUpperCase(Locale.ROOT);
   }
 
   static String withoutListener(String key) {

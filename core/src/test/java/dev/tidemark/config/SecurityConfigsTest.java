@@ -51,8 +51,8 @@ class SecurityConfigsTest {
   @CsvSource({
     "super.users, User:a",
     "super.users, admin",
-    "ssl.client.auth, required",
-    "sasl.enabled.mechanisms, PLAIN",
+    "ssl.client.auth, none",
+    "sasl.enabled.mechanisms, GSSAPI",
     "listener.name.other.ssl.keystore.location, /keys"
   })
   void anUnusedSecurityKeyIsNotDescribedAsSet(String key, String value) {
@@ -67,6 +67,8 @@ class SecurityConfigsTest {
     SecurityConfigs security =
         BrokerConfig.parse(
                 Map.of(
+                    "listeners", "INNER://:9092",
+                    "listener.security.protocol.map", "INNER:SSL",
                     "ssl.client.auth", "none",
                     "ssl.keystore.type", "PEM",
                     "listener.name.INNER.ssl.client.auth", "required",
@@ -80,9 +82,9 @@ class SecurityConfigsTest {
   @Test
   void aMisspeltTlsKeyIsReported() {
     BrokerConfig config =
-        BrokerConfig.parse(Map.of("listeners", "SSL://:9092", "ssl.client.auht", "required"));
+        BrokerConfig.parse(Map.of("listeners", "SSL://:9092", "ssl.keystore.tpye", "PEM"));
 
-    assertThat(config.warnings()).singleElement().asString().contains("mean ssl.client.auth?");
+    assertThat(config.warnings()).singleElement().asString().contains("mean ssl.keystore.type?");
   }
 
   @Test

@@ -1,8 +1,11 @@
 package dev.tidemark.cli;
 
 import dev.tidemark.cli.survey.ClusterCalls;
+import dev.tidemark.config.InvalidConfigException;
+import dev.tidemark.config.Placeholders;
 import dev.tidemark.server.Caller;
 import dev.tidemark.server.SettingsFile;
+import dev.tidemark.server.config.ConfigProviders;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -53,16 +57,20 @@ final class BootstrapOptions {
     if (configs == null) {
       String file = commandConfig != null ? commandConfig : variable("TIDEMARK_COMMAND_CONFIG", "");
       try {
-        configs = file.isEmpty() ? new HashMap<>() : SettingsFile.read(Path.of(file), Map.of());
+        Map<String, String> read =
+            file.isEmpty() ? new HashMap<>() : SettingsFile.read(Path.of(file), Map.of());
+        read.keySet()
+            .removeIf(
+                key ->
+                    !key.matches("(ssl|sasl)\\..*")
+                        && !Placeholders.isProviderKey(key)
+                        && !AdminClientConfig.configNames().contains(key));
+        configs = ConfigProviders.resolveAll(read);
       } catch (IOException e) {
         throw CommandFailure.failed("--command-config: " + FailureText.of(e));
+      } catch (InvalidConfigException e) {
+        throw CommandFailure.failed(file + ": " + FailureText.of(e));
       }
-      configs
-          .keySet()
-          .removeIf(
-              key ->
-                  !key.matches("(ssl|sasl|config\\.providers)\\..*")
-                      && !AdminClientConfig.configNames().contains(key));
     }
     return configs;
   }
@@ -87,7 +95,9 @@ final class BootstrapOptions {
    * Those of a client that runs on, of all servers, with what the user gave besides, which wins.
    */
   Properties clientProperties(Properties given) throws CommandFailure {
-    Properties properties = properties(servers().replaceAll("\\s", ""));
+    Properties properties =
+        properties(
+            addresses().stream().map(ServerAddress::toString).collect(Collectors.joining(",")));
     properties.putAll(given);
     Map<String, String> all = new HashMap<>();
     properties.forEach((key, value) -> all.put(key.toString(), value.toString()));
@@ -120,14 +130,20 @@ final class BootstrapOptions {
     return properties;
   }
 
-  /** The first that answers. */
-  private ServerAddress requireBroker(Caller greeter) throws CommandFailure {
+  private List<ServerAddress> addresses() throws CommandFailure {
     List<ServerAddress> addresses = new ArrayList<>();
     for (String server : servers().split(",", -1)) {
-      addresses.add(ServerAddress.parse(server.strip()));
+      if (!server.isBlank()) {
+        addresses.add(ServerAddress.parse(server.strip()));
+      }
     }
+    return addresses.isEmpty() ? List.of(ServerAddress.parse(servers())) : addresses;
+  }
+
+  /** The first that answers. */
+  private ServerAddress requireBroker(Caller greeter) throws CommandFailure {
     List<String> reasons = new ArrayList<>();
-    for (ServerAddress address : addresses) {
+    for (ServerAddress address : addresses()) {
       try {
         BrokerGreeting.exchange(address, greeter);
         return address;

@@ -1,6 +1,5 @@
 package dev.tidemark.cli;
 
-import dev.tidemark.server.EnvironmentConfig;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import picocli.CommandLine.Option;
@@ -26,11 +25,6 @@ final class ConfigOptions {
   boolean env;
 
   ServerOptions toServerOptions() {
-    Map<String, String> all = new LinkedHashMap<>();
-    if (env) {
-      all.putAll(EnvironmentConfig.read(System.getenv()));
-    }
-    all.putAll(overrides);
-    return new ServerOptions(config, all);
+    return new ServerOptions(config, overrides, env ? System.getenv() : Map.of());
   }
 }

@@ -5,6 +5,7 @@ import dev.tidemark.logdir.LogDirRejectedException;
 import dev.tidemark.server.BrokerProcess;
 import dev.tidemark.server.FormatOptions;
 import dev.tidemark.server.Formatted;
+import dev.tidemark.server.NodeConfigs;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,11 +75,11 @@ final class FormatCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailure {
+    NodeConfigs configs = ServerRun.configs(options.toServerOptions());
     try {
       Formatted formatted =
           BrokerProcess.format(
-              ServerRun.settings(options.toServerOptions()),
-              first.options(clusterId).withScram(scram));
+              configs.values(), configs.complete(first.options(clusterId).withScram(scram)));
       System.out.println(
           String.join(", ", formatted.folders())
               + (formatted.already() ? ": formatted already" : ": formatted")
@@ -94,7 +95,7 @@ final class FormatCommand implements Callable<Integer> {
         | LogDirRejectedException
         | IllegalArgumentException
         | IOException e) {
-      throw CommandFailure.failed(FailureText.of(e));
+      throw CommandFailure.failed(configs.explain(FailureText.of(e)));
     }
   }
 }

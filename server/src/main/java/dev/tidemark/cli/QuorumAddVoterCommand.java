@@ -63,7 +63,7 @@ final class QuorumAddVoterCommand extends VoterChangeCommand {
 
   private LocalVoter readLocal() throws CommandFailure {
     try {
-      return LocalVoter.read(ServerRun.settings(options.toServerOptions()));
+      return LocalVoter.read(ServerRun.configs(options.toServerOptions()).values());
     } catch (InvalidConfigException
         | LogDirRejectedException
         | IllegalArgumentException

@@ -9,8 +9,9 @@ package dev.tidemark.cli;
 record ServerAddress(String host, int port) {
   private static final int MAX_PORT = 65_535;
 
-  /** Reads HOST:PORT; {@code [::1]:9092} is one too. */
-  static ServerAddress parse(String text) throws CommandFailure {
+  /** Reads HOST:PORT; {@code [::1]:9092} is one too. Kafka's tools skip a protocol before it. */
+  static ServerAddress parse(String address) throws CommandFailure {
+    String text = address.replaceFirst("^[\\w.-]+://", "");
     int colon = text.lastIndexOf(':');
     boolean isBareIpv6 = colon >= 0 && text.indexOf(':') < colon && !text.startsWith("[");
     if (colon < 0 || isBareIpv6 || text.endsWith("]")) {

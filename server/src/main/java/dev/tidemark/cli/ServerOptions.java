@@ -10,8 +10,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param config the path of server.properties
  * @param overrides settings that win over those of the file
+ * @param environment the variables; empty without {@code --env}
  */
-record ServerOptions(String config, Map<String, String> overrides) {
+record ServerOptions(
+    String config, Map<String, String> overrides, Map<String, String> environment) {
   /** Null when there is anything but these options in their plain form. */
   static @Nullable ServerOptions parsePlain(List<String> args) {
     String config = null;
@@ -27,6 +29,8 @@ record ServerOptions(String config, Map<String, String> overrides) {
         return null;
       }
     }
-    return config == null || args.size() % 2 != 0 ? null : new ServerOptions(config, overrides);
+    return config == null || args.size() % 2 != 0
+        ? null
+        : new ServerOptions(config, overrides, Map.of());
   }
 }

@@ -1,11 +1,11 @@
 package dev.tidemark.cli;
 
+import dev.tidemark.config.InvalidConfigException;
+import dev.tidemark.server.NodeConfigs;
 import dev.tidemark.server.ServerLogging;
-import dev.tidemark.server.SettingsFile;
 import dev.tidemark.server.Version;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,16 +16,30 @@ final class ServerRun {
   static int run(ServerOptions options) throws CommandFailure {
     ServerLogging.server();
     Logger log = LoggerFactory.getLogger(ServerRun.class);
-    BrokerRun broker = BrokerRun.start(settings(options), false, null);
+    NodeConfigs configs = configs(options);
+    configs.warnings().forEach(log::warn);
+    BrokerRun broker;
+    try {
+      broker = BrokerRun.start(configs.values(), false, null);
+    } catch (CommandFailure e) {
+      throw CommandFailure.failed(configs.explain(FailureText.of(e)));
+    }
     log.info("Tidemark {} is ready: {}.", Version.current(), broker.description());
     return broker.awaitEnd();
   }
 
-  static Map<String, String> settings(ServerOptions options) throws CommandFailure {
+  /** Reads the configs, and sets the system properties that they ask for and the JVM lacks. */
+  static NodeConfigs configs(ServerOptions options) throws CommandFailure {
     try {
-      return SettingsFile.read(Path.of(options.config()), options.overrides());
+      NodeConfigs configs =
+          new NodeConfigs(
+              Path.of(options.config()), options.environment(), options.overrides(), Path.of("/"));
+      configs.systemProperties().forEach(System.getProperties()::putIfAbsent);
+      return configs;
     } catch (IOException e) {
       throw CommandFailure.failed(FailureText.of(e) + "; correct --config");
+    } catch (InvalidConfigException e) {
+      throw CommandFailure.failed(FailureText.of(e));
     }
   }
 }

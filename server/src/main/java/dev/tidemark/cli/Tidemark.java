@@ -89,7 +89,26 @@ public final class Tidemark {
           + given
           + (nearest == null ? "'" : "'; did you mean '" + nearest + "'?");
     }
+    if (mistake instanceof CommandLine.UnmatchedArgumentException unmatched
+        && maySplitASecret(mistake.getCommandLine())) {
+      String first = unmatched.getUnmatched().get(0);
+      return (first.matches("--[a-z-]+")
+              ? "unknown option '" + first + "'"
+              : "there are stray arguments, which are not shown since they may be part of a password")
+          + "; put a value with spaces in quotes, also in an @FILE";
+    }
     return FailureText.of(mistake).replace("option option", "option");
+  }
+
+  private static boolean maySplitASecret(CommandLine command) {
+    CommandLine root = command;
+    while (root.getParent() != null) {
+      root = root.getParent();
+    }
+    CommandLine.ParseResult parsed = root.getParseResult();
+    return parsed == null
+        || parsed.expandedArgs().stream()
+            .anyMatch(word -> word.matches("(?is).*(password|secret|jaas\\.config)=.*"));
   }
 
   private static int report(CommandFailure failure) {

@@ -1,5 +1,7 @@
 package dev.tidemark.server;
 
+import dev.tidemark.config.InvalidConfigException;
+import dev.tidemark.server.sasl.JaasConfigs;
 import dev.tidemark.server.tls.TlsErrors;
 import java.io.EOFException;
 import java.io.IOException;
@@ -105,7 +107,7 @@ final class SecuredCaller implements Caller {
         AbstractConfig parsed = new AbstractConfig(AdminClientConfig.configDef(), configs, false);
         checkJaas(parsed);
         channels = ClientUtils.createChannelBuilder(parsed, Time.SYSTEM, log);
-      } catch (ConfigException e) {
+      } catch (ConfigException | InvalidConfigException e) {
         throw new AuthenticationException("the client configs cannot be used: " + e.getMessage());
       } catch (KafkaException | IllegalArgumentException | SecurityException e) {
         throw new AuthenticationException(
@@ -125,14 +127,21 @@ final class SecuredCaller implements Caller {
               log);
     }
 
-    /** The parser's own message quotes the text at fault, which may be part of a password. */
-    private static void checkJaas(AbstractConfig parsed) throws AuthenticationException {
+    private void checkJaas(AbstractConfig parsed) {
       if (parsed.getString("security.protocol").toUpperCase(Locale.ROOT).startsWith("SASL_")) {
-        try {
-          JaasContext unused = JaasContext.loadClientContext(parsed.values());
-        } catch (KafkaException | IllegalArgumentException | SecurityException e) {
-          throw new AuthenticationException(
-              "sasl.jaas.config is missing or malformed. Its form is: LOGIN_MODULE required username=\"...\" password=\"...\"; with the semicolon, and with \\ at the end of each continued line");
+        String key = "sasl.jaas.config";
+        JaasContext jaas =
+            JaasConfigs.load(
+                key,
+                configs.containsKey(key),
+                "KafkaClient",
+                "LOGIN_MODULE",
+                () -> JaasContext.loadClientContext(parsed.values()));
+        if (!configs.containsKey("sasl.mechanism")
+            && jaas.configurationEntries().stream()
+                .noneMatch(entry -> entry.getLoginModuleName().contains("Krb5"))) {
+          throw new InvalidConfigException(
+              "sasl.mechanism is not set, and Kafka's default is Kerberos. Set it to PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER");
         }
       }
     }

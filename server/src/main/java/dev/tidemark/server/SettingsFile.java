@@ -1,14 +1,17 @@
 package dev.tidemark.server;
 
 import dev.tidemark.config.EditedText;
+import dev.tidemark.server.config.ConfigEntry;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
-import java.util.TreeSet;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** Reads a server.properties. */
 public final class SettingsFile {
@@ -17,19 +20,57 @@ public final class SettingsFile {
   /** The file's settings, sorted by key, with {@code overrides} in place of theirs. */
   public static Map<String, String> read(Path path, Map<String, String> overrides)
       throws IOException {
-    Properties properties = new Properties();
-    try {
-      properties.load(new StringReader(EditedText.decode(Files.readAllBytes(path))));
-    } catch (IOException e) {
-      throw FileFailure.of("read the settings file", path, e);
-    } catch (IllegalArgumentException e) {
-      throw new IOException("settings file " + path + " is malformed: " + e.getMessage(), e);
-    }
-    Map<String, String> settings = new LinkedHashMap<>();
-    for (String key : new TreeSet<>(properties.stringPropertyNames())) {
-      settings.put(key, properties.getProperty(key).strip());
-    }
+    Map<String, String> settings = values(entries(path, warning -> {}));
     settings.putAll(overrides);
     return settings;
+  }
+
+  static Map<String, String> values(Map<String, ConfigEntry> entries) {
+    Map<String, String> values = new LinkedHashMap<>();
+    entries.forEach((key, entry) -> values.put(key, entry.value()));
+    return values;
+  }
+
+  /** The file's settings with their lines. Of a repeated key the last counts, as in Kafka. */
+  static Map<String, ConfigEntry> entries(Path path, Consumer<String> warnings) throws IOException {
+    List<String> lines;
+    try {
+      lines = EditedText.decode(Files.readAllBytes(path)).lines().toList();
+    } catch (IOException e) {
+      throw FileFailure.of("read the settings file", path, e);
+    }
+    Map<String, ConfigEntry> entries = new TreeMap<>();
+    int first = 0;
+    while (first < lines.size()) {
+      int end = endOfEntry(lines, first);
+      String origin = path + ", line " + (first + 1);
+      Properties one = new Properties();
+      try {
+        one.load(new StringReader(String.join("\n", lines.subList(first, end))));
+      } catch (IllegalArgumentException e) {
+        throw new IOException("settings file " + origin + " is malformed: " + e.getMessage(), e);
+      }
+      for (String key : one.stringPropertyNames()) {
+        ConfigEntry entry = new ConfigEntry(one.getProperty(key).strip(), origin);
+        ConfigEntry earlier = entries.put(key, entry);
+        if (earlier != null && !earlier.value().equals(entry.value())) {
+          warnings.accept("%s is set twice: %s overrides %s.".formatted(key, entry, earlier));
+        }
+      }
+      first = end;
+    }
+    return entries;
+  }
+
+  /** An odd number of backslashes at its end continues a line, unless it is a comment. */
+  private static int endOfEntry(List<String> lines, int first) {
+    String start = lines.get(first).stripLeading();
+    int end = first + 1;
+    if (!start.startsWith("#") && !start.startsWith("!")) {
+      while (end < lines.size() && lines.get(end - 1).replace("\\\\", "").endsWith("\\")) {
+        end++;
+      }
+    }
+    return end;
   }
 }

@@ -114,7 +114,7 @@ public final class ListenerMechanisms implements SaslMechanisms, AutoCloseable {
             .noneMatch(option -> option.startsWith("user_"))) {
       throw new InvalidConfigException(
           "%s names no user: give %s an option user_NAME=\"PASSWORD\" for each."
-              .formatted(config.key(name, SaslConfigs.SASL_JAAS_CONFIG), module));
+              .formatted(config.jaasSource(name), module));
     }
     return entries;
   }

@@ -152,28 +152,31 @@ public final class ListenerSaslConfig {
     }
   }
 
-  boolean hasJaas(String mechanism) {
+  private boolean hasJaasKey(String mechanism) {
     return texts.containsKey(
-            ListenerName.saslMechanismPrefix(mechanism) + SaslConfigs.SASL_JAAS_CONFIG)
-        || System.getProperty("java.security.auth.login.config") != null;
+        ListenerName.saslMechanismPrefix(mechanism) + SaslConfigs.SASL_JAAS_CONFIG);
+  }
+
+  boolean hasJaas(String mechanism) {
+    return hasJaasKey(mechanism) || System.getProperty(JaasConfigs.FILE_PROPERTY) != null;
+  }
+
+  /** Where {@link #jaas} comes from, for messages. */
+  String jaasSource(String mechanism) {
+    return hasJaasKey(mechanism)
+        ? key(mechanism, SaslConfigs.SASL_JAAS_CONFIG)
+        : "The KafkaServer entry of " + System.getProperty(JaasConfigs.FILE_PROPERTY);
   }
 
   /** The mechanism's {@code sasl.jaas.config}, or else the KafkaServer entry of the JAAS file. */
   JaasContext jaas(String mechanism) {
-    String key = key(mechanism, SaslConfigs.SASL_JAAS_CONFIG);
-    String form = loginModule(mechanism) + " required option=\"value\" ...;";
-    if (!hasJaas(mechanism)) {
-      throw new InvalidConfigException("%s is missing: set it to %s".formatted(key, form));
-    }
     Map<String, Object> values = values(mechanism);
-    try {
-      return JaasContext.loadServerContext(new ListenerName(listener), mechanism, values);
-    } catch (RuntimeException e) {
-      // The parser's message quotes the text at fault, which may be a password.
-      throw new InvalidConfigException(
-          "%s, or the JAAS file's KafkaServer entry, is not one allowed login module in the form %s"
-              .formatted(key, form));
-    }
+    return JaasConfigs.load(
+        key(mechanism, SaslConfigs.SASL_JAAS_CONFIG),
+        hasJaasKey(mechanism),
+        "KafkaServer",
+        loginModule(mechanism),
+        () -> JaasContext.loadServerContext(new ListenerName(listener), mechanism, values));
   }
 
   static String loginModule(String mechanism) {

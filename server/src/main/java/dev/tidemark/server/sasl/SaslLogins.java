@@ -77,7 +77,7 @@ public final class SaslLogins {
             || JaasContext.configEntryOption(entries, "password", module) == null)) {
       throw new InvalidConfigException(
           "%s needs the options username and password, with which this node connects to others."
-              .formatted(listener.key(mechanism, SaslConfigs.SASL_JAAS_CONFIG)));
+              .formatted(listener.jaasSource(mechanism)));
     }
     return login(mechanism, jaas, values);
   }

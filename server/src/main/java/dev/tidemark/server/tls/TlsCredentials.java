@@ -3,7 +3,9 @@ package dev.tidemark.server.tls;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.config.InvalidConfigException;
+import dev.tidemark.config.Placeholders;
 import dev.tidemark.config.SecurityConfigs;
+import dev.tidemark.server.config.ConfigProviders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -160,8 +162,8 @@ final class TlsCredentials {
   /** Parses the {@code ssl.*} keys among a listener's configs, and adds Kafka's defaults. */
   static Map<String, Object> parse(Map<String, String> texts) {
     Map<String, String> own = new HashMap<>(texts);
-    own.keySet().removeIf(key -> !key.startsWith("ssl."));
-    return BrokerSecurityConfigs.CONFIG_DEF.parse(own);
+    own.keySet().removeIf(key -> !key.startsWith("ssl.") && !Placeholders.isProviderKey(key));
+    return BrokerSecurityConfigs.CONFIG_DEF.parse(ConfigProviders.resolveAll(own));
   }
 
   /** A value that changes when one of the files is rewritten or replaced, also through a link. */

@@ -1,0 +1,166 @@
+package dev.tidemark.config;
+
+import dev.tidemark.config.Protection.Kind;
+import dev.tidemark.metadata.BrokerKeys;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stops the start if a key asks for a {@link Protection} that would not be applied: because its
+ * name is slightly wrong, or because it reaches no listener that can give it.
+ */
+final class ProtectionCheck {
+  private static final String CLIENT_AUTH = "ssl.client.auth";
+  private static final String HTTP = SecurityConfigs.HTTP_LISTENER;
+
+  private final Map<String, String> properties;
+  private final List<String> warnings;
+
+  /** The protocols of the listeners that this node has or calls. */
+  private final Map<String, String> own = new TreeMap<>();
+
+  /** The same with the brokers' listeners, for a controller that shares its file with them. */
+  private final Map<String, String> known = new TreeMap<>();
+
+  /** The protocol of the HTTP listener, which can always check a login; null without one. */
+  private final @Nullable String http;
+
+  ProtectionCheck(
+      Map<String, String> properties,
+      ListenerConfig.Values values,
+      ListenerConfig listeners,
+      List<String> warnings) {
+    this.properties = properties;
+    this.warnings = warnings;
+    ConfigDefinition<List<String>> map = SupportedConfigs.LISTENER_SECURITY_PROTOCOL_MAP;
+    if (listeners.clients().isEmpty()) {
+      String text = properties.getOrDefault(map.name(), "");
+      known.putAll(ListenerProtocols.parse(map.parse(text)).byListener());
+    }
+    own.putAll(listeners.protocols());
+    known.putAll(own);
+    boolean https = Boolean.TRUE.equals(values.value(SupportedConfigs.TIDEMARK_HTTP_SSL_ENABLE));
+    this.http =
+        values.value(SupportedConfigs.TIDEMARK_HTTP_LISTENER) == null
+            ? null
+            : https ? "SASL_SSL" : "SASL_PLAINTEXT";
+  }
+
+  /** Throws {@link InvalidConfigException}. */
+  void check(String key, String value) {
+    String plain = SecurityConfigs.withoutListener(key);
+    String listener = SecurityConfigs.listenerOf(key);
+    String bare =
+        listener == null
+            ? plain
+            : plain.replaceFirst("^(plain|scram-sha-256|scram-sha-512|oauthbearer|gssapi)\\.", "");
+    Protection exact = Protection.named(bare);
+    if (exact != null) {
+      if (exact.isAskedBy(value) && (nodeMeets(exact.kind()) || isDemand(exact, listener))) {
+        checkReach(key, exact, listener);
+      }
+    } else if (key.equals("security.protocol")) {
+      checkClientProtocol(key, value.strip().toUpperCase(Locale.ROOT));
+    } else if (SupportedConfigs.find(bare) == null && BrokerKeys.find(bare) == null) {
+      checkNearMiss(key, value);
+    }
+  }
+
+  /** Users that are listed for one listener ask for a login there. */
+  private static boolean isDemand(Protection protection, @Nullable String listener) {
+    return !protection.kind().onlyRestricts()
+        || (listener != null && protection.key().equals("sasl.jaas.config"));
+  }
+
+  private boolean nodeMeets(Kind kind) {
+    return known.values().stream().anyMatch(kind::isMetBy)
+        || (http != null && kind.isMetBy(http) && !kind.isMetBy("SASL_PLAINTEXT"));
+  }
+
+  private void checkReach(String key, Protection protection, @Nullable String listener) {
+    Kind kind = protection.kind();
+    if (listener == null) {
+      if (!nodeMeets(kind)) {
+        throw unmet(key, "no listener uses " + layerOf(kind), protocolRemedy(kind));
+      }
+      if (key.equals(CLIENT_AUTH)) {
+        warnOfSaslListeners();
+      }
+      return;
+    }
+    if (kind == Kind.NODE) {
+      throw unmet(key, "it cannot be set for one listener", "Set " + protection.key());
+    }
+    String protocol = known.get(listener);
+    if (protocol == null && listener.equals(HTTP) && kind != Kind.LISTENER) {
+      if (http != null && kind == Kind.REQUIRES_TLS && !kind.isMetBy(http)) {
+        throw unmet(key, "the HTTP listener has no TLS", "Set tidemark.http.ssl.enable=true");
+      }
+    } else if (protocol == null) {
+      throw unmet(
+          key,
+          "this node has no listener " + listener,
+          "Name one of " + String.join(", ", own.keySet()));
+    } else if (!kind.isMetBy(protocol) && isDemand(protection, listener)) {
+      throw unmet(key, "listener " + listener + " is " + protocol, protocolRemedy(kind));
+    }
+  }
+
+  /** Kafka defines it so (KIP-684), and such a listener still requires a login. */
+  private void warnOfSaslListeners() {
+    own.forEach(
+        (name, protocol) -> {
+          String prefixed = SecurityConfigs.prefixOf(name) + CLIENT_AUTH;
+          if (protocol.equals("SASL_SSL")
+              && properties.keySet().stream().noneMatch(prefixed::equalsIgnoreCase)) {
+            warnings.add(
+                "As in Kafka, ssl.client.auth does not apply to the SASL_SSL listener %s. To require a certificate besides the login, set %s."
+                    .formatted(name, prefixed));
+          }
+        });
+  }
+
+  private void checkClientProtocol(String key, String protocol) {
+    if (protocol.matches("SSL|SASL_\\w+") && !known.containsValue(protocol)) {
+      throw unmet(
+          key,
+          "it is a client's key, and no listener is " + protocol,
+          "Set the protocol in listener.security.protocol.map");
+    }
+  }
+
+  private void checkNearMiss(String key, String value) {
+    Protection meant = Protection.resembling(key);
+    if (meant != null
+        && meant.isAskedBy(value)
+        && (nodeMeets(meant.kind()) || !meant.kind().onlyRestricts())
+        && !value.strip().equals(properties.getOrDefault(meant.key(), "").strip())) {
+      throw new InvalidConfigException(
+          "Unknown key %s looks like a protection, which would not be applied. Did you mean %s%s? Correct the key, or remove it."
+              .formatted(
+                  key,
+                  meant.key(),
+                  meant.kind() == Kind.NODE
+                      ? ""
+                      : " (for one listener, after listener.name.NAME.)"));
+    }
+  }
+
+  private static String layerOf(Kind kind) {
+    return kind.isMetBy("SSL") ? "TLS" : "SASL";
+  }
+
+  private static String protocolRemedy(Kind kind) {
+    return "Make a listener %s or SASL_SSL in listener.security.protocol.map"
+        .formatted(kind.isMetBy("SSL") ? "SSL" : "SASL_PLAINTEXT");
+  }
+
+  private static InvalidConfigException unmet(String key, String why, String remedy) {
+    return new InvalidConfigException(
+        "%s asks for a protection that would not be applied: %s. %s, or remove the key."
+            .formatted(key, why, remedy));
+  }
+}

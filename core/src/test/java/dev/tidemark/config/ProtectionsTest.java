@@ -1,0 +1,124 @@
+package dev.tidemark.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ProtectionsTest {
+  private static final Map<String, String> SECURED =
+      Map.of(
+          "listeners", "OPEN://:1,CLIENT://:2,USERS://:3",
+          "listener.security.protocol.map", "OPEN:PLAINTEXT,CLIENT:SSL,USERS:SASL_SSL,SSL:SSL");
+
+  private static BrokerConfig parse(Map<String, String> base, String line) {
+    Map<String, String> configs = new HashMap<>(base);
+    configs.put(key(line), line.substring(line.indexOf('=') + 1));
+    return BrokerConfig.parse(configs);
+  }
+
+  private static String key(String line) {
+    return line.substring(0, line.indexOf('='));
+  }
+
+  private static void assertStops(Map<String, String> base, String line) {
+    assertThatThrownBy(() -> parse(base, line))
+        .isInstanceOf(InvalidConfigException.class)
+        .hasMessageContaining(key(line));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "authoriser.class.name=" + AuthorizerConfigs.STANDARD_AUTHORIZER,
+        "authorizer=" + AuthorizerConfigs.STANDARD_AUTHORIZER,
+        "KAFKA_CFG_AUTHORIZER_CLASS_NAME=x",
+        "ssl.client.auht=required",
+        "tls.client.auth=required",
+        "ssl.client.authentication=required",
+        "ssl.trustore.location=/ca.pem",
+        "sasl.oauthbearer.expected.isuer=me",
+        "listener.client.ssl.client.auth=required",
+        "listener.name.clients.ssl.client.auth=required",
+        "listener.name.ssl.ssl.client.auth=required",
+        "listener.name.open.ssl.client.auth=required",
+        "listener.name.open.plain.sasl.jaas.config=x",
+        "listener.name.users.oauth.sasl.oauthbearer.expected.issuer=me",
+        "listener.name.http.sasl.enabled.mechanism=PLAIN",
+        "listener.name.other.max.connections=5",
+        "listener.name.client.max.connections.per.ip=5",
+        "max.connection=5",
+        "tidemark.http.ssl.enabled=true"
+      })
+  void aProtectionThatWouldNotApplyStopsTheStart(String line) {
+    assertStops(SECURED, line);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "ssl.client.auth=required",
+        "sasl.enabled.mechanisms=PLAIN",
+        "listener=SASL_SSL://:9092",
+        "listners=PLAINTEXT://127.0.0.1:9092",
+        "security.protocol=SASL_SSL",
+        "allow.everyone.if.no.acl.found=false"
+      })
+  void aPlaintextNodeDoesNotStartIfItsFileAsksForMore(String line) {
+    assertStops(Map.of(), line);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "ssl.client.auth=none",
+        "ssl.client.auht=none",
+        "ssl.enabled.protocols=TLSv1.2",
+        "ssl.keystore.password=${unused}",
+        "sasl.enabled.mechanisms=GSSAPI",
+        "security.protocol=PLAINTEXT",
+        "listener=PLAINTEXT://:9092",
+        "authoriser.class.name=",
+        "zookeeper.ssl.truststore.location=/ca.jks",
+        "kafka.rest.ssl.client.auth=required",
+        "confluent.metrics.reporter.security.protocol=SASL_SSL",
+        "num.partition=3"
+      })
+  void aKeyThatAsksForNoProtectionOnlyWarns(String line) {
+    assertThat(parse(Map.of(), line).warnings()).singleElement().asString().contains(key(line));
+  }
+
+  @Test
+  void aControllerMayShareItsFileWithBrokers() {
+    Map<String, String> controller =
+        Map.of(
+            "process.roles", "controller",
+            "listeners", "CONTROLLER://:1",
+            "controller.listener.names", "CONTROLLER",
+            "listener.security.protocol.map", "CONTROLLER:PLAINTEXT,USERS:SASL_SSL",
+            "sasl.enabled.mechanisms", "PLAIN");
+
+    assertThat(parse(controller, "listener.name.users.ssl.client.auth=required").warnings())
+        .hasSize(2);
+    assertStops(controller, "listener.name.controler.ssl.client.auth=required");
+  }
+
+  @Test
+  void aClientCertificateThatOnlySaslListenersWouldAskForIsPointedOut() {
+    assertThat(parse(Map.of("listeners", "SASL_SSL://:1"), "ssl.client.auth=required").warnings())
+        .singleElement()
+        .asString()
+        .contains("listener.name.sasl_ssl.ssl.client.auth");
+  }
+
+  @Test
+  void twoNamesOfOneConfigThatDisagreeAreReported() {
+    assertThat(parse(Map.of("log.dirs", "/a"), "log.dir=/b").warnings()).hasSize(1);
+    assertThat(parse(Map.of("node.id", "1"), "broker.id=7").warnings()).hasSize(1);
+    assertThat(parse(Map.of("node.id", "1"), "broker.id=1").warnings()).isEmpty();
+  }
+}

@@ -1,0 +1,174 @@
+package dev.tidemark.server;
+
+import dev.tidemark.config.ConfigParser;
+import dev.tidemark.config.InvalidConfigException;
+import dev.tidemark.config.ListenerConfig;
+import dev.tidemark.config.ListenerProtocols;
+import dev.tidemark.config.Placeholders;
+import dev.tidemark.config.SupportedConfigs;
+import dev.tidemark.server.config.ApacheVariables;
+import dev.tidemark.server.config.BitnamiVariables;
+import dev.tidemark.server.config.ConfigEntry;
+import dev.tidemark.server.config.ConfigOrigins;
+import dev.tidemark.server.config.ConfigProviders;
+import dev.tidemark.server.config.Variables;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's configs from all their sources. Variables override the file, and {@code --override}
+ * overrides both; then config providers resolve the placeholders.
+ */
+public final class NodeConfigs {
+  /** The names of one config. A source that sets one replaces all of them from weaker sources. */
+  private static final List<List<String>> SYNONYMS =
+      List.of(
+          List.of("node.id", "broker.id"),
+          List.of("log.dirs", "log.dir"),
+          List.of("log.retention.ms", "log.retention.minutes", "log.retention.hours"),
+          List.of("log.roll.ms", "log.roll.hours"),
+          List.of("log.roll.jitter.ms", "log.roll.jitter.hours"));
+
+  private final Map<String, ConfigEntry> all = new TreeMap<>();
+  private final ConfigOrigins origins = new ConfigOrigins(all);
+  private final List<String> warnings = new ArrayList<>();
+  private final ApacheVariables apache;
+  private final BitnamiVariables bitnami;
+
+  /**
+   * Reads and checks the configs.
+   *
+   * @param environment empty if variables do not count
+   * @param root the file system's root, below which the images' scripts look for secrets
+   * @throws InvalidConfigException naming the variable, or the file and line
+   */
+  public NodeConfigs(
+      Path file, Map<String, String> environment, Map<String, String> overrides, Path root)
+      throws IOException {
+    Variables variables = new Variables(environment);
+    this.apache = new ApacheVariables(variables, root, warnings);
+    this.bitnami = new BitnamiVariables(variables, root);
+    all.putAll(SettingsFile.entries(file, warnings::add));
+    override(bitnami.clientAuth());
+    override(EnvironmentConfig.entries(variables.rest()));
+    Map<String, ConfigEntry> options = new TreeMap<>();
+    overrides.forEach((key, value) -> options.put(key, new ConfigEntry(value, "--override")));
+    override(options);
+    try {
+      resolvePlaceholders();
+      applyImageRules();
+      ConfigParser.parse(values()).unknownKeys().forEach(this::dropUnknown);
+    } catch (InvalidConfigException e) {
+      throw new InvalidConfigException(explain(String.valueOf(e.getMessage())));
+    }
+  }
+
+  private void override(Map<String, ConfigEntry> stronger) {
+    for (List<String> names : SYNONYMS) {
+      if (names.stream().anyMatch(name -> isChosen(name, stronger.get(name)))) {
+        all.keySet().removeAll(names);
+      }
+    }
+    all.putAll(stronger);
+  }
+
+  /** A broker.id of -1 is Kafka's way to leave it unset. */
+  private static boolean isChosen(String key, @Nullable ConfigEntry entry) {
+    return entry != null && !(key.equals("broker.id") && entry.value().startsWith("-"));
+  }
+
+  private void resolvePlaceholders() {
+    try (ConfigProviders providers = new ConfigProviders(values())) {
+      all.replaceAll(
+          (key, entry) ->
+              Placeholders.isProviderKey(key) || Placeholders.isPemKey(key)
+                  ? entry
+                  : resolve(providers, key, entry));
+    }
+  }
+
+  private ConfigEntry resolve(ConfigProviders providers, String key, ConfigEntry entry) {
+    try {
+      String value =
+          providers.resolve(
+              key, entry.value(), (placeholder, secret) -> origins.hide(key, secret, placeholder));
+      return new ConfigEntry(value.strip(), entry.origin());
+    } catch (InvalidConfigException e) {
+      if (SupportedConfigs.find(key) != null) {
+        throw e;
+      }
+      // The key may have no effect on this node. If it has, the parser rejects the placeholder.
+      origins.note(key, String.valueOf(e.getMessage()));
+      return entry;
+    }
+  }
+
+  private void applyImageRules() {
+    ApacheVariables.deriveListeners(all);
+    ListenerConfig listeners = ListenerConfig.of(values());
+    for (String key : List.copyOf(all.keySet())) {
+      ConfigEntry entry = all.get(key);
+      if (entry != null && entry.origin().startsWith("KAFKA_")) {
+        all.remove(key);
+        String spelled = EnvironmentConfig.withListenerName(key, listeners.protocols().keySet());
+        setUnlessOverridden(spelled, entry);
+      }
+    }
+    if (listeners.protocols().values().stream().anyMatch(ListenerProtocols::usesTls)
+        || all.containsKey(SupportedConfigs.TIDEMARK_HTTP_SSL_ENABLE.name())) {
+      apache.tlsConfigs().forEach(this::setUnlessOverridden);
+    }
+    bitnami.addDefaults(all, listeners);
+  }
+
+  private void setUnlessOverridden(String key, ConfigEntry entry) {
+    all.merge(key, entry, (old, same) -> old.origin().equals("--override") ? old : entry);
+  }
+
+  /** The node would warn again, without the origin. */
+  private void dropUnknown(String key, String warning) {
+    ConfigEntry entry = all.remove(key);
+    warnings.add(warning + " (from " + entry + ")");
+  }
+
+  /** The configs by key. PEM text keeps its placeholders, see {@link Placeholders#PEM_KEYS}. */
+  public Map<String, String> values() {
+    return SettingsFile.values(all);
+  }
+
+  /** One line each about variables and lines that have no effect. */
+  public List<String> warnings() {
+    return List.copyOf(warnings);
+  }
+
+  /** Adds where the keys in an error were set, and removes the values of their placeholders. */
+  public String explain(String message) {
+    return origins.explain(message);
+  }
+
+  /** The system properties that variables ask for. */
+  public Map<String, String> systemProperties() {
+    return apache.systemProperties();
+  }
+
+  /** Completes the options of {@code format} from variables, and resolves their placeholders. */
+  public FormatOptions complete(FormatOptions given) {
+    List<String> users = new ArrayList<>(bitnami.scramUsers(all));
+    users.forEach(user -> Placeholders.requireNone("A password variable", user));
+    try (ConfigProviders providers = new ConfigProviders(values())) {
+      given.scram().forEach(user -> users.add(providers.require("--add-scram", user)));
+    }
+    String clusterId = given.clusterId() == null ? bitnami.clusterId() : given.clusterId();
+    String controllers = bitnami.initialControllers();
+    return controllers != null
+            && given.voters() == FormatOptions.Voters.DEFAULT
+            && !ListenerConfig.of(values()).controllers().isEmpty()
+        ? new FormatOptions(clusterId, FormatOptions.Voters.LISTED, controllers, users)
+        : new FormatOptions(clusterId, given.voters(), given.initialControllers(), users);
+  }
+}

@@ -1,0 +1,150 @@
+package dev.tidemark.server.config;
+
+import dev.tidemark.config.InvalidConfigException;
+import dev.tidemark.config.SupportedConfigs;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The variables that the start scripts of Apache's and Confluent's images both interpret. */
+public final class ApacheVariables {
+  private static final String SECRETS = "etc/kafka/secrets";
+
+  private static final List<String> JVM_VARIABLES =
+      List.of(
+          "KAFKA_JMX_OPTS",
+          "KAFKA_JMX_PORT",
+          "KAFKA_JMX_HOSTNAME",
+          "KAFKA_JVM_PERFORMANCE_OPTS",
+          "KAFKA_GC_LOG_OPTS",
+          "KAFKA_LOG4J_OPTS",
+          "KAFKA_LOG4J_ROOT_LOGLEVEL",
+          "KAFKA_LOG4J_LOGGERS",
+          "KAFKA_TOOLS_LOG4J_LOGLEVEL");
+
+  /** The JVM reads these when TLS or SASL is first used, so they can be set after its start. */
+  private static final String LATE_PROPERTY =
+      "-D(java\\.security\\.auth\\.login\\.config|(org\\.apache\\.kafka|javax\\.net\\.ssl|jdk\\.tls|com\\.sun\\.net\\.ssl|com\\.sun\\.security)\\.[^=]+)=.*";
+
+  private static final String DEFAULT_LISTENERS = "PLAINTEXT://:9092";
+
+  private final Map<String, ConfigEntry> configs = new TreeMap<>();
+  private final Map<String, String> systemProperties = new TreeMap<>();
+  private final List<String> warnings;
+
+  /**
+   * Takes its variables; throws {@link InvalidConfigException}.
+   *
+   * @param root the file system's root
+   */
+  public ApacheVariables(Variables variables, Path root, List<String> warnings) {
+    this.warnings = warnings;
+    Path secrets = root.resolve(SECRETS);
+    for (String store : List.of("keystore", "truststore", "key")) {
+      String prefix = "KAFKA_SSL_" + store.toUpperCase(Locale.ROOT);
+      ConfigEntry file = store.equals("key") ? null : variables.take(prefix + "_FILENAME");
+      if (file != null) {
+        configs.put(
+            "ssl." + store + ".location",
+            new ConfigEntry(secrets.resolve(file.value()).toString(), file.origin()));
+      }
+      ConfigEntry credentials = variables.take(prefix + "_CREDENTIALS");
+      if (credentials != null) {
+        configs.put(
+            "ssl." + store + ".password",
+            new ConfigEntry(secrets.resolve(credentials.value()).toString(), credentials.origin()));
+      }
+    }
+    ConfigEntry options = variables.takeOrRead("KAFKA_OPTS");
+    if (options != null) {
+      readJvmOptions(options.value());
+    }
+    JVM_VARIABLES.forEach(name -> ignore(variables, name, "TIDEMARK_JVM_OPTS"));
+    ignore(variables, "KAFKA_HEAP_OPTS", "TIDEMARK_HEAP_OPTS");
+    var unused = variables.take("KAFKA_VERSION");
+  }
+
+  private void ignore(Variables variables, String name, String replacement) {
+    if (variables.take(name) != null) {
+      warnings.add(name + " is ignored; JVM options go in " + replacement + ".");
+    }
+  }
+
+  private void readJvmOptions(String text) {
+    List<String> ignored = new ArrayList<>();
+    for (String word : text.split("\\s+", -1)) {
+      String option = word.replaceAll("^[\"']|[\"']$", "");
+      String[] parts = option.split("=", 2);
+      if (option.matches(LATE_PROPERTY)) {
+        systemProperties.put(parts[0].substring("-D".length()), parts[1]);
+      } else if (parts[0].equals("-Djava.security.properties")) {
+        throw new InvalidConfigException(
+            "-Djava.security.properties in KAFKA_OPTS would not be applied: move it to TIDEMARK_JVM_OPTS.");
+      } else if (option.startsWith("-")) {
+        ignored.add(parts[0]); // a value may be a secret
+      }
+    }
+    if (!ignored.isEmpty()) {
+      warnings.add(
+          "KAFKA_OPTS has options that are ignored (%s); JVM options go in TIDEMARK_JVM_OPTS."
+              .formatted(String.join(" ", ignored)));
+    }
+  }
+
+  /** The configs of the key store and trust store. As in the images, only TLS needs their files. */
+  public Map<String, ConfigEntry> tlsConfigs() {
+    Map<String, ConfigEntry> read = new TreeMap<>(configs);
+    read.replaceAll(
+        (key, entry) ->
+            key.endsWith(".password")
+                ? Variables.read(Path.of(entry.value()), entry.origin())
+                : entry);
+    return read;
+  }
+
+  /** The security properties of {@code KAFKA_OPTS}. */
+  public Map<String, String> systemProperties() {
+    return Collections.unmodifiableMap(systemProperties);
+  }
+
+  /**
+   * Listens on all addresses at the advertised ports, as the images do. The images always do so
+   * without {@code KAFKA_LISTENERS}; here it must not widen what a file chose, nor move the default
+   * listener away from behind a port mapping.
+   */
+  public static void deriveListeners(Map<String, ConfigEntry> all) {
+    ConfigEntry advertised = all.get("advertised.listeners");
+    ConfigEntry listeners = all.get("listeners");
+    if (advertised == null
+        || !advertised.origin().startsWith("KAFKA_")
+        || (listeners != null
+            && (listeners.origin().startsWith("KAFKA_")
+                || !listeners.value().equals(DEFAULT_LISTENERS)))) {
+      return;
+    }
+    List<String> addresses = SupportedConfigs.ADVERTISED_LISTENERS.parse(advertised.value());
+    ConfigEntry controllers = all.get("controller.listener.names");
+    List<String> optional =
+        Stream.concat(
+                Stream.of("PLAINTEXT"),
+                SupportedConfigs.CONTROLLER_LISTENER_NAMES
+                    .parse(controllers == null ? "" : controllers.value())
+                    .stream())
+            .toList();
+    if (addresses.stream()
+        .map(address -> address.split("://", 2)[0])
+        .anyMatch(name -> optional.stream().noneMatch(name::equalsIgnoreCase))) {
+      String derived =
+          addresses.stream()
+              .map(address -> address.replaceFirst("://.*:", "://0.0.0.0:"))
+              .collect(Collectors.joining(","));
+      all.put("listeners", new ConfigEntry(derived, advertised.origin()));
+    }
+  }
+}

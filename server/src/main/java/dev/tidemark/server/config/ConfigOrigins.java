@@ -1,0 +1,69 @@
+package dev.tidemark.server.config;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Rewrites an error about keys in the terms of what the user typed. */
+public final class ConfigOrigins {
+  private final Map<String, ConfigEntry> entries;
+  private final Map<String, Map<String, String>> placeholders = new HashMap<>();
+  private final Map<String, String> notes = new HashMap<>();
+
+  /** Follows changes of {@code entries}. */
+  public ConfigOrigins(Map<String, ConfigEntry> entries) {
+    this.entries = entries;
+  }
+
+  /** An error about {@code key} shows the placeholder in place of its value. */
+  public void hide(String key, String value, String placeholder) {
+    if (!value.isBlank()) {
+      placeholders.computeIfAbsent(key, same -> new HashMap<>()).put(value.strip(), placeholder);
+    }
+  }
+
+  /** Records why the placeholder of {@code key} is still there. */
+  public void note(String key, String problem) {
+    notes.put(key, problem);
+  }
+
+  public String explain(String message) {
+    String text = message;
+    List<String> origins = new ArrayList<>();
+    for (Map.Entry<String, ConfigEntry> config : entries.entrySet()) {
+      String key = config.getKey();
+      if (mentions(message, key)) {
+        if (message.startsWith(key + " has a placeholder") && notes.containsKey(key)) {
+          return "%s (from %s)".formatted(notes.get(key), config.getValue());
+        }
+        for (Map.Entry<String, String> hidden :
+            placeholders.getOrDefault(key, Map.of()).entrySet()) {
+          text =
+              word(hidden.getKey())
+                  .matcher(text)
+                  .replaceAll(Matcher.quoteReplacement(hidden.getValue()));
+        }
+        origins.add(key + " is from " + config.getValue());
+      }
+    }
+    return origins.isEmpty() ? text : text + " (" + String.join("; ", origins) + ")";
+  }
+
+  /** Errors about a listener name its keys without their prefix. */
+  private static boolean mentions(String message, String key) {
+    String[] parts = key.split("\\.", 4);
+    return word(key).matcher(message).find()
+        || (key.startsWith("listener.name.")
+            && parts.length == 4
+            && word(parts[2].toUpperCase(Locale.ROOT)).matcher(message).find()
+            && word(parts[3]).matcher(message).find());
+  }
+
+  private static Pattern word(String text) {
+    return Pattern.compile("(?<!\\w|\\w\\.)" + Pattern.quote(text) + "(?!\\w|\\.\\w)");
+  }
+}

@@ -1,0 +1,52 @@
+package dev.tidemark.server.config;
+
+import dev.tidemark.config.EditedText;
+import dev.tidemark.config.InvalidConfigException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@code KAFKA_*} variables. Those that an image's scripts read are taken; the rest are keys.
+ */
+public final class Variables {
+  private final SortedMap<String, String> rest = new TreeMap<>();
+
+  public Variables(Map<String, String> environment) {
+    rest.putAll(environment);
+    rest.keySet().removeIf(name -> !name.startsWith("KAFKA_"));
+  }
+
+  /** The variables that have not been taken, sorted by name. */
+  public SortedMap<String, String> rest() {
+    return new TreeMap<>(rest);
+  }
+
+  /** Null if the variable is unset or empty. */
+  @Nullable ConfigEntry take(String name) {
+    String value = rest.remove(name);
+    return value == null || value.isBlank() ? null : new ConfigEntry(value.strip(), name);
+  }
+
+  /** The same, unless {@code NAME_FILE} names a file with the value. */
+  @Nullable ConfigEntry takeOrRead(String name) {
+    ConfigEntry direct = take(name);
+    ConfigEntry file = take(name + "_FILE");
+    return file == null ? direct : read(Path.of(file.value()), file.origin());
+  }
+
+  /** The text of a file that a variable names; throws {@link InvalidConfigException}. */
+  static ConfigEntry read(Path file, String variable) {
+    try {
+      return new ConfigEntry(EditedText.decode(Files.readAllBytes(file)).strip(), variable);
+    } catch (IOException e) {
+      throw new InvalidConfigException(
+          "%s names %s, which does not exist or cannot be read by this user."
+              .formatted(variable, file));
+    }
+  }
+}

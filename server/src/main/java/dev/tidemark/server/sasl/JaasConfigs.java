@@ -1,0 +1,142 @@
+package dev.tidemark.server.sasl;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.tidemark.config.EditedText;
+import dev.tidemark.config.InvalidConfigException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.NoSuchAlgorithmException;
+import java.security.URIParameter;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.security.auth.login.Configuration;
+import org.apache.kafka.common.security.JaasContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Loads JAAS configs, and says which source is wrong and how. The parsers' own messages are never
+ * passed on, since they quote the text at fault, which may be a password.
+ */
+public final class JaasConfigs {
+  static final String FILE_PROPERTY = "java.security.auth.login.config";
+
+  private JaasConfigs() {}
+
+  /**
+   * Runs one of Kafka's loaders; throws {@link InvalidConfigException}.
+   *
+   * @param key the full name of {@code sasl.jaas.config}
+   * @param isSet whether that key is set; otherwise the JAAS file applies
+   * @param entry the name of the entry in the JAAS file
+   * @param module the login module to show in an example
+   */
+  public static JaasContext load(
+      String key, boolean isSet, String entry, String module, Supplier<JaasContext> loader) {
+    String form =
+        module
+            + " required option=\"value\" ...; with the semicolon, and with \\ at the end of each continued line";
+    String file = System.getProperty(FILE_PROPERTY);
+    try {
+      if (!isSet && file != null) {
+        prepare(file.replaceFirst("^=", ""));
+      }
+      return loader.get();
+    } catch (InvalidConfigException e) {
+      throw e;
+    } catch (RuntimeException e) {
+      String message = String.valueOf(e.getMessage());
+      if (isSet) {
+        throw new InvalidConfigException(
+            "%s %s. Its form is: %s".formatted(key, mistakeInKey(message), form));
+      }
+      throw new InvalidConfigException(
+          file == null
+              ? "%s is missing: set it to %s".formatted(key, form)
+              : "%s %s. Correct it, or set %s."
+                  .formatted(named(file), mistakeInFile(message, entry), key));
+    }
+  }
+
+  private static String named(String file) {
+    return "The JAAS file " + file + " (-D" + FILE_PROPERTY + ")";
+  }
+
+  /** The JDK takes a byte order mark for a part of the first word, and reads only from a URL. */
+  private static void prepare(String file) {
+    if (file.matches("\\w+:.*") || file.contains("${")) {
+      return; // the JDK resolves URLs and system properties
+    }
+    try {
+      byte[] bytes = Files.readAllBytes(Path.of(file));
+      if (EditedText.startsWithUtf16Mark(bytes) || new String(bytes, UTF_8).contains("\uFEFF")) {
+        install(EditedText.decode(bytes), file);
+      }
+    } catch (IOException e) {
+      throw new InvalidConfigException(
+          named(file) + " does not exist or cannot be read by this user.");
+    }
+  }
+
+  private static void install(String text, String file) {
+    try {
+      Path copy = Files.createTempFile("tidemark-jaas", ""); // only its owner can read it
+      try {
+        Files.writeString(copy, text);
+        Configuration.setConfiguration(
+            Configuration.getInstance("JavaLoginConfig", new URIParameter(copy.toUri())));
+      } finally {
+        Files.delete(copy);
+      }
+    } catch (NoSuchAlgorithmException e) {
+      throw new SecurityException(e.getCause()); // as the JDK reports a syntax error otherwise
+    } catch (IOException e) {
+      throw new InvalidConfigException(
+          named(file) + " has a byte order mark: save it as UTF-8 without one.");
+    }
+  }
+
+  private static String mistakeInKey(String message) {
+    if (message.startsWith("Value not specified for key")) {
+      return "has an option that is not name=\"value\". Put each value in double quotes, and also a name with characters such as @";
+    }
+    if (message.contains("not terminated by semi-colon")) {
+      return "does not end with a semicolon";
+    }
+    if (message.contains("control flag")) {
+      return "lacks the word 'required' after the login module";
+    }
+    String module = forbiddenModule(message);
+    return module == null ? "does not have exactly one login module" : module;
+  }
+
+  private static String mistakeInFile(String message, String entry) {
+    Matcher line = Pattern.compile("Line (\\d+): (?:expected \\[([\\w ;={}]+)])?").matcher(message);
+    if (line.find()) {
+      return "has a mistake in or just before line %s%s. Each login module and each entry ends with a semicolon, and an option's name cannot have characters such as @"
+          .formatted(line.group(1), line.group(2) == null ? "" : ": expected " + line.group(2));
+    }
+    if (message.contains("end of file")) {
+      return "ends too early: each login module and each entry's closing brace need a semicolon";
+    }
+    if (message.contains("expand")) {
+      return "has a placeholder ${...} that is no system property; config providers do not apply there";
+    }
+    if (message.contains("Could not find a")) {
+      return "has no entry " + entry;
+    }
+    if (message.contains("control flag")) {
+      return "lacks the word 'required' after a login module";
+    }
+    String module = forbiddenModule(message);
+    return module == null ? "cannot be read, or has an entry twice" : module;
+  }
+
+  private static @Nullable String forbiddenModule(String message) {
+    return message.contains("is not allowed")
+        ? "names a login module that -Dorg.apache.kafka.allowed.login.modules does not allow"
+        : null;
+  }
+}
