@@ -1,37 +1,66 @@
 package dev.tidemark.api;
 
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Collection;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Bounds a client's regular expression before RE2/J compiles it. RE2/J expands counted repetitions,
- * so three nested ones of a thousand exhaust any heap.
+ * Bounds a client's regular expression before RE2/J sees it, which has no limits of its own. All
+ * checks throw INVALID_REGULAR_EXPRESSION.
  */
 public final class RegexLimit {
-  private static final double MAX_EXPANDED_LENGTH = 1_000_000;
+  private static final int MAX_SIZE = 50_000;
 
-  /** A count, with the end of a group or of a quotation before it. */
-  private static final Pattern REPETITION =
-      Pattern.compile("(\\)|\\\\E)?\\{(?:\\d{1,4},)?(\\d{1,4}),?}");
+  /** A shard's stack of 512 KiB holds about 2,000. */
+  private static final int MAX_DEPTH = 1_200;
 
-  private RegexLimit() {}
+  private static final long MAX_STEPS_PER_MATCH = 10_000_000;
+  private static final long MAX_STEPS_FOR_TOPICS = 200_000_000;
 
-  /** Throws INVALID_REGULAR_EXPRESSION. It assumes that all repeated groups are nested. */
-  public static void check(String regex) {
-    double groups = 1;
-    double atoms = 1;
-    for (Matcher found = REPETITION.matcher(regex); found.find(); ) {
-      int count = Math.max(1, Integer.parseInt(found.group(2)));
-      if (found.group(1) == null) {
-        atoms = Math.max(atoms, count);
-      } else {
-        groups *= count;
-      }
-    }
-    if (regex.length() * atoms * groups > MAX_EXPANDED_LENGTH) {
-      throw Errors.INVALID_REGULAR_EXPRESSION.exception(
-          "The regular expression is too large once its {n} repetitions are expanded. Use * or + instead.");
+  private final RegexCost cost;
+
+  private RegexLimit(RegexCost cost) {
+    this.cost = cost;
+  }
+
+  /** Checks that the expression can be compiled. */
+  public static RegexLimit check(String regex) {
+    RegexCost cost = new RegexCost(regex);
+    require(
+        cost.size() <= MAX_SIZE,
+        "is too large once its {n} repetitions are expanded; the limit is %d characters. Use * or + instead."
+            .formatted(MAX_SIZE));
+    require(
+        cost.depth() <= MAX_DEPTH,
+        "is too complex; the limit is about %d alternatives, 290 optional repetitions or 140 nested groups. Use * or + instead of {n,m}."
+            .formatted(MAX_DEPTH));
+    require(
+        !cost.foldsEndlessly(),
+        "cannot ignore the case of U+1C80 to U+1C88. Remove (?i), or those characters and the ranges that contain them.");
+    return new RegexLimit(cost);
+  }
+
+  /** Checks that one text can be matched, and returns the most steps that this takes. */
+  public long stepsFor(String text) {
+    long steps = ((long) cost.size()) * (text.length() + 1);
+    require(
+        steps <= MAX_STEPS_PER_MATCH,
+        "is too large for the longest id; the limit is "
+            + MAX_STEPS_PER_MATCH
+            + " for the product of their lengths. Use a shorter one.");
+    return steps;
+  }
+
+  /** The group coordinator matches all topics in one event. */
+  public void checkTopics(Collection<String> names) {
+    require(
+        cost.branches() * names.stream().mapToLong(String::length).sum() <= MAX_STEPS_FOR_TOPICS,
+        "has too many branches for %d topics; the limit is %d for the branches times the length of all names. Subscribe by name or simplify it."
+            .formatted(names.size(), MAX_STEPS_FOR_TOPICS));
+  }
+
+  private static void require(boolean holds, String otherwise) {
+    if (!holds) {
+      throw Errors.INVALID_REGULAR_EXPRESSION.exception("The regular expression " + otherwise);
     }
   }
 }

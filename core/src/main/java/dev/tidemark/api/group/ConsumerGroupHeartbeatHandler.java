@@ -37,7 +37,8 @@ public final class ConsumerGroupHeartbeatHandler implements RequestHandler {
     ConsumerGroupHeartbeatRequestData data = request.data(ConsumerGroupHeartbeatRequestData.class);
     groups.checkRoomFor(data.groupId());
     if (data.subscribedTopicRegex() != null) {
-      RegexLimit.check(data.subscribedTopicRegex());
+      RegexLimit.check(data.subscribedTopicRegex())
+          .checkTopics(view.image().topics().topicsByName().keySet());
     }
     if (request.version() <= LAST_VERSION_WITH_IDS_OF_THE_BROKER
         && data.memberEpoch() == JOIN
