@@ -135,6 +135,8 @@ public final class SupportedConfigs {
       add(ConfigDefinition.ofBoolean("unclean.leader.election.enable", false));
   public static final ConfigDefinition<Integer> MESSAGE_MAX_BYTES =
       add(ConfigDefinition.ofInt("message.max.bytes", 1_048_588, 0));
+  public static final ConfigDefinition<Integer> MAX_DECOMPRESSED_MESSAGE_BYTES =
+      add(ConfigDefinition.ofInt("max.decompressed.message.bytes", 2_147_483_639, 1));
   public static final ConfigDefinition<Integer> MAX_REQUEST_PARTITION_SIZE_LIMIT =
       add(ConfigDefinition.ofInt("max.request.partition.size.limit", 2000, 1));
 

@@ -98,7 +98,8 @@ final class LogAppender {
         BatchRules.compressionIdOf(settings.compressionType()),
         settings.gzipLevel(),
         settings.lz4Level(),
-        settings.zstdLevel());
+        settings.zstdLevel(),
+        settings.maxDecompressedMessageBytes());
   }
 
   private ProducerWindow.@Nullable Batch checkSequence(ByteBuffer batch) throws RefusedAppend {

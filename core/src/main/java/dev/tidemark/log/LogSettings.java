@@ -24,6 +24,7 @@ public final class LogSettings implements Cloneable {
   private long maxCompactionLagMs = Long.MAX_VALUE;
   private long deleteRetentionMs = DAY_MS;
   private int maxMessageBytes = 1048588;
+  private int maxDecompressedMessageBytes = Integer.MAX_VALUE - 8;
   private boolean logAppendTime = false;
   private long timestampBeforeMaxMs = Long.MAX_VALUE;
   private long timestampAfterMaxMs = 3_600_000;
@@ -187,6 +188,15 @@ public final class LogSettings implements Cloneable {
 
   public LogSettings withMaxMessageBytes(int value) {
     return with(s -> s.maxMessageBytes = value);
+  }
+
+  /** max.decompressed.message.bytes. */
+  public int maxDecompressedMessageBytes() {
+    return maxDecompressedMessageBytes;
+  }
+
+  public LogSettings withMaxDecompressedMessageBytes(int value) {
+    return with(s -> s.maxDecompressedMessageBytes = value);
   }
 
   /** message.timestamp.type = LogAppendTime. */

@@ -87,6 +87,10 @@ public record TopicSettings(
         (l, v) -> l.withMaxCompactionLagMs(toLong(v)));
     addLog(
         all, TopicConfig.DELETE_RETENTION_MS_CONFIG, (l, v) -> l.withDeleteRetentionMs(toLong(v)));
+    addLog(
+        all,
+        TopicConfig.MAX_DECOMPRESSED_MESSAGE_BYTES_CONFIG,
+        (l, v) -> l.withMaxDecompressedMessageBytes(toInt(v)));
     addLog(all, TopicConfig.MAX_MESSAGE_BYTES_CONFIG, (l, v) -> l.withMaxMessageBytes(toInt(v)));
     addLog(
         all,

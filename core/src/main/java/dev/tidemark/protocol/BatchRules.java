@@ -10,6 +10,7 @@ package dev.tidemark.protocol;
  * @param timestampBeforeMaxMs how far a record's time may lie in the past
  * @param timestampAfterMaxMs how far it may lie in the future
  * @param compressionId the codec batches are stored with, -1 = as they come
+ * @param maxDecompressedRecordBytes the largest record in a compressed batch, without its length
  */
 public record BatchRules(
     String partition,
@@ -21,7 +22,33 @@ public record BatchRules(
     int compressionId,
     int gzipLevel,
     int lz4Level,
-    int zstdLevel) {
+    int zstdLevel,
+    int maxDecompressedRecordBytes) {
+  /** Rules without a limit for single records. */
+  public BatchRules(
+      String partition,
+      boolean keysRequired,
+      int maxMessageBytes,
+      boolean logAppendTime,
+      long timestampBeforeMaxMs,
+      long timestampAfterMaxMs,
+      int compressionId,
+      int gzipLevel,
+      int lz4Level,
+      int zstdLevel) {
+    this(
+        partition,
+        keysRequired,
+        maxMessageBytes,
+        logAppendTime,
+        timestampBeforeMaxMs,
+        timestampAfterMaxMs,
+        compressionId,
+        gzipLevel,
+        lz4Level,
+        zstdLevel,
+        Integer.MAX_VALUE);
+  }
 
   /** The {@code compressionId} for a value of compression.type. */
   public static int compressionIdOf(String compressionType) {

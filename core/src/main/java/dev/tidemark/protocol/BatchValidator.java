@@ -185,6 +185,9 @@ public final class BatchValidator {
     List<BatchViolation.AtRecord> errors = List.of();
     boolean timeError = false;
     try (RecordCursor cursor = RecordCursor.over(records, header, budget.ofBatch())) {
+      if (header.compressionId() != 0) {
+        cursor.limitRecordBytes(rules.maxDecompressedRecordBytes());
+      }
       for (int i = 0; i < count; i++) {
         if (!cursor.next()) {
           return spent(cursor, budget)

@@ -21,6 +21,7 @@ final class RecordCursor implements AutoCloseable {
   private final @Nullable ByteBuffer payload;
   private final long maxInflatedBytes;
   private @Nullable InputStream inflated;
+  private int maxRecordBytes = Integer.MAX_VALUE;
   private int at;
   private int end;
   private long consumedBefore;
@@ -66,6 +67,11 @@ final class RecordCursor implements AutoCloseable {
         ByteBuffer.allocate(WINDOW_BYTES), 0, 0, header.compressionId(), payload, maxInflatedBytes);
   }
 
+  /** A record that states a greater length is a fault, before it is decompressed. */
+  void limitRecordBytes(int maxBytes) {
+    maxRecordBytes = maxBytes;
+  }
+
   /** Goes on to the next record; false when it is not well formed, see {@link #fault}. */
   boolean next() {
     try {
@@ -84,6 +90,11 @@ final class RecordCursor implements AutoCloseable {
     }
     if (length < 0) {
       return fail("a record states the length " + length);
+    }
+    if (length > maxRecordBytes) {
+      return fail(
+          "a record of %d bytes is larger than max.decompressed.message.bytes = %d"
+              .formatted(length, maxRecordBytes));
     }
     long start = consumed();
     readByte(); // attributes: none are defined
