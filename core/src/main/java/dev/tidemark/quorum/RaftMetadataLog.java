@@ -136,6 +136,8 @@ public final class RaftMetadataLog implements MetadataLog {
     RaftNode current = node;
     if (current == null) {
       answer.accept(RaftApis.refusal(request, Errors.BROKER_NOT_AVAILABLE));
+    } else if (!current.requestChecks().isValid(request)) {
+      answer.accept(RaftApis.refusal(request, Errors.INVALID_REQUEST));
     } else {
       current.handle(listener, version, request, answer);
     }

@@ -376,6 +376,11 @@ final class RaftNode {
         .orElse(null);
   }
 
+  RaftRequestChecks requestChecks() {
+    return new RaftRequestChecks(
+        settings.nodeId(), leaderAndEpoch(), id -> client.voterNode(id, listenerName).isPresent());
+  }
+
   List<QuorumVoter> voters() {
     return voters.voters();
   }

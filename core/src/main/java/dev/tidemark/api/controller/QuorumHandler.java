@@ -2,8 +2,11 @@ package dev.tidemark.api.controller;
 
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
+import dev.tidemark.protocol.ReceivedRequest;
 import dev.tidemark.quorum.RaftMetadataLog;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.FetchSnapshotResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
 
 /** What raft answers itself; on the control shard. */
 public final class QuorumHandler implements RequestHandler {
@@ -21,9 +24,20 @@ public final class QuorumHandler implements RequestHandler {
         request.body().data(),
         response -> {
           if (!request.isAbandoned()) {
-            request.answer(response);
+            request.answer(writable(response));
           }
         });
+  }
+
+  /** Raft leaves the records of an error null, which Kafka's writer does not accept. */
+  private static ApiMessage writable(ApiMessage response) {
+    if (response instanceof FetchSnapshotResponseData snapshot) {
+      snapshot.topics().stream()
+          .flatMap(topic -> topic.partitions().stream())
+          .filter(partition -> partition.unalignedRecords() == null)
+          .forEach(partition -> partition.setUnalignedRecords(ReceivedRequest.NO_RECORDS));
+    }
+    return response;
   }
 
   /** AddRaftVoter and RemoveRaftVoter on a standalone node, which runs no raft. */

@@ -1,0 +1,61 @@
+package dev.tidemark.quorum;
+
+import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.AddRaftVoterRequestData;
+import org.apache.kafka.common.message.BeginQuorumEpochRequestData;
+import org.apache.kafka.common.message.EndQuorumEpochRequestData;
+import org.apache.kafka.common.message.UpdateRaftVoterRequestData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.raft.LeaderAndEpoch;
+
+/**
+ * Finds the requests for which Kafka's raft client throws. It cannot be used after an exception, so
+ * each of them would cost a reopening of the log and an election.
+ */
+record RaftRequestChecks(int nodeId, LeaderAndEpoch known, IntPredicate isKnownVoter) {
+  private static final int MAX_ENDPOINTS = 100;
+
+  boolean isValid(ApiMessage request) {
+    if (request instanceof AddRaftVoterRequestData add) {
+      return areValid(add.listeners().stream().map(one -> one.name()));
+    } else if (request instanceof UpdateRaftVoterRequestData update) {
+      return areValid(update.listeners().stream().map(one -> one.name()));
+    } else if (request instanceof BeginQuorumEpochRequestData begin) {
+      return areValid(begin.leaderEndpoints().stream().map(one -> one.name()))
+          && begin.topics().stream()
+              .flatMap(topic -> topic.partitions().stream())
+              .allMatch(
+                  one ->
+                      mayLead(
+                          one.leaderId(), one.leaderEpoch(), !begin.leaderEndpoints().isEmpty()));
+    } else if (request instanceof EndQuorumEpochRequestData end) {
+      return areValid(end.leaderEndpoints().stream().map(one -> one.name()))
+          && end.topics().stream()
+              .flatMap(topic -> topic.partitions().stream())
+              .allMatch(
+                  one ->
+                      mayLead(one.leaderId(), one.leaderEpoch(), !end.leaderEndpoints().isEmpty()));
+    }
+    return true;
+  }
+
+  private static boolean areValid(Stream<String> listenerNames) {
+    List<String> names = listenerNames.toList();
+    return names.size() <= MAX_ENDPOINTS && names.stream().noneMatch(String::isBlank);
+  }
+
+  /** Raft itself rejects an earlier epoch. */
+  private boolean mayLead(int leaderId, int epoch, boolean hasEndpoints) {
+    if (epoch < known.epoch()) {
+      return true;
+    }
+    boolean contradicts = epoch == known.epoch() && known.leaderId().orElse(leaderId) != leaderId;
+    boolean isFollowed = epoch == known.epoch() && known.isLeader(leaderId);
+    return leaderId >= 0
+        && leaderId != nodeId
+        && !contradicts
+        && (hasEndpoints || isFollowed || isKnownVoter.test(leaderId));
+  }
+}
