@@ -6,9 +6,14 @@ import dev.tidemark.monitor.ReplicationSnapshot;
 import dev.tidemark.replica.FollowerStatus;
 import dev.tidemark.replica.LeaderStatus;
 import io.prometheus.metrics.model.snapshots.Labels;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 
@@ -18,6 +23,10 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData;
  */
 public final class ReplicationMetrics {
   private static final double MS_PER_SECOND = 1000;
+
+  private static final int MAX_LABEL_CHARS = 255;
+  private static final int KEPT_CODE_POINTS = 100;
+  private static final Pattern SHORTENED = Pattern.compile("\\.{3}[0-9a-f]{64}$");
 
   private ReplicationMetrics() {}
 
@@ -69,9 +78,9 @@ public final class ReplicationMetrics {
         .replicas()
         .forEach(one -> highWatermarks.put(one.topicPartition(), one.highWatermark()));
     for (GroupStatus group : snapshot.groups()) {
+      String groupLabel = shorten(group.groupId());
       for (GroupStatus.Offset committed : group.offsets()) {
-        Labels labels =
-            labels(committed.topic(), committed.partition()).add("group", group.groupId());
+        Labels labels = labels(committed.topic(), committed.partition()).add("group", groupLabel);
         scrape.gauge("tidemark_group_committed_offset", labels, committed.offset());
         Long end = highWatermarks.get(new TopicPartition(committed.topic(), committed.partition()));
         if (end != null) {
@@ -106,6 +115,26 @@ public final class ReplicationMetrics {
                           List.of("node", id.toString(), "role", role),
                           Math.max(0, end - offset)));
             });
+  }
+
+  /** Each sample repeats its labels. The digest keeps ids with the same beginning apart. */
+  static String shorten(String id) {
+    // An id that looks like a shortened one is shortened too, since no two labels may be equal.
+    if (id.length() <= MAX_LABEL_CHARS && !SHORTENED.matcher(id).find()) {
+      return id;
+    }
+    try {
+      byte[] digest =
+          MessageDigest.getInstance("SHA-256").digest(id.getBytes(StandardCharsets.UTF_8));
+      return id.substring(
+              0,
+              id.offsetByCodePoints(
+                  0, Math.min(KEPT_CODE_POINTS, id.codePointCount(0, id.length()))))
+          + "..."
+          + HexFormat.of().formatHex(digest);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("Every JVM has SHA-256", e);
+    }
   }
 
   private static Labels labels(String topic, int partition) {

@@ -37,4 +37,13 @@ c_sum 3.5
             "jvm_memory_bytes_used{area=\"heap\"} ",
             "jvm_gc_collection_seconds_count{");
   }
+
+  @Test
+  void longGroupIdsGetShortLabelsThatStillDiffer() {
+    String first = ReplicationMetrics.shorten("g".repeat(32_000) + 1);
+
+    assertThat(first).hasSize(167).isNotEqualTo(ReplicationMetrics.shorten("g".repeat(32_000) + 2));
+    assertThat(ReplicationMetrics.shorten(first)).isNotEqualTo(first);
+    assertThat(ReplicationMetrics.shorten("g".repeat(255))).isEqualTo("g".repeat(255));
+  }
 }
