@@ -3,6 +3,7 @@ package dev.tidemark.controller;
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.ConfigRules;
 import dev.tidemark.metadata.Refusal;
+import dev.tidemark.protocol.RequestText;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -124,6 +125,12 @@ final class ConfigAlteration {
   }
 
   static ApiMessageAndVersion record(ConfigResource resource, String key, @Nullable String value) {
+    if (value != null && !RequestText.fits(value)) {
+      throw new Refusal(
+          Errors.INVALID_CONFIG,
+          "The value of %s would exceed the limit of %d bytes. Remove entries from it."
+              .formatted(key, Short.MAX_VALUE));
+    }
     return new ApiMessageAndVersion(
         new ConfigRecord()
             .setResourceType(resource.type().id())
@@ -149,16 +156,15 @@ final class ConfigAlteration {
         case DELETE -> proposed.remove(key);
         case APPEND -> {
           List<String> parts = listParts(resource, current, key, operation);
-          for (String part : ConfigRules.split(notNull(key, config.value()))) {
-            if (!parts.contains(part)) {
-              parts.add(part);
-            }
-          }
+          Set<String> present = new HashSet<>(parts);
+          ConfigRules.split(notNull(key, config.value())).stream()
+              .filter(present::add)
+              .forEach(parts::add);
           proposed.put(key, String.join(",", parts));
         }
         case SUBTRACT -> {
           List<String> parts = listParts(resource, current, key, operation);
-          if (parts.removeAll(ConfigRules.split(notNull(key, config.value())))) {
+          if (parts.removeAll(new HashSet<>(ConfigRules.split(notNull(key, config.value()))))) {
             proposed.put(key, String.join(",", parts));
           }
         }

@@ -180,6 +180,7 @@ final class DecisionLoop {
     Decision<T> decision;
     try {
       decision = decider.apply(image);
+      RecordLimits.check(decision.records());
     } catch (Refusal e) {
       reply.fail(e.toApiException());
       return;

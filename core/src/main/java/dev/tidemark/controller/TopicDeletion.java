@@ -1,6 +1,7 @@
 package dev.tidemark.controller;
 
 import dev.tidemark.metadata.Refusal;
+import dev.tidemark.protocol.RequestedKeys;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -27,6 +28,15 @@ final class TopicDeletion {
   Decision<DeleteTopicsResponseData> decide(MetadataImage image, DeleteTopicsRequestData request) {
     List<DeleteTopicState> asked = new ArrayList<>(request.topics());
     request.topicNames().forEach(name -> asked.add(new DeleteTopicState().setName(name)));
+    RequestedKeys.checkUnnamed(
+        asked.stream()
+            .filter(state -> !state.topicId().equals(Uuid.ZERO_UUID))
+            .filter(
+                state ->
+                    !enabled
+                        || state.name() != null
+                        || image.topics().getTopic(state.topicId()) == null)
+            .count());
     List<ApiMessageAndVersion> records = new ArrayList<>();
     DeleteTopicsResponseData response = new DeleteTopicsResponseData();
     Set<Uuid> twice = twice(image, asked);
@@ -48,7 +58,9 @@ final class TopicDeletion {
       } catch (Refusal e) {
         result.setErrorCode(e.error().code()).setErrorMessage(e.message());
       }
-      response.responses().add(result);
+      if (!response.responses().findAll(result.name()).contains(result)) {
+        response.responses().add(result);
+      }
     }
     return new Decision<>(records, response);
   }

@@ -5,6 +5,7 @@ import dev.tidemark.env.Shard;
 import dev.tidemark.metadata.GroupConfigs;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.protocol.RequestText;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.InvalidCommitOffsetSizeException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.internals.Topic;
@@ -114,6 +116,24 @@ public final class GroupCoordination implements MetadataListener {
       throw new RecordTooLargeException(
           "A request of %d bytes cannot be stored in %s, whose max.message.bytes is %d"
               .formatted(requestBytes, OFFSETS, maxBytes));
+    }
+  }
+
+  /**
+   * Each offset's record repeats the group's id, and the coordinator builds all records before it
+   * checks their size. It does so too for all offsets of a group that it deletes.
+   *
+   * @param topicChars the length of each offset's topic name, summed up
+   * @throws InvalidCommitOffsetSizeException when they would take too much memory
+   */
+  public void checkOffsets(String groupId, long count, long topicChars) {
+    long stored =
+        groupId.length() > RequestText.ORDINARY_LENGTH ? heapUsage.offsetCount(groupId) : 0;
+    long maxChars = Math.max(RequestText.MAX_REPEATED_CHARS, maxMessageBytes.applyAsInt(OFFSETS));
+    if ((stored + count) * groupId.length() + topicChars > maxChars) {
+      throw new InvalidCommitOffsetSizeException(
+          "The keys of the group's offsets exceed %d characters. Use a shorter group id or commit fewer offsets."
+              .formatted(maxChars));
     }
   }
 

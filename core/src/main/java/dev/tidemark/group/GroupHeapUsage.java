@@ -87,6 +87,12 @@ final class GroupHeapUsage {
     throw Errors.COORDINATOR_NOT_AVAILABLE.exception(message);
   }
 
+  int offsetCount(String groupId) {
+    return groups.getOrDefault(groupId, Map.of()).values().stream()
+        .mapToInt(topic -> topic.partitions.cardinality())
+        .sum();
+  }
+
   /** Stops counting the groups that the coordinator has unloaded. */
   void removeIf(Predicate<String> unloaded) {
     groups.keySet().stream().filter(unloaded).toList().forEach(this::remove);

@@ -62,7 +62,7 @@ final class ShardEvents implements CoordinatorEventProcessor {
   private static void run(CoordinatorEvent event) {
     try {
       event.run();
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | StackOverflowError e) {
       event.complete(e);
     }
   }

@@ -1,5 +1,6 @@
 package dev.tidemark.metadata;
 
+import dev.tidemark.protocol.ErrorText;
 import org.apache.kafka.common.protocol.Errors;
 
 /** One item of a request that was refused; ends the decision about this item only. */
@@ -9,7 +10,7 @@ public final class Refusal extends RuntimeException {
   private final Errors error;
 
   public Refusal(Errors error, String message) {
-    super(message, null, false, false);
+    super(ErrorText.shorten(message), null, false, false);
     this.error = error;
   }
 

@@ -7,6 +7,7 @@ import dev.tidemark.env.OutboundFrame;
 import dev.tidemark.env.Probe;
 import dev.tidemark.env.Shard;
 import dev.tidemark.metrics.RequestMetrics;
+import dev.tidemark.protocol.ErrorText;
 import dev.tidemark.protocol.ReceivedRequest;
 import dev.tidemark.quota.ClientQuotas;
 import java.util.ArrayDeque;
@@ -207,6 +208,9 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
       takingLonger |= request.isTakingLonger();
     } catch (InvalidRequestException | UnsupportedVersionException e) {
       closeFor(String.valueOf(e.getMessage()));
+    } catch (RuntimeException | StackOverflowError e) {
+      mistakes.logFailure("A request from " + client.connectionId(), e);
+      closeFor("its request could not be started");
     } finally {
       if (!kept) {
         frame.release();
@@ -231,9 +235,23 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     long holdMs = quota.holdMs(request);
     if (holdMs > 0) {
       request.takesLonger();
-      var unused = shard.timers().schedule(holdMs, () -> request.resume(handling));
+      var unused =
+          shard
+              .timers()
+              .schedule(holdMs, () -> request.resume(() -> afterHold(quota, request, handling)));
     } else {
       quota.timed(request, request.startedNs() - connection.takeWriteTimeNs(), handling);
+    }
+  }
+
+  private void afterHold(Throttle quota, Request request, Runnable handling) {
+    // A producer with acks=0 would not notice that its records were dropped.
+    String debt = hasNoAcks(request.body()) ? null : quota.excessiveDebt(request);
+    if (debt == null) {
+      handling.run();
+    } else {
+      closeFor(debt); // every client retries after that, unlike after an error
+      request.answerNothing();
     }
   }
 
@@ -260,18 +278,22 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   }
 
   private void handle(Request request) {
-    RequestHandler handler = handlers.handler(request.api());
     try {
-      if (handler == null || !handlers.answers(request.api(), answeredVersion(request))) {
-        request.fail(
-            new UnsupportedVersionException(
-                "this broker does not answer version %d of %s"
-                    .formatted(request.version(), request.api().name)));
-      } else if (sasl == null || !sasl.handle(request)) {
-        handler.handle(request);
-      }
-    } catch (RuntimeException e) {
-      onHandlerFailure(request, e);
+      dispatch(request);
+    } catch (RuntimeException | StackOverflowError e) {
+      request.onHandlerFailure(e);
+    }
+  }
+
+  private void dispatch(Request request) {
+    RequestHandler handler = handlers.handler(request.api());
+    if (handler == null || !handlers.answers(request.api(), answeredVersion(request))) {
+      request.fail(
+          new UnsupportedVersionException(
+              "this broker does not answer version %d of %s"
+                  .formatted(request.version(), request.api().name)));
+    } else if (sasl == null || !sasl.handle(request)) {
+      handler.handle(request);
     }
   }
 
@@ -280,30 +302,21 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   }
 
   @Override
-  public void goOn(Request request, Runnable step) {
+  public void run(Request request, Runnable step) {
     shard.requireCurrent();
-    try {
-      if (throttle == null) {
-        step.run();
-      } else {
-        throttle.timed(request, metrics.nowNs(), step);
-      }
-    } catch (RuntimeException e) {
-      onHandlerFailure(request, e);
-      if (request.isTakingLonger()) {
-        request.tookIn();
-      }
+    if (throttle == null) {
+      step.run();
+    } else {
+      throttle.timed(request, metrics.nowNs(), step);
     }
   }
 
-  private void onHandlerFailure(Request request, RuntimeException e) {
-    if (!(e instanceof org.apache.kafka.common.errors.ApiException)
-        && mistakes.mayTell(ClientErrorLogLimiter.Kind.FAILED_REQUEST)) {
-      LOG.error("{} from {} failed", request.header(), client.connectionId(), e);
-    }
-    if (!request.isAnswered()) {
-      request.fail(e);
-    }
+  @Override
+  public void logFailure(Request request, Throwable cause) {
+    mistakes.logFailure(
+        "%s version %d from %s"
+            .formatted(request.api().name, request.version(), client.connectionId()),
+        cause);
   }
 
   /**
@@ -392,7 +405,11 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   public void closeFor(String why) {
     if (!closed) {
       if (mistakes.mayTell(ClientErrorLogLimiter.Kind.BAD_REQUEST)) {
-        LOG.info("Closing connection {} from {}: {}", client.connectionId(), client.address(), why);
+        LOG.info(
+            "Closing connection {} from {}: {}",
+            client.connectionId(),
+            client.address(),
+            ErrorText.shorten(why));
       }
       end();
     }

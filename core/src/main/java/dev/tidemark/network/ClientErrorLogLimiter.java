@@ -2,9 +2,12 @@ package dev.tidemark.network;
 
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Timers;
+import dev.tidemark.protocol.ErrorText;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.ObjIntConsumer;
+import org.apache.kafka.common.errors.ApiException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +22,8 @@ public final class ClientErrorLogLimiter {
   public static final int MAX_LINES = 10;
 
   public static final long WINDOW_MS = 10_000;
+
+  private static final int FRAMES = 3;
 
   /** What goes wrong; each is counted for itself. */
   public enum Kind {
@@ -61,6 +66,20 @@ public final class ClientErrorLogLimiter {
   @SuppressWarnings("NullAway") // every kind has its window
   public boolean mayTell(Kind kind) {
     return windows.get(kind).mayTell();
+  }
+
+  /** One line for a failed request: an error unless it is the client's fault. */
+  void logFailure(String request, Throwable cause) {
+    if (!mayTell(Kind.FAILED_REQUEST)) {
+      return;
+    }
+    if (cause instanceof ApiException) {
+      LOG.info("{} was rejected: {}", request, cause.getMessage());
+      return;
+    }
+    Object where = Arrays.stream(cause.getStackTrace()).limit(FRAMES).toList();
+    LOG.error("{} failed: {} at {}", request, ErrorText.shorten(cause.toString()), where);
+    LOG.debug("The stack trace of that failure", cause);
   }
 
   private static void tell(Kind kind, int leftOut) {

@@ -41,11 +41,7 @@ public final class EnvelopeHandler implements RequestHandler {
     }
     EnvelopedRequest owner = new EnvelopedRequest(envelope, client);
     Request request = new Request(received, owner, envelope.startedNs());
-    try {
-      handler.handle(request);
-    } catch (RuntimeException e) {
-      owner.onFailure(request, e);
-    }
+    request.goOn(() -> handler.handle(request));
   }
 
   private static ClientContext client(ClientContext broker, EnvelopeRequestData data)

@@ -2,17 +2,14 @@ package dev.tidemark.network;
 
 import dev.tidemark.env.OutboundFrame;
 import java.nio.ByteBuffer;
-import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.protocol.Errors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A client's request that a broker forwarded; its answer goes back within the envelope's. */
 final class EnvelopedRequest implements RequestOwner {
-  private static final Logger LOG = LoggerFactory.getLogger(EnvelopedRequest.class);
   private static final int LENGTH_BYTES = 4;
 
   private final Request envelope;
@@ -71,26 +68,13 @@ final class EnvelopedRequest implements RequestOwner {
 
   @Override
   public void closeFor(String why) {
-    LOG.info("A request that {} forwarded has no answer: {}", envelope.client().address(), why);
-    refuse(Errors.UNKNOWN_SERVER_ERROR);
+    envelope.logFailure(envelope, new InvalidRequestException(why));
+    refuse(Errors.INVALID_REQUEST);
   }
 
   @Override
-  public void goOn(Request request, Runnable step) {
-    try {
-      step.run();
-    } catch (RuntimeException e) {
-      onFailure(request, e);
-    }
-  }
-
-  void onFailure(Request request, RuntimeException e) {
-    if (!(e instanceof ApiException)) {
-      LOG.error("The forwarded {} failed", request.header(), e);
-    }
-    if (!request.isAnswered()) {
-      request.fail(e);
-    }
+  public void logFailure(Request request, Throwable cause) {
+    envelope.logFailure(request, cause);
   }
 
   @Override

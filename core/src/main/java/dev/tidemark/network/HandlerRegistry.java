@@ -56,11 +56,9 @@ public final class HandlerRegistry {
 
   private RequestHandler guarded(AccessRule rule, RequestHandler handler) {
     Authorization enforcing = authorization;
-    if (enforcing == null) {
-      return handler;
-    }
     return request -> {
-      if (rule.admit(request, permissionsOf(request, enforcing))) {
+      if (request.checkLimits()
+          && (enforcing == null || rule.admit(request, permissionsOf(request, enforcing)))) {
         handler.handle(request);
       }
     };

@@ -2,32 +2,42 @@ package dev.tidemark.network;
 
 import dev.tidemark.env.InboundFrame;
 import dev.tidemark.env.OutboundFrame;
+import dev.tidemark.protocol.ErrorText;
 import dev.tidemark.protocol.FileRecords;
 import dev.tidemark.protocol.ReceivedRequest;
+import dev.tidemark.protocol.RequestLimitException;
+import dev.tidemark.protocol.RequestedKeys;
 import dev.tidemark.protocol.ResponseEncoder;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One request of a client, and the place of its answer in the connection's order. Answered exactly
  * once, on the data shard.
  */
 public final class Request {
-  private static final Logger LOG = LoggerFactory.getLogger(Request.class);
+  /** An error response may repeat its message for each entry, and an entry may take one byte. */
+  private static final int MAX_ERROR_CHARS = 8 << 20;
+
+  private static final int MIN_MESSAGE_CHARS = 200;
+
+  /** How Kafka's writers report a string above 32,767 bytes. */
+  private static final String TOO_LONG = "too long to be serialized";
 
   private final ReceivedRequest received;
   private final RequestOwner connection;
@@ -42,6 +52,8 @@ public final class Request {
   private boolean blocksConnection;
   private boolean abandoned;
   private boolean answered;
+  private boolean failing;
+  private boolean aborted;
 
   Request(ReceivedRequest received, RequestOwner connection, long startedNs) {
     this.received = received;
@@ -111,24 +123,53 @@ public final class Request {
 
   /** Hands over the answer, which the caller must not change afterwards. */
   public void answer(ApiMessage response) {
+    if (answered) {
+      FileRecords.releaseAll(response);
+      requireAborted();
+      return;
+    }
     OutboundFrame encoded;
     try {
       beforeAnswer.accept(response);
-      if (!answered && connection.takesResponse(this, response)) {
+      if (connection.takesResponse(this, response)) {
         answered = true;
         onAbandoned = null;
         return;
       }
       encoded = encode(connection.throttled(this, response));
-    } catch (RuntimeException e) {
-      // Answers leave in order: one that never comes would hold up all that follow.
-      LOG.error("The answer to {} cannot be written", header(), e);
+    } catch (RuntimeException | StackOverflowError e) {
       FileRecords.releaseAll(response);
-      connection.closeFor("the answer to its %s cannot be written".formatted(api().name));
-      answerNothing();
+      onUnwritable(e);
       return;
     }
     answerFrame(encoded);
+  }
+
+  /** Responses leave in order: one that never comes would hold up all that follow. */
+  private void onUnwritable(Throwable cause) {
+    boolean quotesRequest =
+        sizeInBytes() > ErrorText.MAX_CHARS
+            && String.valueOf(cause.getMessage()).contains(TOO_LONG);
+    if (quotesRequest && !failing) {
+      beforeAnswer = response -> {};
+      fail(
+          new InvalidRequestException(
+              "A message that quotes the request exceeds %d bytes. Use shorter names and values."
+                  .formatted(Short.MAX_VALUE)));
+      return;
+    }
+    if (!quotesRequest) {
+      connection.logFailure(this, cause);
+    }
+    connection.closeFor("the response to its %s cannot be written".formatted(api().name));
+    answerNothing();
+  }
+
+  /** What a failed handler had started may still complete. */
+  private void requireAborted() {
+    if (!aborted) {
+      throw new IllegalStateException(api().name + " was answered twice");
+    }
   }
 
   private OutboundFrame encode(ApiMessage response) {
@@ -157,10 +198,12 @@ public final class Request {
 
   /** Answers with the API's error answer, or closes the connection where the API has none. */
   public void fail(Throwable cause) {
+    failing = true;
     if (connection.takesFailure(this, cause)) {
       return;
     }
-    AbstractResponse response = errorResponse(cause);
+    AbstractResponse response =
+        cause instanceof RequestLimitException ? null : errorResponse(cause);
     if (response == null) {
       connection.closeFor("%s cannot be answered: %s".formatted(api().name, cause.getMessage()));
       answerNothing();
@@ -171,10 +214,33 @@ public final class Request {
 
   private @Nullable AbstractResponse errorResponse(Throwable cause) {
     try {
-      return received.body().getErrorResponse(0, cause);
+      RequestedKeys.checkErrorResponse(body().data());
+      return body().getErrorResponse(0, shortened(cause));
     } catch (RuntimeException e) {
       return null; // it goes through lists of the request, and some may be null
     }
+  }
+
+  private Throwable shortened(Throwable cause) {
+    int maxChars =
+        Math.min(
+            ErrorText.MAX_CHARS,
+            Math.max(MIN_MESSAGE_CHARS, MAX_ERROR_CHARS / Math.max(1, sizeInBytes())));
+    String message = cause.getMessage();
+    return message == null || message.length() <= maxChars
+        ? cause
+        : Errors.forException(cause).exception(ErrorText.shorten(message, maxChars));
+  }
+
+  /** Fails a request that exceeds a limit; true if it may be handled. */
+  boolean checkLimits() {
+    String excess = received.excess();
+    if (excess != null) {
+      InvalidRequestException rejected = new InvalidRequestException(excess);
+      connection.logFailure(this, rejected);
+      fail(rejected);
+    }
+    return excess == null;
   }
 
   /** Closes the client's connection, for errors of requests that get no answer. */
@@ -274,17 +340,35 @@ public final class Request {
     return mayLeave.getAsBoolean();
   }
 
-  /** Goes on with this request in a later event; what goes wrong there is its own failure. */
+  /** Runs a step of this request, also in a later event; whatever it throws fails the request. */
   public void goOn(Runnable step) {
-    connection.goOn(this, step);
+    try {
+      connection.run(this, step);
+    } catch (RuntimeException | StackOverflowError e) {
+      onHandlerFailure(e);
+    }
   }
 
-  /** Treats an exception of a later event as if the handler had thrown it. */
-  public void onHandlerFailure(RuntimeException cause) {
-    goOn(
-        () -> {
-          throw cause;
-        });
+  /** Fails the request, ends what waits for it, and lets the connection's next request start. */
+  public void onHandlerFailure(Throwable cause) {
+    aborted = true;
+    if (!(cause instanceof ApiException)) {
+      connection.logFailure(this, cause);
+    }
+    Runnable cancel = onAbandoned;
+    if (!answered) {
+      fail(cause);
+    }
+    if (takesLonger) {
+      tookIn();
+    }
+    if (cancel != null) {
+      cancel.run();
+    }
+  }
+
+  void logFailure(Request inner, Throwable cause) {
+    connection.logFailure(inner, cause);
   }
 
   /** True once the client is gone. */
@@ -304,7 +388,8 @@ public final class Request {
 
   private void answerFrame(@Nullable OutboundFrame answer) {
     if (answered) {
-      throw new IllegalStateException(header() + " was answered twice");
+      requireAborted();
+      return;
     }
     answered = true;
     onAbandoned = null;

@@ -34,8 +34,13 @@ interface RequestOwner {
   /** Nothing can be answered any more, for a reason that is worth one line. */
   void closeFor(String why);
 
-  /** Runs a later step of a request; what goes wrong there is the request's failure. */
-  void goOn(Request request, Runnable step);
+  /** Runs a step of a request and charges its time. */
+  default void run(Request request, Runnable step) {
+    step.run();
+  }
+
+  /** Logs why a request failed; the connection limits the number of such lines. */
+  void logFailure(Request request, Throwable cause);
 
   /** What to do once when the connection has ended; replaces what was to be done before. */
   void whenEnded(Runnable action);

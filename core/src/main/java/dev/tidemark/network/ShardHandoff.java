@@ -41,7 +41,7 @@ final class ShardHandoff implements RequestOwner {
   }
 
   @Override
-  public void goOn(Request request, Runnable step) {
+  public void run(Request request, Runnable step) {
     target.requireCurrent();
     boolean outermost = workingSinceNs == NOT_WORKING;
     if (outermost) {
@@ -49,17 +49,17 @@ final class ShardHandoff implements RequestOwner {
     }
     try {
       step.run();
-    } catch (RuntimeException e) {
-      if (!request.isAnswered()) {
-        request.fail(e);
-      }
-      onOrigin(asked -> asked.onHandlerFailure(e)); // the connection limits what is logged
     } finally {
       if (outermost) {
         workedNs = workedSoFarNs();
         workingSinceNs = NOT_WORKING;
       }
     }
+  }
+
+  @Override
+  public void logFailure(Request request, Throwable cause) {
+    onOrigin(asked -> asked.logFailure(asked, cause));
   }
 
   private long workedSoFarNs() {
@@ -107,6 +107,13 @@ final class ShardHandoff implements RequestOwner {
   }
 
   private void onOrigin(Consumer<Request> step) {
-    origin.execute(() -> step.accept(original));
+    origin.execute(
+        () -> {
+          try {
+            step.accept(original);
+          } catch (RuntimeException | StackOverflowError e) {
+            original.onHandlerFailure(e);
+          }
+        });
   }
 }

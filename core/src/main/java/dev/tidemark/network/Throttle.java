@@ -69,6 +69,19 @@ final class Throttle {
         : 0;
   }
 
+  /**
+   * Why a request that was held may still not start, or null. Each new connection could otherwise
+   * add to a debt that nobody waits for.
+   */
+  @Nullable String excessiveDebt(Request request) {
+    Quota quota = byteQuota(request);
+    int debtMs = quota == null ? 0 : quotas.charge(quota, 0);
+    return quota == null || debtMs <= quotas.maxHoldMs()
+        ? null
+        : "earlier connections have exceeded its %s by %d ms, and a request waits at most %d ms; send less or raise the quota"
+            .formatted(quota.group().type().key(), debtMs, quotas.maxHoldMs());
+  }
+
   /** Before the handler runs, so that a pipelined Produce behind this one already waits. */
   void onStart(Request request) {
     Quota quota = byteQuota(request);

@@ -2,6 +2,7 @@ package dev.tidemark.protocol;
 
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Readable;
 
@@ -12,29 +13,40 @@ import org.apache.kafka.common.protocol.Readable;
  */
 final class CountedReadable implements Readable {
   /** Smaller requests cannot hold enough fields to matter. */
-  static final int FROM_BYTES = 2 * RepeatedKeys.MAX_EQUAL;
+  static final int FROM_BYTES = 2 * KeyHashes.MAX_EQUAL;
 
   /** Fewer fields cannot hold too many equal keys, so most requests are read only once. */
-  private static final int UNCHECKED_FIELDS = 2 * RepeatedKeys.MAX_EQUAL;
+  private static final int UNCHECKED_FIELDS = 2 * KeyHashes.MAX_EQUAL;
 
   /** A fetch of 100,000 partitions has 900,000. */
   static final int MAX_FIELDS = 1_500_000;
 
   private final ByteBufferAccessor bytes;
-  private final Runnable checkKeys;
+  private final Runnable check;
+  private final int checkedAfterFields;
   private int left = MAX_FIELDS;
+  private int longestText;
 
-  CountedReadable(ByteBuffer buffer, Runnable checkKeys) {
-    this.checkKeys = checkKeys;
+  CountedReadable(ApiKeys api, short version, ByteBuffer buffer) {
+    int start = buffer.position();
+    this.check = () -> RepeatedKeys.check(api, version, buffer.duplicate().position(start));
+    this.checkedAfterFields = checkedAfterFields(api);
     this.bytes = new ByteBufferAccessor(buffer);
+  }
+
+  private static int checkedAfterFields(ApiKeys api) {
+    if (api == ApiKeys.FETCH || api == ApiKeys.ALTER_PARTITION) {
+      return Integer.MAX_VALUE; // brokers send them, and the limit on fields bounds their entries
+    }
+    return RepeatedKeys.KEYED_APIS.contains(api) ? UNCHECKED_FIELDS : RepeatedKeys.MAX_ENTRIES;
   }
 
   private void count() {
     if (--left < 0) {
       throw tooManyFields();
     }
-    if (left == MAX_FIELDS - UNCHECKED_FIELDS) {
-      checkKeys.run();
+    if (MAX_FIELDS - left == checkedAfterFields) {
+      check.run();
     }
   }
 
@@ -77,6 +89,17 @@ final class CountedReadable implements Readable {
   public byte[] readArray(int length) {
     count();
     return bytes.readArray(length);
+  }
+
+  @Override
+  public String readString(int length) {
+    longestText = Math.max(longestText, length);
+    return RequestText.encodable(Readable.super.readString(length));
+  }
+
+  /** True if {@link RequestText#excess} can find something in what was read. */
+  boolean mayRepeatLongText() {
+    return longestText > RequestText.ORDINARY_LENGTH && MAX_FIELDS - left > UNCHECKED_FIELDS;
   }
 
   @Override

@@ -24,12 +24,23 @@ import org.jspecify.annotations.Nullable;
  *     answered in version 0 with the versions we do know (KIP-35), everything else of that kind is
  *     an {@link UnsupportedVersionException}
  * @param sizeInBytes of the whole frame
+ * @param excess the limit that the request exceeds, if it is to get an error response for that
  */
 public record ReceivedRequest(
-    RequestHeader header, AbstractRequest body, boolean unsupportedVersion, int sizeInBytes) {
+    RequestHeader header,
+    AbstractRequest body,
+    boolean unsupportedVersion,
+    int sizeInBytes,
+    @Nullable String excess) {
 
   /** For answers without records. */
   public static final BaseRecords NO_RECORDS = MemoryRecords.EMPTY;
+
+  /** A request within all limits. */
+  public ReceivedRequest(
+      RequestHeader header, AbstractRequest body, boolean unsupportedVersion, int sizeInBytes) {
+    this(header, body, unsupportedVersion, sizeInBytes, null);
+  }
 
   /**
    * Parses a frame without its length prefix.
@@ -54,14 +65,20 @@ public record ReceivedRequest(
           "version %d of %s is not supported; known are %d to %d"
               .formatted(version, api.name, api.oldestVersion(), api.latestVersion()));
     }
+    int start = frame.position();
     try {
       Readable fields =
           sizeInBytes < CountedReadable.FROM_BYTES
               ? new ByteBufferAccessor(frame)
-              : counted(api, version, frame);
+              : new CountedReadable(api, version, frame);
       // Like Kafka, ignore bytes after the body: librdkafka pads its Metadata request.
       AbstractRequest body = AbstractRequest.parseRequest(api, version, fields).request;
-      return new ReceivedRequest(header, body, false, sizeInBytes);
+      RequestedKeys.normalize(body.data());
+      String excess =
+          fields instanceof CountedReadable counted && counted.mayRepeatLongText()
+              ? RequestText.excess(api, version, frame.duplicate().position(start))
+              : null;
+      return new ReceivedRequest(header, body, false, sizeInBytes, excess);
     } catch (InvalidRequestException | UnsupportedVersionException e) {
       throw e;
     } catch (RuntimeException e) {
@@ -71,15 +88,11 @@ public record ReceivedRequest(
     }
   }
 
-  private static Readable counted(ApiKeys api, short version, ByteBuffer frame) {
-    int start = frame.position();
-    return new CountedReadable(
-        frame, () -> RepeatedKeys.check(api, version, frame.duplicate().position(start)));
-  }
-
   private static RequestHeader parseHeader(ByteBuffer frame) {
     try {
-      return RequestHeader.parse(frame);
+      RequestHeader header = RequestHeader.parse(frame);
+      String unused = RequestText.encodable(header.clientId());
+      return header;
     } catch (InvalidRequestException | UnsupportedVersionException e) {
       throw e;
     } catch (RuntimeException e) {

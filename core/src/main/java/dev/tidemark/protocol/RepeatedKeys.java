@@ -1,12 +1,11 @@
 package dev.tidemark.protocol;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.types.BoundField;
 import org.apache.kafka.common.protocol.types.CompactArrayOf;
@@ -17,13 +16,11 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rejects a request that repeats a key too often, before Kafka's reader sees it. That reader puts
- * keyed entries into a hash table whose growth takes cubic time for equal hashes, so a few
- * kilobytes would block a shard for minutes.
+ * Applies {@link KeyHashes} and the limit on entries to a request before Kafka's reader sees it.
  */
 final class RepeatedKeys {
-  /** Entries of one array with the same hash. */
-  static final int MAX_EQUAL = 256;
+  /** An entry may take four bytes in a request and a hundred in its response. */
+  static final int MAX_ENTRIES = 250_000;
 
   /** The requests whose specification has a {@code mapKey}. */
   static final Set<ApiKeys> KEYED_APIS =
@@ -52,24 +49,26 @@ final class RepeatedKeys {
           ApiKeys.UPDATE_RAFT_VOTER,
           ApiKeys.ALTER_SHARE_GROUP_OFFSETS);
 
-  /** A plain list, which gets an error for each repetition at no such cost. */
-  private static final String PRODUCE_PARTITIONS = "partition_data";
-
+  private final ApiKeys api;
   private final ByteBuffer body;
+  private final boolean isKeyed;
   private int fields;
+  private int entries;
 
-  /** Each entry pays for itself, so that names whose hashes are equal by chance are accepted. */
-  private long equalPairsLeft = (long) MAX_EQUAL * MAX_EQUAL;
+  private final KeyHashes keys = new KeyHashes();
+  private final String plainList;
 
-  private RepeatedKeys(ByteBuffer body) {
+  private RepeatedKeys(ApiKeys api, ByteBuffer body) {
+    // These partitions have no key, neither in the request nor in the response.
+    this.plainList = api == ApiKeys.OFFSET_FOR_LEADER_EPOCH ? "partitions" : "partition_data";
+    this.api = api;
     this.body = body;
+    this.isKeyed = KEYED_APIS.contains(api);
   }
 
   /** Consumes {@code body}. Throws as a reader would if it is malformed. */
   static void check(ApiKeys api, short version, ByteBuffer body) {
-    if (KEYED_APIS.contains(api)) {
-      new RepeatedKeys(body).skipStruct(api.messageType.requestSchemas()[version]);
-    }
+    new RepeatedKeys(api, body).skipStruct(api.messageType.requestSchemas()[version]);
   }
 
   /** Returns the hash of the key: the first field, and the second too after a resource type. */
@@ -80,6 +79,9 @@ final class RepeatedKeys {
     for (int i = 0; i < all.length; i++) {
       Object value = read(all[i].def.type, all[i].def.name);
       hash = i < keyFields ? 31 * hash + Objects.hashCode(value) : hash;
+    }
+    if (api == ApiKeys.PRODUCE && all.length > 0 && all[0].def.type != Type.UUID) {
+      hash *= 31; // its key is the name and the topic id, of which a version has only one
     }
     return all.length == 0 || all[0].def.type.isArray() ? null : hash;
   }
@@ -96,17 +98,19 @@ final class RepeatedKeys {
     int length =
         type instanceof CompactArrayOf ? ByteUtils.readUnsignedVarint(body) - 1 : body.getInt();
     Type element = type.arrayElementType().orElseThrow();
-    Map<Integer, Integer> counts = new HashMap<>();
+    List<Integer> hashes = new ArrayList<>();
     for (int i = 0; i < length; i++) {
+      countEntry();
       if (element instanceof Schema struct) {
         Integer hash = skipStruct(struct);
-        if (hash != null && !name.equals(PRODUCE_PARTITIONS)) {
-          count(counts.merge(hash, 1, Integer::sum), name);
+        if (isKeyed && hash != null && !name.equals(plainList)) {
+          hashes.add(hash);
         }
       } else {
         Object unused = read(element, name);
       }
     }
+    keys.add(name, hashes);
     return null;
   }
 
@@ -120,17 +124,16 @@ final class RepeatedKeys {
     }
   }
 
-  private void countField() {
-    if (++fields > CountedReadable.MAX_FIELDS) {
-      throw CountedReadable.tooManyFields();
+  private void countEntry() {
+    if (++entries > MAX_ENTRIES) {
+      throw new RequestLimitException(
+          "the request's arrays have more than " + MAX_ENTRIES + " entries; send several requests");
     }
   }
 
-  private void count(int equal, String array) {
-    equalPairsLeft += 2 - equal;
-    if (equal > MAX_EQUAL || equalPairsLeft < 0) {
-      throw new InvalidRequestException(
-          "the request repeats entries of '" + array + "' too often; name each one once");
+  private void countField() {
+    if (++fields > CountedReadable.MAX_FIELDS) {
+      throw CountedReadable.tooManyFields();
     }
   }
 }

@@ -112,19 +112,28 @@ class RequestLimitsTest {
   @Test
   void aRequestMayHaveOnlySoManyNames() {
     List<String> keys = IntStream.range(0, 100_001).mapToObj(i -> "g" + i).toList();
-    FindCoordinatorResponse answer =
-        node.call(
-            new FindCoordinatorRequest.Builder(
-                    new FindCoordinatorRequestData().setKeyType((byte) 1).setCoordinatorKeys(keys))
-                .build(),
-            FindCoordinatorResponse.class);
-    assertThat(answer.errorCounts()).containsOnlyKeys(Errors.INVALID_REQUEST);
-    DescribeGroupsResponse groups =
-        node.call(
-            new DescribeGroupsRequest.Builder(new DescribeGroupsRequestData().setGroups(keys))
-                .build((short) 6),
-            DescribeGroupsResponse.class);
-    assertThat(groups.errorCounts()).containsOnlyKeys(Errors.INVALID_REQUEST);
+    ApiMessage coordinators = new FindCoordinatorRequestData().setCoordinatorKeys(keys);
+    ApiMessage groups = new DescribeGroupsRequestData().setGroups(keys);
+
+    for (ApiMessage request : List.of(coordinators, groups)) {
+      ByteBuffer frame = frame(ApiKeys.forId(request.apiKey()), (short) 6, request);
+      assertThatThrownBy(() -> ReceivedRequest.parse(frame))
+          .isInstanceOf(InvalidRequestException.class)
+          .hasMessageContaining("100001 names");
+    }
+  }
+
+  @Test
+  void aRequestMayHaveOnlySoManyEntries() {
+    var topic = new OffsetFetchRequestData.OffsetFetchRequestTopic().setName("t");
+    topic.setPartitionIndexes(IntStream.range(0, 250_000).boxed().toList());
+    ByteBuffer frame =
+        frame(
+            ApiKeys.OFFSET_FETCH,
+            (short) 7,
+            new OffsetFetchRequestData().setTopics(List.of(topic)));
+
+    assertThatThrownBy(() -> ReceivedRequest.parse(frame)).hasMessageContaining("250000 entries");
   }
 
   @Test

@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -220,6 +221,22 @@ class ThrottleTest {
     }
     assertThat(used).isCloseTo((long) RATE * SECONDS, withinPercentage(10));
     assertThat(shard.timers().size()).isZero();
+  }
+
+  @Test
+  void manyReconnectingClientsEscapeNoQuotaWithLargeRequests() {
+    limit("producer_byte_rate", RATE);
+    for (int round = 0; round < 6; round++) {
+      List<Client> clients = Stream.generate(Client::new).limit(10).toList();
+      clients.forEach(client -> client.send(produce(1, 25 * RATE), "app"));
+      shard.advance(quotas.maxHoldMs() + 10);
+      for (Client client : clients) {
+        assertThat(client.peer.closed).isEqualTo(client.peer.sent.isEmpty());
+        client.connection.onClosed(client.peer);
+        assertThat(client.peer.framesInUse).isZero();
+      }
+    }
+    assertThat(used / RATE).isBetween(60L, 60L + 10 + 25 + 1);
   }
 
   @ParameterizedTest

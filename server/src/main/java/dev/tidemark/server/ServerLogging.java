@@ -33,6 +33,8 @@ public final class ServerLogging {
     // kafka-raft dumps its whole state at each transition; RaftMetadataLog logs the outcome.
     if (level(Level.INFO).equals(Level.INFO)) {
       limit("org.apache.kafka.raft", Level.WARNING);
+      // A stack trace for each join whose subscription it cannot parse, which clients choose.
+      limit("org.apache.kafka.coordinator.group.classic.ClassicGroup", Level.SEVERE);
     }
   }
 

@@ -10,8 +10,7 @@ import dev.tidemark.api.AuthorizedOperations;
 import dev.tidemark.network.AccessRule;
 import dev.tidemark.network.Request;
 import dev.tidemark.protocol.FilteredField;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import dev.tidemark.protocol.RequestedKeys;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
@@ -68,7 +67,7 @@ final class DiscoveryRules {
               onCluster(response.clusterAuthorizedOperations(), caller));
         });
     if (!all) {
-      data.setTopics(new ArrayList<>(new LinkedHashSet<>(data.topics())));
+      long byId = countIds(data);
       filter.remove(
           data.topics(),
           topic -> checkDescribe(topic, request.version(), caller),
@@ -80,8 +79,13 @@ final class DiscoveryRules {
                           .setName(topic.name())
                           .setTopicId(topic.topicId())
                           .setErrorCode(error.code())));
+      RequestedKeys.checkUnnamed(byId - countIds(data));
     }
     return filter.admit();
+  }
+
+  private static long countIds(MetadataRequestData data) {
+    return data.topics().stream().filter(topic -> !topic.topicId().equals(Uuid.ZERO_UUID)).count();
   }
 
   private static Errors checkDescribe(

@@ -9,6 +9,7 @@ import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
 import dev.tidemark.acl.Permissions;
 import dev.tidemark.network.Request;
+import dev.tidemark.protocol.RequestedKeys;
 import java.util.ArrayList;
 import java.util.Collection;
 import org.apache.kafka.common.Uuid;
@@ -65,17 +66,24 @@ final class TopicRules {
     DeleteTopicsRequestData data = request.data(DeleteTopicsRequestData.class);
     // A version has either names or states.
     Collection<?> remaining = data.topics().isEmpty() ? data.topicNames() : data.topics();
-    return new Filter<>(request, DeleteTopicsResponseData.class)
-        .remove(
-            data.topicNames(),
-            name -> checkDeletion(name, caller),
-            (response, name, error) -> denyDeletion(response, name, Uuid.ZERO_UUID, error))
-        .remove(
-            data.topics(),
-            topic -> checkDeletion(topic, caller),
-            (response, topic, error) ->
-                denyDeletion(response, visibleName(topic, caller), topic.topicId(), error))
-        .admitIfAny(remaining);
+    long byId = countUnnamed(data);
+    Filter<DeleteTopicsResponseData> filter =
+        new Filter<>(request, DeleteTopicsResponseData.class)
+            .remove(
+                data.topicNames(),
+                name -> checkDeletion(name, caller),
+                (response, name, error) -> denyDeletion(response, name, Uuid.ZERO_UUID, error))
+            .remove(
+                data.topics(),
+                topic -> checkDeletion(topic, caller),
+                (response, topic, error) ->
+                    denyDeletion(response, visibleName(topic, caller), topic.topicId(), error));
+    RequestedKeys.checkUnnamed(byId - countUnnamed(data));
+    return filter.admitIfAny(remaining);
+  }
+
+  private static long countUnnamed(DeleteTopicsRequestData data) {
+    return data.topics().stream().filter(topic -> !topic.topicId().equals(Uuid.ZERO_UUID)).count();
   }
 
   private static Errors checkDeletion(DeleteTopicState topic, Permissions caller) {
@@ -108,8 +116,11 @@ final class TopicRules {
 
   private static void denyDeletion(
       DeleteTopicsResponseData to, @Nullable String name, Uuid id, Errors error) {
-    to.responses()
-        .add(new DeletableTopicResult().setName(name).setTopicId(id).setErrorCode(error.code()));
+    DeletableTopicResult denial =
+        new DeletableTopicResult().setName(name).setTopicId(id).setErrorCode(error.code());
+    if (!to.responses().findAll(name).contains(denial)) {
+      to.responses().add(denial);
+    }
   }
 
   static boolean createPartitions(Request request, Permissions caller) {

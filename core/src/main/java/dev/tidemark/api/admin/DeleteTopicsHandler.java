@@ -1,7 +1,6 @@
 package dev.tidemark.api.admin;
 
 import dev.tidemark.api.ControllerResponder;
-import dev.tidemark.api.RequestedNames;
 import dev.tidemark.controller.ControllerCalls;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
@@ -19,7 +18,6 @@ public final class DeleteTopicsHandler implements RequestHandler {
   @Override
   public void handle(Request request) {
     DeleteTopicsRequestData data = request.data(DeleteTopicsRequestData.class);
-    RequestedNames.checkNumber(Math.max(data.topicNames().size(), data.topics().size()));
     controller.call(
         (decider, reply) -> decider.deleteTopics(data, reply),
         new ControllerResponder<DeleteTopicsResponseData>(request));

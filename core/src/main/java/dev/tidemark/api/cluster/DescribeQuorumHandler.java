@@ -86,8 +86,9 @@ public final class DescribeQuorumHandler implements RequestHandler {
                               .setPartitionIndex(partition.partitionIndex())
                               .setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code())
                               .setErrorMessage(
-                                  "Only partition 0 of %s has a quorum."
-                                      .formatted(Topic.CLUSTER_METADATA_TOPIC_NAME))));
+                                  "Only partition 0 of "
+                                      + Topic.CLUSTER_METADATA_TOPIC_NAME
+                                      + " has a quorum.")));
       response.topics().add(result);
     }
     return response;

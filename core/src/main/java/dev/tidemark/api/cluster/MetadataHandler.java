@@ -9,8 +9,8 @@ import dev.tidemark.api.ClusterNodes;
 import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
+import dev.tidemark.protocol.RequestedKeys;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
@@ -55,16 +55,21 @@ public final class MetadataHandler implements RequestHandler {
       return;
     }
     checkNames(request.version(), data);
-    // One that is named often is told once, as in Kafka: else few bytes asked for a huge answer.
-    data.setTopics(List.copyOf(new LinkedHashSet<>(data.topics())));
+    RequestedKeys.checkUnnamed(data.topics().stream().filter(this::isUnknownId).count());
     if (autoCreateEnabled && mayCreate(request.version(), data)) {
       List<String> missing = missing(data);
       Set<String> denied = deniedCreations(request, missing);
       missing.removeIf(denied::contains);
-      creation.create(missing, () -> request.answer(answer.of(data.topics(), denied)));
+      creation.create(
+          missing, () -> request.goOn(() -> request.answer(answer.of(data.topics(), denied))));
     } else {
       request.answer(answer.of(data.topics(), Set.of()));
     }
+  }
+
+  private boolean isUnknownId(MetadataRequestTopic topic) {
+    return !topic.topicId().equals(Uuid.ZERO_UUID)
+        && nodes.image().topics().getTopic(topic.topicId()) == null;
   }
 
   private Set<String> deniedCreations(Request request, List<String> missing) {

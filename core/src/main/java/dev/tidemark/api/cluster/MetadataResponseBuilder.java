@@ -6,7 +6,6 @@ import dev.tidemark.network.Request;
 import dev.tidemark.protocol.LegacyErrors;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
@@ -61,7 +60,7 @@ final class MetadataResponseBuilder {
   /** {@code deniedCreations} are the missing topics that the client may not create. */
   MetadataResponseData of(List<MetadataRequestTopic> topics, Set<String> deniedCreations) {
     MetadataResponseData response = brokers();
-    for (MetadataRequestTopic asked : new LinkedHashSet<>(topics)) {
+    for (MetadataRequestTopic asked : topics) {
       MetadataResponseTopic topic = one(asked);
       if (topic.errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code()
           && deniedCreations.contains(topic.name())) {

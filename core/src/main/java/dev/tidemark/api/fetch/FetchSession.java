@@ -18,11 +18,17 @@ import org.apache.kafka.common.requests.FetchResponse;
 
 /** The partitions one client fetches, kept so that its requests name only changes (KIP-227). */
 final class FetchSession {
+  /** A name of this length takes about half as much memory as a partition. */
+  private static final int CHARS_PER_WEIGHT = 64;
+
+  private static final int MAX_TOPIC_LENGTH = 249;
+
   private final int id;
   private final boolean usesTopicIds;
   private final Map<PartitionFetch.Key, FetchedPartition> partitions = new LinkedHashMap<>();
   private int nextEpoch = FetchMetadata.nextEpoch(FetchMetadata.INITIAL_EPOCH);
   private long lastUsedMs;
+  private int weight;
 
   FetchSession(int id, boolean usesTopicIds, long nowMs) {
     this.id = id;
@@ -55,14 +61,18 @@ final class FetchSession {
   /** Takes over what a request adds, changes and forgets. */
   void update(FetchRequestData request) {
     for (FetchTopic topic : request.topics()) {
+      int before = partitions.size();
       for (FetchPartition wanted : topic.partitions()) {
         PartitionFetch.Key key = key(topic.topic(), topic.topicId(), wanted.partition());
         partitions.computeIfAbsent(key, FetchedPartition::new).update(wanted);
       }
+      weight += (partitions.size() - before) * weightOf(topic.topic());
     }
     for (ForgottenTopic topic : request.forgottenTopicsData()) {
       for (int partition : topic.partitions()) {
-        partitions.remove(key(topic.topic(), topic.topicId(), partition));
+        if (partitions.remove(key(topic.topic(), topic.topicId(), partition)) != null) {
+          weight -= weightOf(topic.topic());
+        }
       }
     }
   }
@@ -73,8 +83,16 @@ final class FetchSession {
         : new PartitionFetch.Key(topic, Uuid.ZERO_UUID, partition);
   }
 
-  int size() {
-    return partitions.size();
+  /** The partitions, of which those with long topic names count several times. */
+  int weight() {
+    return weight;
+  }
+
+  /** No session has room for a name that no topic can have. */
+  static int weightOf(String topic) {
+    return topic.length() > MAX_TOPIC_LENGTH
+        ? FetchSessions.MAX_PARTITIONS + 1
+        : 1 + topic.length() / CHARS_PER_WEIGHT;
   }
 
   /** The partitions in the order in which they are served. */

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * time.
  */
 public final class FetchSessions {
-  /** Of a broker's sessions together; some 40 MB. */
+  /** Of a broker's sessions together, by {@link FetchSession#weight}; some 40 to 60 MB. */
   static final int MAX_PARTITIONS = 250_000;
 
   private static final long MIN_IDLE_BEFORE_EVICTION_MS = 120_000;
@@ -79,7 +79,7 @@ public final class FetchSessions {
     if (session == null) {
       return new Lookup(Errors.FETCH_SESSION_ID_NOT_FOUND, null, false);
     }
-    if (keptPartitions + session.size() + partitionsOf(request) > maxPartitions) {
+    if (keptPartitions + session.weight() + partitionsOf(request) > maxPartitions) {
       return new Lookup(Errors.FETCH_SESSION_ID_NOT_FOUND, null, false); // it begins anew
     }
     keep(session);
@@ -90,33 +90,33 @@ public final class FetchSessions {
       return new Lookup(Errors.FETCH_SESSION_TOPIC_ID_ERROR, null, false);
     }
     session.advance(clock.monotonicMs());
-    keptPartitions -= session.size();
+    keptPartitions -= session.weight();
     session.update(request);
-    keptPartitions += session.size();
+    keptPartitions += session.weight();
     return new Lookup(Errors.NONE, session, true);
   }
 
   private void keep(FetchSession session) {
     if (session.id() != FetchMetadata.INVALID_SESSION_ID) {
       sessions.put(session.id(), session);
-      keptPartitions += session.size();
+      keptPartitions += session.weight();
     }
   }
 
   private @Nullable FetchSession drop(int id) {
     FetchSession session = sessions.remove(id);
     if (session != null) {
-      keptPartitions -= session.size();
+      keptPartitions -= session.weight();
     }
     return session;
   }
 
   private static int partitionsOf(FetchRequestData request) {
-    int partitions = 0;
+    long partitions = 0;
     for (FetchTopic topic : request.topics()) {
-      partitions += topic.partitions().size();
+      partitions += (long) topic.partitions().size() * FetchSession.weightOf(topic.topic());
     }
-    return partitions;
+    return (int) Math.min(partitions, MAX_PARTITIONS + 1);
   }
 
   private FetchSession newSession(boolean usesTopicIds, int partitions) {
@@ -146,7 +146,7 @@ public final class FetchSessions {
       return false;
     }
     oldest.remove();
-    keptPartitions -= session.size();
+    keptPartitions -= session.weight();
     return true;
   }
 

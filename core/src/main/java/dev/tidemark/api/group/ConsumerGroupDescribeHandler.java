@@ -1,7 +1,6 @@
 package dev.tidemark.api.group;
 
 import dev.tidemark.api.AuthorizedOperations;
-import dev.tidemark.api.RequestedNames;
 import dev.tidemark.group.GroupCoordination;
 import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.MetadataView;
@@ -31,9 +30,7 @@ public final class ConsumerGroupDescribeHandler implements RequestHandler {
     ConsumerGroupDescribeRequestData data = request.data(ConsumerGroupDescribeRequestData.class);
     GroupResponder.whenDone(
         request,
-        groups
-            .coordinator()
-            .consumerGroupDescribe(request.context(), RequestedNames.distinct(data.groupIds())),
+        groups.coordinator().consumerGroupDescribe(request.context(), data.groupIds()),
         described -> {
           for (DescribedGroup group : described) {
             if (group.errorCode() == Errors.NONE.code()) {

@@ -1,6 +1,5 @@
 package dev.tidemark.api.group;
 
-import dev.tidemark.api.RequestedNames;
 import dev.tidemark.group.GroupCoordination;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
@@ -24,7 +23,7 @@ public final class DeleteGroupsHandler implements RequestHandler {
             .coordinator()
             .deleteGroups(
                 request.context(),
-                RequestedNames.distinct(request.data(DeleteGroupsRequestData.class).groupsNames()),
+                request.data(DeleteGroupsRequestData.class).groupsNames(),
                 BufferSupplier.NO_CACHING),
         results -> new DeleteGroupsResponseData().setResults(results));
   }

@@ -1,7 +1,6 @@
 package dev.tidemark.api.group;
 
 import dev.tidemark.api.AuthorizedOperations;
-import dev.tidemark.api.RequestedNames;
 import dev.tidemark.group.GroupCoordination;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
@@ -26,9 +25,7 @@ public final class DescribeGroupsHandler implements RequestHandler {
     short version = request.version();
     GroupResponder.whenDone(
         request,
-        groups
-            .coordinator()
-            .describeGroups(request.context(), RequestedNames.distinct(data.groups())),
+        groups.coordinator().describeGroups(request.context(), data.groups()),
         described -> {
           for (DescribedGroup group : described) {
             boolean notFound = group.errorCode() == Errors.GROUP_ID_NOT_FOUND.code();

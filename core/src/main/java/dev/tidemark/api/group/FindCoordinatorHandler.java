@@ -2,7 +2,6 @@ package dev.tidemark.api.group;
 
 import dev.tidemark.api.AutoTopicCreation;
 import dev.tidemark.api.ClusterNodes;
-import dev.tidemark.api.RequestedNames;
 import dev.tidemark.group.GroupCoordination;
 import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.network.Request;
@@ -42,11 +41,9 @@ public final class FindCoordinatorHandler implements RequestHandler {
   @Override
   public void handle(Request request) {
     FindCoordinatorRequestData data = request.data(FindCoordinatorRequestData.class);
-    // Here, because an exception in the callback would not fail the request, but the shard.
-    data.setCoordinatorKeys(RequestedNames.distinct(data.coordinatorKeys()));
     String topic = topicOf(data.keyType());
     if (topic != null && mayCreate(topic)) {
-      creation.create(List.of(topic), () -> answer(request, data));
+      creation.create(List.of(topic), () -> request.goOn(() -> answer(request, data)));
     } else {
       answer(request, data);
     }

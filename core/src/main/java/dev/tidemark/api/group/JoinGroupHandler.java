@@ -3,6 +3,9 @@ package dev.tidemark.api.group;
 import dev.tidemark.group.GroupCoordination;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
+import dev.tidemark.protocol.RequestText;
+import java.util.UUID;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.requests.JoinGroupResponse;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
@@ -19,6 +22,7 @@ public final class JoinGroupHandler implements RequestHandler {
   public void handle(Request request) {
     groups.checkStorable(request.sizeInBytes());
     groups.checkRoomFor(request.data(JoinGroupRequestData.class).groupId());
+    checkMemberId(request);
     short version = request.version();
     GroupResponder.whenDone(
         request,
@@ -29,5 +33,16 @@ public final class JoinGroupHandler implements RequestHandler {
                 request.data(JoinGroupRequestData.class),
                 BufferSupplier.NO_CACHING),
         result -> new JoinGroupResponse(result, version).data());
+  }
+
+  /** The coordinator makes a member's id from one of these and a UUID. */
+  private static void checkMemberId(Request request) {
+    String instanceId = request.data(JoinGroupRequestData.class).groupInstanceId();
+    String prefix = instanceId == null ? request.header().clientId() : instanceId;
+    if (!RequestText.fits(prefix + "-" + new UUID(0, 0))) {
+      throw new InvalidRequestException(
+          "The member id would exceed %d bytes. Use a shorter client.id or group.instance.id."
+              .formatted(Short.MAX_VALUE));
+    }
   }
 }

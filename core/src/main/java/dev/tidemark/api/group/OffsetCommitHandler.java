@@ -59,6 +59,12 @@ public final class OffsetCommitHandler implements RequestHandler {
       request.answer(response.build().data());
       return;
     }
+    groups.checkOffsets(
+        data.groupId(),
+        known.stream().mapToLong(topic -> topic.partitions().size()).sum(),
+        known.stream()
+            .mapToLong(one -> (long) one.name().length() * one.partitions().size())
+            .sum());
     data.setTopics(known);
     GroupResponder.whenDone(
         request,

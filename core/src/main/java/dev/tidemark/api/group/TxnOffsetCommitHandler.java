@@ -45,6 +45,12 @@ public final class TxnOffsetCommitHandler implements RequestHandler {
       request.answer(response.build().data());
       return;
     }
+    groups.checkOffsets(
+        data.groupId(),
+        known.stream().mapToLong(topic -> topic.partitions().size()).sum(),
+        known.stream()
+            .mapToLong(one -> (long) one.name().length() * one.partitions().size())
+            .sum());
     GroupResponder.whenDone(
         request,
         groups

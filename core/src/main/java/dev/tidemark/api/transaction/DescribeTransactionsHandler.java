@@ -1,6 +1,5 @@
 package dev.tidemark.api.transaction;
 
-import dev.tidemark.api.RequestedNames;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
 import dev.tidemark.transaction.TransactionCoordinator;
@@ -21,7 +20,6 @@ public final class DescribeTransactionsHandler implements RequestHandler {
     List<String> ids = request.data(DescribeTransactionsRequestData.class).transactionalIds();
     request.answer(
         new DescribeTransactionsResponseData()
-            .setTransactionStates(
-                RequestedNames.distinct(ids).stream().map(coordinator::describe).toList()));
+            .setTransactionStates(ids.stream().map(coordinator::describe).toList()));
   }
 }

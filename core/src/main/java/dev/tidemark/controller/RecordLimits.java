@@ -1,0 +1,42 @@
+package dev.tidemark.controller;
+
+import dev.tidemark.metadata.Refusal;
+import java.util.List;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.ObjectSerializationCache;
+import org.apache.kafka.raft.KafkaRaftClient;
+import org.apache.kafka.server.common.ApiMessageAndVersion;
+
+/**
+ * Checks a decision's records before the metadata log gets them. A request within all limits may
+ * lead to records beyond them, and the log would take that for a failure of its own.
+ */
+final class RecordLimits {
+  private static final int MAX_BYTES = KafkaRaftClient.MAX_BATCH_SIZE_BYTES;
+  private static final int BATCH_OVERHEAD_BYTES = 64;
+  private static final int RECORD_OVERHEAD_BYTES = 16;
+
+  private RecordLimits() {}
+
+  /** Throws {@link Refusal}. */
+  static void check(List<ApiMessageAndVersion> records) {
+    long bytes = BATCH_OVERHEAD_BYTES;
+    for (ApiMessageAndVersion record : records) {
+      bytes += RECORD_OVERHEAD_BYTES + size(record);
+      if (bytes > MAX_BYTES) {
+        throw new Refusal(
+            Errors.POLICY_VIOLATION,
+            "The change needs more than %d bytes of metadata records. Send several requests."
+                .formatted(MAX_BYTES));
+      }
+    }
+  }
+
+  private static int size(ApiMessageAndVersion record) {
+    try {
+      return record.message().size(new ObjectSerializationCache(), record.version());
+    } catch (RuntimeException e) {
+      throw new Refusal(Errors.INVALID_REQUEST, "The change cannot be stored: " + e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,23 @@
+package dev.tidemark.protocol;
+
+/** Error messages quote their request, whose text may fill a whole string of the protocol. */
+public final class ErrorText {
+  public static final int MAX_CHARS = 2_000;
+
+  private static final String GAP = "...";
+
+  private ErrorText() {}
+
+  public static String shorten(String message) {
+    return shorten(message, MAX_CHARS);
+  }
+
+  /** Keeps both ends, which name the cause and the remedy. */
+  public static String shorten(String message, int maxChars) {
+    if (message.length() <= maxChars) {
+      return message;
+    }
+    int kept = Math.max(0, maxChars - GAP.length()) / 2;
+    return message.substring(0, kept) + GAP + message.substring(message.length() - kept);
+  }
+}

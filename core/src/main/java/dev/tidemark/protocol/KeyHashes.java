@@ -1,0 +1,126 @@
+package dev.tidemark.protocol;
+
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Bounds the work that one request's keys cause in Kafka's keyed collections, whether they hold the
+ * request or its response.
+ *
+ * <p>Those are hash tables with linear probing. They grow by removing each entry, and a removal
+ * reseats the rest of its run of occupied slots. A run thus costs the square of its length, or the
+ * cube if its keys collide: a few kilobytes would block a shard for minutes.
+ */
+final class KeyHashes {
+  /** Entries of one array with the same hash. */
+  static final int MAX_EQUAL = 256;
+
+  /** Enough for {@link #MAX_EQUAL} equal keys. */
+  private static final long BASE_STEPS = 10_000_000;
+
+  /** Enough for the 10,000 consecutive partitions that one request may create. */
+  private static final long STEPS_PER_KEY = 10_000;
+
+  private static final long MAX_STEPS = 200_000_000;
+
+  private static final int SMALLEST_TABLE = 5;
+
+  /** Each entry pays for itself, so that names whose hashes are equal by chance are accepted. */
+  private long equalPairsLeft = (long) MAX_EQUAL * MAX_EQUAL;
+
+  private long maxSteps = BASE_STEPS;
+  private long steps;
+
+  /** Adds the keys of one array, in their order. */
+  void add(String array, List<?> keys) {
+    if (keys.size() < 2) {
+      return;
+    }
+    int[] hashes = keys.stream().mapToInt(Object::hashCode).toArray();
+    Map<Integer, Integer> counts = new HashMap<>();
+    for (int hash : hashes) {
+      int equal = counts.merge(hash, 1, Integer::sum);
+      equalPairsLeft += 2 - equal;
+      if (equal > MAX_EQUAL || equalPairsLeft < 0) {
+        throw new RequestLimitException(
+            "the request repeats entries of '%s' too often, the limit is %d; name each one once"
+                .formatted(array, MAX_EQUAL));
+      }
+    }
+    maxSteps = Math.min(MAX_STEPS, maxSteps + STEPS_PER_KEY * hashes.length);
+    // A reader sizes its table for the array; a response's table grows from the smallest.
+    charge(array, hashes, 2 * hashes.length + 1);
+    for (int slots = SMALLEST_TABLE; slots / 2 <= hashes.length; slots = 2 * slots + 1) {
+      charge(array, hashes, slots);
+    }
+  }
+
+  /** Fills half of a table and empties it again, as Kafka's does when it grows. */
+  private void charge(String array, int[] hashes, int slots) {
+    Table table = new Table(hashes, slots);
+    for (int entry = 0; entry < slots / 2; entry++) {
+      table.seat(entry);
+      checkSteps(array);
+    }
+    for (int entry = 0; entry < slots / 2; entry++) {
+      for (int slot = table.next(table.remove(entry));
+          table.isTaken(slot);
+          slot = table.next(slot)) {
+        table.reseat(slot);
+        checkSteps(array);
+      }
+    }
+  }
+
+  private void checkSteps(String array) {
+    if (steps > maxSteps) {
+      throw new RequestLimitException(
+          "the keys of '%s' need more than %d steps in a hash table; send several requests"
+              .formatted(array, maxSteps));
+    }
+  }
+
+  private final class Table {
+    private final int[] homes;
+    private final int[] slotOf;
+    private final int[] entries; // plus one, so that 0 is an empty slot
+
+    Table(int[] hashes, int slots) {
+      homes = new int[slots / 2];
+      Arrays.setAll(homes, entry -> (hashes[entry] & Integer.MAX_VALUE) % slots);
+      slotOf = new int[slots / 2];
+      entries = new int[slots];
+    }
+
+    void seat(int entry) {
+      int slot = homes[entry];
+      for (steps++; isTaken(slot); steps++) {
+        slot = next(slot);
+      }
+      entries[slot] = entry + 1;
+      slotOf[entry] = slot;
+    }
+
+    /** Returns the slot that it had. */
+    int remove(int entry) {
+      entries[slotOf[entry]] = 0;
+      return slotOf[entry];
+    }
+
+    void reseat(int slot) {
+      int entry = entries[slot] - 1;
+      entries[slot] = 0;
+      seat(entry);
+    }
+
+    boolean isTaken(int slot) {
+      return entries[slot] != 0;
+    }
+
+    int next(int slot) {
+      return slot + 1 == entries.length ? 0 : slot + 1;
+    }
+  }
+}

@@ -1,0 +1,71 @@
+package dev.tidemark.protocol;
+
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.types.BoundField;
+import org.apache.kafka.common.protocol.types.Struct;
+import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
+
+/** Limits on the strings of a request, which responses, records and messages repeat. */
+public final class RequestText {
+  /** Names and ids up to this length count towards no limit. */
+  public static final int ORDINARY_LENGTH = 255;
+
+  /** How much text may be copied for the entries of one request. */
+  public static final int MAX_REPEATED_CHARS = 8 << 20;
+
+  private static final int MAX_BYTES_PER_CHAR = 3;
+
+  private long repeatedChars;
+
+  private RequestText() {}
+
+  /** True if the text can be written as a string of the protocol or of a record. */
+  public static boolean fits(String text) {
+    return text.length() <= Short.MAX_VALUE / MAX_BYTES_PER_CHAR
+        || Utils.utf8Length(text) <= Short.MAX_VALUE;
+  }
+
+  /** A byte that is not UTF-8 is read as U+FFFD, which takes three when it is written. */
+  static String encodable(String text) {
+    if (!fits(text)) {
+      throw new RequestLimitException(
+          "a string is not valid UTF-8 and would grow beyond %d bytes; send valid UTF-8"
+              .formatted(Short.MAX_VALUE));
+    }
+    return text;
+  }
+
+  /**
+   * A long name or id is copied for each entry below it, as a group's id is for each offset.
+   * Returns why that is too much, or null. Consumes {@code body}, which must be well-formed.
+   */
+  static @Nullable String excess(ApiKeys api, short version, ByteBuffer body) {
+    RequestText text = new RequestText();
+    long unused = text.countEntries(api.messageType.requestSchemas()[version].read(body));
+    return text.repeatedChars <= MAX_REPEATED_CHARS
+        ? null
+        : "The lengths of the names and ids above %d characters, times their entries, exceed %d. Use shorter ones or send several requests."
+            .formatted(ORDINARY_LENGTH, MAX_REPEATED_CHARS);
+  }
+
+  private long countEntries(Struct struct) {
+    long entries = 0;
+    long longChars = 0;
+    for (BoundField field : struct.schema().fields()) {
+      Object value = struct.get(field);
+      if (value instanceof Object[] array) {
+        for (Object entry : array) {
+          entries += 1 + (entry instanceof Struct inner ? countEntries(inner) : 0);
+        }
+      } else if (value instanceof String text
+          && text.length() > ORDINARY_LENGTH
+          && !field.def.name.endsWith("_regex")) { // stored once, and with limits of its own
+        longChars += text.length();
+      }
+    }
+    repeatedChars += longChars * entries;
+    return entries;
+  }
+}

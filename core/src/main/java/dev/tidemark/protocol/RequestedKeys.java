@@ -1,0 +1,220 @@
+package dev.tidemark.protocol;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
+import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
+import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
+import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.DescribeProducersRequestData;
+import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
+import org.apache.kafka.common.message.DescribeTransactionsRequestData;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
+import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Removes repetitions from a request that has been read, before any access rule or handler sees it.
+ * This covers the lists that have no key in the request but one in the response (see {@link
+ * KeyHashes}), and those whose entries each ask for much. Error responses are built from the same
+ * lists, so they are covered too.
+ */
+public final class RequestedKeys {
+  /** A response has some hundred bytes for each. */
+  static final int MAX_NAMES = 100_000;
+
+  private final KeyHashes hashes = new KeyHashes();
+
+  private RequestedKeys() {}
+
+  /** Throws {@link RequestLimitException}. */
+  static void normalize(ApiMessage request) {
+    new RequestedKeys().normalizeAny(request);
+  }
+
+  private void normalizeAny(ApiMessage request) {
+    if (request instanceof MetadataRequestData data && data.topics() != null) {
+      data.setTopics(
+          topics(data.topics(), 1, MetadataRequestTopic::name, MetadataRequestTopic::topicId));
+    } else if (request instanceof DeleteTopicsRequestData data) {
+      // The controller deletes no topic that is named twice.
+      data.setTopics(topics(data.topics(), 2, DeleteTopicState::name, DeleteTopicState::topicId));
+      data.setTopicNames(topics(data.topicNames(), 2, name -> name, name -> Uuid.ZERO_UUID));
+    } else if (request instanceof DescribeTopicPartitionsRequestData data) {
+      data.setTopics(topics(data.topics(), 1, topic -> topic.name(), topic -> Uuid.ZERO_UUID));
+    } else if (request instanceof DeleteGroupsRequestData data) {
+      hashes.add("groups_names", data.setGroupsNames(names(data.groupsNames())).groupsNames());
+    } else if (request instanceof DescribeGroupsRequestData data) {
+      data.setGroups(names(data.groups()));
+    } else if (request instanceof ConsumerGroupDescribeRequestData data) {
+      data.setGroupIds(names(data.groupIds()));
+    } else if (request instanceof DescribeTransactionsRequestData data) {
+      data.setTransactionalIds(names(data.transactionalIds()));
+    } else if (request instanceof FindCoordinatorRequestData data) {
+      data.setCoordinatorKeys(names(data.coordinatorKeys()));
+    } else if (request instanceof JoinGroupRequestData data) {
+      // The coordinator would count each repetition as a member that supports the protocol.
+      Set<String> seen = new HashSet<>();
+      var protocols =
+          new JoinGroupRequestData.JoinGroupRequestProtocolCollection(data.protocols().size() + 1);
+      data.protocols().stream()
+          .filter(one -> seen.add(one.name()))
+          .forEach(one -> protocols.add(one.duplicate()));
+      data.setProtocols(protocols);
+    } else {
+      normalizePartitions(request);
+    }
+  }
+
+  private void normalizePartitions(ApiMessage request) {
+    Map<String, Set<Integer>> seen = new HashMap<>();
+    if (request instanceof DeleteRecordsRequestData data) {
+      data.setTopics(merged(data.topics()));
+    } else if (request instanceof AddPartitionsToTxnRequestData data) {
+      addedPartitions(data.v3AndBelowTopics());
+      data.transactions().forEach(transaction -> addedPartitions(transaction.topics()));
+    } else if (request instanceof OffsetDeleteRequestData data) {
+      for (var topic : data.topics()) {
+        Set<Integer> ofTopic = of(seen, topic.name());
+        topic.partitions().removeIf(partition -> !ofTopic.add(partition.partitionIndex()));
+      }
+      checkPartitions(seen);
+    } else if (request instanceof DescribeProducersRequestData data) {
+      data.topics().forEach(topic -> removeSeen(seen, topic.name(), topic.partitionIndexes()));
+    } else if (request instanceof OffsetFetchRequestData data) {
+      orNone(data.topics()).forEach(one -> removeSeen(seen, one.name(), one.partitionIndexes()));
+      for (var group : data.groups()) {
+        Map<String, Set<Integer>> ofGroup = new HashMap<>();
+        orNone(group.topics())
+            .forEach(
+                one -> removeSeen(ofGroup, one.name() + one.topicId(), one.partitionIndexes()));
+      }
+    }
+  }
+
+  /**
+   * Throws {@link RequestLimitException} if a response would have too many entries for topic ids
+   * that it cannot name: they all have the same key.
+   */
+  public static void checkUnnamed(long topicIds) {
+    if (topicIds > KeyHashes.MAX_EQUAL) {
+      throw new RequestLimitException(
+          "the request has %d topic ids that are unknown or denied, the limit is %d; send several requests"
+              .formatted(topicIds, KeyHashes.MAX_EQUAL));
+    }
+  }
+
+  /** An error response names no topic that was requested by id. */
+  public static void checkErrorResponse(ApiMessage request) {
+    if (request instanceof MetadataRequestData data) {
+      checkUnnamed(orNone(data.topics()).stream().filter(one -> isEmpty(one.name())).count());
+    } else if (request instanceof DeleteTopicsRequestData data) {
+      checkUnnamed(data.topics().stream().filter(one -> isEmpty(one.name())).count());
+    }
+  }
+
+  private static boolean isEmpty(@Nullable String name) {
+    return name == null || name.isEmpty();
+  }
+
+  private static List<String> names(List<String> names) {
+    List<String> distinct = new ArrayList<>(new LinkedHashSet<>(names));
+    checkNumber(distinct.size());
+    return distinct;
+  }
+
+  private static void checkNumber(int names) {
+    if (names > MAX_NAMES) {
+      throw new RequestLimitException(
+          "the request has %d names, the limit is %d; send several requests"
+              .formatted(names, MAX_NAMES));
+    }
+  }
+
+  /** Strings are the keys here, since a hash map copes with their collisions. */
+  private <T> List<T> topics(
+      List<T> topics, int maxCopies, Function<T, @Nullable String> name, Function<T, Uuid> id) {
+    Map<String, Integer> copies = new HashMap<>();
+    List<T> kept = new ArrayList<>();
+    List<String> names = new ArrayList<>();
+    for (T topic : topics) {
+      String named = name.apply(topic);
+      boolean byId = !id.apply(topic).equals(Uuid.ZERO_UUID);
+      String key = byId ? "#" + id.apply(topic) : named == null ? "" : "=" + named;
+      if (copies.merge(key, 1, Integer::sum) <= maxCopies) {
+        kept.add(topic);
+        if (named != null && !named.isEmpty()) {
+          names.add(named);
+        }
+      }
+    }
+    checkNumber(kept.size());
+    hashes.add("topics", names);
+    return kept;
+  }
+
+  /** As in Kafka, a partition's last offset counts. */
+  private List<DeleteRecordsTopic> merged(List<DeleteRecordsTopic> topics) {
+    Map<String, Map<Integer, DeleteRecordsPartition>> byName = new LinkedHashMap<>();
+    for (DeleteRecordsTopic topic : topics) {
+      var partitions = byName.computeIfAbsent(topic.name(), name -> new LinkedHashMap<>());
+      topic.partitions().forEach(one -> partitions.put(one.partitionIndex(), one));
+    }
+    hashes.add("topics", List.copyOf(byName.keySet()));
+    List<DeleteRecordsTopic> merged = new ArrayList<>();
+    byName.forEach(
+        (name, partitions) -> {
+          hashes.add("partitions", List.copyOf(partitions.keySet()));
+          merged.add(
+              new DeleteRecordsTopic()
+                  .setName(name)
+                  .setPartitions(new ArrayList<>(partitions.values())));
+        });
+    return merged;
+  }
+
+  private void addedPartitions(Collection<AddPartitionsToTxnTopic> topics) {
+    Map<String, Set<Integer>> seen = new HashMap<>();
+    topics.forEach(topic -> removeSeen(seen, topic.name(), topic.partitions()));
+    checkPartitions(seen);
+  }
+
+  private void checkPartitions(Map<String, Set<Integer>> byTopic) {
+    byTopic.values().forEach(partitions -> hashes.add("partitions", List.copyOf(partitions)));
+  }
+
+  private static void removeSeen(
+      Map<String, Set<Integer>> seen, String topic, List<Integer> partitions) {
+    Set<Integer> ofTopic = of(seen, topic);
+    partitions.removeIf(partition -> !ofTopic.add(partition));
+  }
+
+  private static Set<Integer> of(Map<String, Set<Integer>> seen, String topic) {
+    return seen.computeIfAbsent(topic, unused -> new HashSet<>());
+  }
+
+  private static <T> List<T> orNone(@Nullable List<T> list) {
+    return Objects.requireNonNullElse(list, List.of());
+  }
+}
