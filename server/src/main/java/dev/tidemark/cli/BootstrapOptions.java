@@ -6,6 +6,7 @@ import dev.tidemark.config.Placeholders;
 import dev.tidemark.server.Caller;
 import dev.tidemark.server.SettingsFile;
 import dev.tidemark.server.config.ConfigProviders;
+import dev.tidemark.server.tls.CheckedEngineFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -126,6 +127,7 @@ final class BootstrapOptions {
     properties.setProperty("client.id", "tidemark-cli");
     properties.setProperty("enable.metrics.push", "false");
     properties.putAll(configs());
+    CheckedEngineFactory.addTo(properties);
     properties.setProperty("bootstrap.servers", addresses);
     return properties;
   }

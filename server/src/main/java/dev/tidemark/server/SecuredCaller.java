@@ -2,6 +2,7 @@ package dev.tidemark.server;
 
 import dev.tidemark.config.InvalidConfigException;
 import dev.tidemark.server.sasl.JaasConfigs;
+import dev.tidemark.server.tls.CheckedEngineFactory;
 import dev.tidemark.server.tls.TlsErrors;
 import java.io.EOFException;
 import java.io.IOException;
@@ -47,6 +48,7 @@ final class SecuredCaller implements Caller {
   SecuredCaller(Map<String, String> clientConfigs) {
     this.configs = new HashMap<>(clientConfigs);
     configs.putIfAbsent("bootstrap.servers", "unused:1");
+    CheckedEngineFactory.addTo(configs);
   }
 
   @Override

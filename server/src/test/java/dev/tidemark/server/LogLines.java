@@ -8,11 +8,11 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
 /** The lines that our own classes log while this is open, without time and level. */
-final class LogLines extends Handler implements AutoCloseable {
+public final class LogLines extends Handler implements AutoCloseable {
   private final Logger logger = Logger.getLogger("dev.tidemark");
   private final List<String> written = new CopyOnWriteArrayList<>();
 
-  LogLines() {
+  public LogLines() {
     logger.setLevel(Level.INFO);
     logger.addHandler(this);
   }
@@ -22,7 +22,7 @@ final class LogLines extends Handler implements AutoCloseable {
   }
 
   /** Those that hold this text. */
-  List<String> with(String text) {
+  public List<String> with(String text) {
     return written.stream().filter(line -> line.contains(text)).toList();
   }
 

@@ -23,6 +23,7 @@ import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,20 +48,28 @@ public final class ListenerTls {
 
   private final String name;
   private final TlsCredentials.Use use;
-  private final Map<String, Object> configs;
+  private final String host;
+  private final Map<String, String> texts;
   private final SslPrincipalMapper principals;
   private final ThreadPoolExecutor executor;
   private final Map<Channel, TlsHandshake> handshakes =
       Collections.synchronizedMap(new LinkedHashMap<>()); // oldest first
   private volatile TlsCredentials credentials;
-  private List<String> fileVersions;
+  private List<Object> fileVersions;
 
-  /** Throws {@link InvalidConfigException}. */
-  ListenerTls(String name, Map<String, String> texts, TlsCredentials.Use use) {
+  /**
+   * Throws {@link InvalidConfigException}.
+   *
+   * @param host the listener's advertised host, or empty
+   */
+  ListenerTls(String name, String host, Map<String, String> texts, TlsCredentials.Use use) {
     this.name = name;
+    this.host = host;
+    this.texts = texts;
     this.use = use;
+    Map<String, Object> configs;
     try {
-      this.configs = TlsCredentials.parse(texts);
+      configs = TlsCredentials.parse(texts);
       this.principals =
           SslPrincipalMapper.fromRules(
               (String) configs.get(BrokerSecurityConfigs.SSL_PRINCIPAL_MAPPING_RULES_CONFIG));
@@ -170,33 +179,42 @@ public final class ListenerTls {
         .start(timeoutMs);
   }
 
-  /** Reads the files again if they changed. Blocks. New connections use the result. */
+  /** Reads the files and providers again. Blocks. New connections use what has changed. */
   synchronized void reloadIfChanged() {
-    List<String> versions = TlsCredentials.fileVersions(configs);
-    if (versions.equals(fileVersions)) {
+    Map<String, Object> configs;
+    try {
+      configs = TlsCredentials.parse(texts);
+    } catch (InvalidConfigException e) { // a provider has lost its value
+      if (isNew(List.of(String.valueOf(e.getMessage())))) {
+        logRejected(e.getMessage());
+      }
       return;
     }
-    fileVersions = versions;
+    if (!isNew(TlsCredentials.fileVersions(configs))) {
+      return;
+    }
     try {
       TlsCredentials loaded = new TlsCredentials(name, configs, use);
-      requireSameSubject(loaded);
-      credentials = loaded;
-      logCertificate("reloaded its key store and trust store, and uses");
+      String why = Renewal.whyRejected(credentials, loaded, configs, host);
+      if (why == null) {
+        credentials = loaded;
+        logCertificate("reloaded its key store and trust store, and uses");
+      } else {
+        logRejected("Cannot renew TLS on listener " + name + ": " + why + ".");
+      }
     } catch (InvalidConfigException e) {
-      LOG.error("{} The previous key store and trust store stay in use.", e.getMessage());
+      logRejected(e.getMessage());
     }
   }
 
-  /** The subject is the node's principal, so another one could lock it out of its cluster. */
-  private void requireSameSubject(TlsCredentials loaded) {
-    Optional<String> before = credentials.certificate().map(TlsCredentials::subject);
-    Optional<String> after = loaded.certificate().map(TlsCredentials::subject);
-    Object allowed = configs.get(BrokerSecurityConfigs.SSL_ALLOW_DN_CHANGES_CONFIG);
-    if (!before.equals(after) && !Boolean.TRUE.equals(allowed)) {
-      throw new InvalidConfigException(
-          "The subject of listener %s's certificate changed from %s to %s. Restart the node, or set ssl.allow.dn.changes=true."
-              .formatted(name, before.orElse("none"), after.orElse("none")));
-    }
+  private boolean isNew(List<Object> versions) {
+    boolean changed = !versions.equals(fileVersions);
+    fileVersions = versions;
+    return changed;
+  }
+
+  private static void logRejected(@Nullable String why) {
+    LOG.error("{} The previous key store and trust store stay in use.", why);
   }
 
   private void logCertificate(String verb) {

@@ -1,6 +1,7 @@
 package dev.tidemark.server.tls;
 
 import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.config.ListenerAddress;
 import dev.tidemark.config.ListenerConfig;
 import dev.tidemark.config.ListenerProtocols;
 import dev.tidemark.config.SecurityConfigs;
@@ -41,15 +42,30 @@ public final class NodeTls {
                     && !security.all().containsKey(SecurityConfigs.prefixOf(name) + CLIENT_AUTH)) {
                   texts.remove(CLIENT_AUTH);
                 }
-                listeners.put(name, new ListenerTls(name, texts, use(config, name)));
+                listeners.put(
+                    name, new ListenerTls(name, host(config, name), texts, use(config, name)));
               }
             });
     String https = SecurityConfigs.HTTP_LISTENER;
     this.http =
         config.usesHttps()
-            ? new ListenerTls(https, security.ofListener(https), TlsCredentials.Use.SERVE)
+            ? new ListenerTls(
+                https, httpHost(config), security.ofListener(https), TlsCredentials.Use.SERVE)
             : null;
     this.reloadIntervalMs = config.get(SupportedConfigs.TIDEMARK_SSL_RELOAD_INTERVAL_MS);
+  }
+
+  private static String host(BrokerConfig config, String name) {
+    ListenerConfig all = config.allListeners();
+    return Stream.concat(all.advertised().stream(), all.advertisedControllers().stream())
+        .filter(listener -> listener.name().equals(name))
+        .map(ListenerAddress::host)
+        .findFirst()
+        .orElse("");
+  }
+
+  private static String httpHost(BrokerConfig config) {
+    return config.advertisedListeners().stream().map(ListenerAddress::host).findFirst().orElse("");
   }
 
   private static TlsCredentials.Use use(BrokerConfig config, String name) {

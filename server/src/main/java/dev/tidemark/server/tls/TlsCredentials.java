@@ -10,15 +10,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.PrivateKey;
-import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +21,6 @@ import javax.net.ssl.SSLEngine;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
-import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.network.ConnectionMode;
 import org.apache.kafka.common.security.auth.SslEngineFactory;
 import org.apache.kafka.common.security.ssl.SslFactory;
@@ -38,13 +31,11 @@ final class TlsCredentials {
   private static final List<String> FILE_KEYS =
       List.of(SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG, SslConfigs.SSL_TRUSTSTORE_LOCATION_CONFIG);
 
-  private static final Map<String, String> SIGNATURES =
-      Map.of("RSA", "SHA256withRSA", "EC", "SHA256withECDSA", "EdDSA", "EdDSA");
-
   private final String listener;
   private final Map<String, Object> configs;
   private final SslEngineFactory engines;
   private final @Nullable X509Certificate certificate;
+  private final boolean trustedItself;
 
   /** What a node does with a listener. */
   enum Use {
@@ -60,19 +51,28 @@ final class TlsCredentials {
     this.listener = listener;
     this.configs = configs;
     for (String key : FILE_KEYS) {
-      if (configs.get(key) instanceof String file && !Files.isReadable(Path.of(file))) {
-        throw invalid(
-            "%s names %s, which does not exist or cannot be read by this user"
-                .formatted(key, file));
+      for (Path file : files(configs, key)) {
+        if (!Files.isReadable(file)) {
+          throw invalid(
+              "%s names %s, which does not exist or cannot be read by this user"
+                  .formatted(key, file));
+        }
       }
     }
     try {
       this.engines = load(false);
-      this.certificate = checkedCertificate(engines.keystore());
-    } catch (KafkaException | GeneralSecurityException | IllegalArgumentException e) {
+    } catch (KafkaException | IllegalArgumentException e) {
       throw invalid(TlsErrors.ofLoading(e));
     }
-    if (certificate == null && use != Use.CALL && !hasCustomEngine()) {
+    CheckedEngineFactory checked = engines instanceof CheckedEngineFactory own ? own : null;
+    this.certificate =
+        CheckedEngineFactory.chainOf(engines.keystore()).stream().findFirst().orElse(null);
+    this.trustedItself = checked != null && checked.trustsItself();
+    String whyInvalid = certificate == null ? null : Chains.whyInvalid(certificate);
+    if (whyInvalid != null) {
+      throw invalid(whyInvalid);
+    }
+    if (certificate == null && use != Use.CALL && checked != null) {
       throw invalid(
           "it has no private key and certificate. Set ssl.keystore.location and ssl.keystore.type (PEM, PKCS12 or JKS), for all listeners or with the prefix "
               + SecurityConfigs.prefixOf(listener));
@@ -97,64 +97,6 @@ final class TlsCredentials {
     return loaded;
   }
 
-  private boolean hasCustomEngine() {
-    return configs.get(SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG) != null;
-  }
-
-  /** Of several keys the one that is valid longest; null without any. */
-  private @Nullable X509Certificate checkedCertificate(@Nullable KeyStore store)
-      throws GeneralSecurityException {
-    if (store == null) {
-      return null;
-    }
-    List<X509Certificate> certificates = new ArrayList<>();
-    for (String alias : Collections.list(store.aliases())) {
-      if (store.isKeyEntry(alias) && store.getCertificate(alias) instanceof X509Certificate own) {
-        requireMatch((PrivateKey) store.getKey(alias, keyPassword()), own);
-        certificates.add(own);
-      }
-    }
-    X509Certificate latest =
-        certificates.stream().max(Comparator.comparing(TlsCredentials::expiry)).orElse(null);
-    Instant now = Instant.now();
-    if (latest != null && now.isAfter(expiry(latest))) {
-      throw invalid(
-          "the certificate %s expired at %s. Renew it".formatted(subject(latest), expiry(latest)));
-    }
-    if (latest != null && now.isBefore(latest.getNotBefore().toInstant())) {
-      throw invalid(
-          "the certificate %s is not valid before %s. Check this machine's clock"
-              .formatted(subject(latest), latest.getNotBefore().toInstant()));
-    }
-    return latest;
-  }
-
-  private char @Nullable [] keyPassword() {
-    Object password = configs.get(SslConfigs.SSL_KEY_PASSWORD_CONFIG);
-    password = password != null ? password : configs.get(SslConfigs.SSL_KEYSTORE_PASSWORD_CONFIG);
-    return password instanceof Password set ? set.value().toCharArray() : null;
-  }
-
-  /** Otherwise the node would start, and every client would report a bad signature. */
-  private void requireMatch(PrivateKey key, X509Certificate own) throws GeneralSecurityException {
-    String algorithm = SIGNATURES.get(key.getAlgorithm());
-    if (algorithm == null) {
-      return;
-    }
-    Signature signature = Signature.getInstance(algorithm);
-    signature.initSign(key);
-    signature.update(own.getEncoded());
-    byte[] signed = signature.sign();
-    Signature check = Signature.getInstance(algorithm);
-    check.initVerify(own.getPublicKey());
-    check.update(own.getEncoded());
-    if (!check.verify(signed)) {
-      throw invalid(
-          "the private key does not belong to the certificate %s. Use the key that the certificate was requested with, and put the node's certificate first in the chain"
-              .formatted(subject(own)));
-    }
-  }
-
   private InvalidConfigException invalid(String why) {
     return new InvalidConfigException("Cannot use TLS on listener " + listener + ": " + why + ".");
   }
@@ -163,30 +105,39 @@ final class TlsCredentials {
   static Map<String, Object> parse(Map<String, String> texts) {
     Map<String, String> own = new HashMap<>(texts);
     own.keySet().removeIf(key -> !key.startsWith("ssl.") && !Placeholders.isProviderKey(key));
-    return BrokerSecurityConfigs.CONFIG_DEF.parse(ConfigProviders.resolveAll(own));
+    Map<String, Object> configs =
+        BrokerSecurityConfigs.CONFIG_DEF.parse(ConfigProviders.resolveAll(own));
+    configs.putIfAbsent(SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG, CheckedEngineFactory.class);
+    return configs;
   }
 
-  /** A value that changes when one of the files is rewritten or replaced, also through a link. */
-  static List<String> fileVersions(Map<String, Object> configs) {
-    List<String> versions = new ArrayList<>();
+  private static List<Path> files(Map<String, Object> configs, String key) {
+    return configs.get(key) instanceof String location ? PemText.files(location) : List.of();
+  }
+
+  /** Changes with the PEM text, and when a file is rewritten or replaced, also through a link. */
+  static List<Object> fileVersions(Map<String, Object> configs) {
+    List<Object> versions = new ArrayList<>();
+    Placeholders.PEM_KEYS.forEach(key -> versions.add(configs.getOrDefault(key, "")));
     for (String key : FILE_KEYS) {
-      if (configs.get(key) instanceof String file) {
+      for (Path file : files(configs, key)) {
         try {
-          BasicFileAttributes now = Files.readAttributes(Path.of(file), BasicFileAttributes.class);
+          BasicFileAttributes now = Files.readAttributes(file, BasicFileAttributes.class);
           versions.add(
-              now.fileKey()
-                  + " "
-                  + now.size()
-                  + " "
-                  + now.lastModifiedTime()
-                  + " "
-                  + Files.isReadable(Path.of(file)));
+              "%s %d %s %b"
+                  .formatted(
+                      now.fileKey(), now.size(), now.lastModifiedTime(), Files.isReadable(file)));
         } catch (IOException e) {
           versions.add(e.toString()); // loading reports it
         }
       }
     }
     return versions;
+  }
+
+  /** Whether the trust store accepted the own chain when they were loaded. */
+  boolean trustedItself() {
+    return trustedItself;
   }
 
   SSLEngine serverEngine() {

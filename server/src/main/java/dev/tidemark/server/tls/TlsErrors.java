@@ -80,8 +80,11 @@ public final class TlsErrors {
   public static String ofLoading(Throwable failure) {
     StringBuilder text = new StringBuilder();
     String remedy =
-        "Check ssl.keystore.type and ssl.truststore.type (PEM, PKCS12 or JKS, in capitals; the default is JKS); a PEM key store holds a PKCS#8 key and its certificate chain";
+        "Check ssl.keystore.type and ssl.truststore.type (PEM, PKCS12 or JKS, in capitals; the default is JKS)";
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof UnusableStoreException) {
+        return String.valueOf(cause.getMessage());
+      }
       String message = oneLine(cause);
       if (text.indexOf(message) < 0) {
         text.append(text.isEmpty() ? "" : ": ").append(message);

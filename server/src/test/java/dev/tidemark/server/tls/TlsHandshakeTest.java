@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** The limits on handshakes, in virtual time. */
 class TlsHandshakeTest {
   private final Map<String, String> configs = configs(node(), node());
-  private final ListenerTls tls = new ListenerTls("SSL", configs, TlsCredentials.Use.SERVE);
+  private final ListenerTls tls = new ListenerTls("SSL", "", configs, TlsCredentials.Use.SERVE);
   private final List<String> failures = new ArrayList<>();
 
   private EmbeddedChannel accept() {

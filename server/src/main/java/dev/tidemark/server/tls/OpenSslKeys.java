@@ -1,0 +1,52 @@
+package dev.tidemark.server.tls;
+
+import java.io.IOException;
+import java.io.StringReader;
+import java.security.Provider;
+import org.bouncycastle.jce.provider.BouncyCastleProvider;
+import org.bouncycastle.openssl.PEMEncryptedKeyPair;
+import org.bouncycastle.openssl.PEMKeyPair;
+import org.bouncycastle.openssl.PEMParser;
+import org.bouncycastle.openssl.bc.BcPEMDecryptorProvider;
+import org.bouncycastle.operator.InputDecryptorProvider;
+import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
+import org.bouncycastle.pkcs.PKCSException;
+import org.bouncycastle.pkcs.jcajce.JcePKCSPBEInputDecryptorProviderBuilder;
+
+/**
+ * Converts the key formats that the JDK lacks. The only class that uses Bouncy Castle, which is
+ * therefore loaded only for such a key, and is never installed as a provider of the JVM.
+ */
+final class OpenSslKeys {
+  private OpenSslKeys() {}
+
+  /** The unencrypted PKCS#8 form of a PKCS#1, SEC 1 or encrypted key. */
+  static byte[] toPkcs8(String pem, String password) throws IOException {
+    try (PEMParser parser = new PEMParser(new StringReader(pem))) {
+      Object key = parser.readObject();
+      if (key instanceof PEMEncryptedKeyPair encrypted) {
+        key = encrypted.decryptKeyPair(new BcPEMDecryptorProvider(password.toCharArray()));
+      }
+      if (key instanceof PEMKeyPair pair) {
+        return pair.getPrivateKeyInfo().getEncoded();
+      }
+      if (key instanceof PKCS8EncryptedPrivateKeyInfo encrypted) {
+        return encrypted.decryptPrivateKeyInfo(decryptor(password)).getEncoded();
+      }
+      throw new IOException("no private key");
+    } catch (PKCSException e) {
+      throw new IOException(e);
+    }
+  }
+
+  private static InputDecryptorProvider decryptor(String password) {
+    return new JcePKCSPBEInputDecryptorProviderBuilder()
+        .setProvider(Ciphers.PROVIDER)
+        .build(password.toCharArray());
+  }
+
+  /** Making it loads hundreds of classes, so only an encrypted PKCS#8 key does, and once. */
+  private static final class Ciphers {
+    static final Provider PROVIDER = new BouncyCastleProvider();
+  }
+}

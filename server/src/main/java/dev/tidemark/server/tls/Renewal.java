@@ -1,0 +1,72 @@
+package dev.tidemark.server.tls;
+
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
+import org.jspecify.annotations.Nullable;
+
+/** Finds what peers relied on in a listener's stores, and would miss in the renewed ones. */
+final class Renewal {
+  private static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
+
+  private Renewal() {}
+
+  /**
+   * The cause and the remedy; null if the new stores can be used.
+   *
+   * @param host the listener's advertised host, or empty
+   */
+  static @Nullable String whyRejected(
+      TlsCredentials before, TlsCredentials after, Map<String, Object> configs, String host) {
+    String oldSubject = before.certificate().map(TlsCredentials::subject).orElse("none");
+    String newSubject = after.certificate().map(TlsCredentials::subject).orElse("none");
+    if (!oldSubject.equals(newSubject)
+        && !Boolean.TRUE.equals(configs.get(BrokerSecurityConfigs.SSL_ALLOW_DN_CHANGES_CONFIG))) {
+      // The subject is the node's principal, so another one could lock it out of its cluster.
+      return "the certificate's subject changed from %s to %s. Restart the node, or set ssl.allow.dn.changes=true"
+          .formatted(oldSubject, newSubject);
+    }
+    if (before.certificate().isEmpty() || after.certificate().isEmpty()) {
+      return null;
+    }
+    X509Certificate old = before.certificate().get();
+    X509Certificate renewed = after.certificate().get();
+    try {
+      if (allowsServers(old) && !allowsServers(renewed)) {
+        return "the new certificate's extended key usage lacks serverAuth. Issue it for a server";
+      }
+      if (names(old, host)
+          && !names(renewed, host)
+          && !Boolean.TRUE.equals(
+              configs.get(BrokerSecurityConfigs.SSL_ALLOW_SAN_CHANGES_CONFIG))) {
+        return "the new certificate no longer names the advertised host %s. Add it as a subject alternative name, or set ssl.allow.san.changes=true"
+            .formatted(host);
+      }
+    } catch (CertificateParsingException e) {
+      return "the new certificate's extensions cannot be read: " + TlsErrors.rootMessage(e);
+    }
+    if (before.trustedItself() && !after.trustedItself()) {
+      return "the trust store accepted this node's chain before, and would not now. Add the missing intermediate CA to the chain or the new CA to the trust store; if the change is meant, restart the node";
+    }
+    return null;
+  }
+
+  private static boolean allowsServers(X509Certificate certificate)
+      throws CertificateParsingException {
+    List<String> usages = certificate.getExtendedKeyUsage();
+    return usages == null || usages.contains(SERVER_AUTH);
+  }
+
+  private static boolean names(X509Certificate certificate, String host)
+      throws CertificateParsingException {
+    Collection<List<?>> names = certificate.getSubjectAlternativeNames();
+    String wildcard = host.replaceFirst("^[^.]+", "*");
+    return names != null
+        && names.stream()
+            .map(name -> String.valueOf(name.get(1)))
+            .anyMatch(name -> name.equalsIgnoreCase(host) || name.equalsIgnoreCase(wildcard));
+  }
+}
