@@ -2,6 +2,7 @@ package dev.tidemark.server.http;
 
 import static io.netty.handler.codec.http.HttpResponseStatus.INTERNAL_SERVER_ERROR;
 import static io.netty.handler.codec.http.HttpResponseStatus.METHOD_NOT_ALLOWED;
+import static io.netty.handler.codec.http.HttpResponseStatus.SERVICE_UNAVAILABLE;
 
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +21,10 @@ import org.slf4j.LoggerFactory;
 public final class Router {
   private static final Logger LOG = LoggerFactory.getLogger(Router.class);
 
+  /** A running request keeps its connection, so some must be left for health checks. */
+  private static final int MAX_RUNNING = HttpEndpoint.MAX_CONNECTIONS - 16;
+
+  private final Semaphore running = new Semaphore(MAX_RUNNING);
   private final List<Route> routes;
   private final AccessCheck access;
   private final HttpSecurity security;
@@ -68,7 +74,7 @@ public final class Router {
           Parameters parameters = new Parameters(route, path, call.uri());
           return security
               .admit(route.rule(), call, parameters)
-              .thenCompose(admitted -> route.handler().handle(call, parameters));
+              .thenCompose(admitted -> start(route, call, parameters));
         }
         methods.add(route.method().equals("GET") ? "GET, HEAD" : route.method());
       }
@@ -84,6 +90,21 @@ public final class Router {
                 "This route does not take %s. Use %s.".formatted(call.method(), allowed))
             .reply()
             .withHeader("Allow", allowed));
+  }
+
+  private CompletableFuture<HttpReply> start(Route route, HttpCall call, Parameters parameters) {
+    if (route.rule().isPublic()) {
+      return route.handler().handle(call, parameters);
+    }
+    if (!running.tryAcquire()) {
+      throw new HttpError(
+          SERVICE_UNAVAILABLE,
+          "OVERLOADED",
+          MAX_RUNNING + " requests are running or waiting for records. Retry shortly.");
+    }
+    return CompletableFuture.completedFuture(call)
+        .thenCompose(same -> route.handler().handle(call, parameters))
+        .whenComplete((reply, failure) -> running.release());
   }
 
   private static HttpError toError(HttpCall call, Throwable failure) {

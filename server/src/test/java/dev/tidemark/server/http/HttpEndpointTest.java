@@ -335,4 +335,16 @@ class HttpEndpointTest {
         .startsWith("HTTP/1.1 415")
         .contains("application/json");
   }
+
+  @Test
+  void longPollsLeaveConnectionsForProbes() {
+    for (int i = 0; i < HttpEndpoint.MAX_CONNECTIONS; i++) {
+      send(connect(), "GET /secret HTTP/1.1\r\nHost: localhost\r\n\r\n");
+    }
+    assertThat(send(connect(), "GET /open HTTP/1.1\r\nHost: localhost\r\n\r\n")).contains("fine");
+    assertThat(send(connect(), POST + "\r\n")).startsWith("HTTP/1.1 503");
+
+    slow.complete(text("done"));
+    assertThat(send(connect(), POST + "\r\n")).startsWith("HTTP/1.1 200");
+  }
 }
