@@ -206,6 +206,20 @@ tests:
               { summary: "b1 repaired damaged records, so its disk may be failing. Run: tidemark verify" }
       - { alertname: TidemarkReplicaRepaired, eval_time: 80m }
 
+  - name: InternalError
+    interval: 1m
+    input_series:
+      - { series: 'tidemark_event_failures_total{instance="b1",recovered="false"}', values: 0x9 1x10 }
+      - { series: 'tidemark_event_failures_total{instance="b2",recovered="true"}', values: 1x20 }
+    alert_rule_test:
+      - { alertname: TidemarkInternalError, eval_time: 8m }
+      - alertname: TidemarkInternalError
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: b1 }
+            exp_annotations:
+              { summary: "b1 had an internal error, and some of its work may have stopped. Run: tidemark doctor" }
+
   - name: ReplicasDiffer
     interval: 1m
     input_series:

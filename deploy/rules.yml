@@ -108,6 +108,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} repaired damaged records, so its disk may be failing. Run: tidemark verify"
 
+      - alert: TidemarkInternalError
+        expr: sum without (recovered) (tidemark_event_failures_total{recovered="false"}) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} had an internal error, and some of its work may have stopped. Run: tidemark doctor"
+
       - alert: TidemarkReplicasDiffer
         expr: sum without (state) (tidemark_compare_replicas{state!="repaired"}) > 0
         for: 5m
