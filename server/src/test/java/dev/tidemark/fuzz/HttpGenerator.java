@@ -84,6 +84,7 @@ final class HttpGenerator {
   record Operation(
       String method, String path, List<JsonNode> parameters, JsonNode body, Set<String> statuses) {}
 
+  @SuppressWarnings("ArrayRecordComponent") // never compared
   record Generated(Operation operation, String head, byte[] bytes) {}
 
   private final JsonNode document;
@@ -172,9 +173,7 @@ final class HttpGenerator {
     }
     StringBuilder head =
         new StringBuilder(
-            twists() && twists()
-                ? pick(List.of("HEAD", "PUT", "OPTIONS", "x"))
-                : operation.method());
+            twistsRarely() ? pick(List.of("HEAD", "PUT", "OPTIONS", "x")) : operation.method());
     head.append(' ').append(path).append(query.isEmpty() ? "" : "?" + String.join("&", query));
     head.append(" HTTP/1.1\r\nHost: localhost\r\n").append(pick(logins));
     while (twists()) {
@@ -184,7 +183,7 @@ final class HttpGenerator {
           .append("\r\n");
     }
     byte[] body = new byte[0];
-    if (!operation.body().isMissingNode() || (twists() && twists())) {
+    if (!operation.body().isMissingNode() || (twistsRarely())) {
       boolean isJson = random.nextInt(4) > 0;
       head.append("Content-Type: ")
           .append(isJson ? "application/json" : "text/plain")
@@ -254,7 +253,7 @@ final class HttpGenerator {
 
   private JsonNode json(JsonNode reference, String name, int depth) {
     JsonNode schema = resolve(reference);
-    if (twists() && twists()) {
+    if (twistsRarely()) {
       return switch (random.nextInt(4)) {
         case 0 -> JSON.nullNode();
         case 1 -> JSON.createArrayNode();
@@ -322,6 +321,10 @@ final class HttpGenerator {
 
   private boolean twists() {
     return random.nextInt(100) < twistPercent;
+  }
+
+  private boolean twistsRarely() {
+    return random.nextInt(10_000) < twistPercent * twistPercent;
   }
 
   private <T> T pick(List<T> choices) {

@@ -37,6 +37,7 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
 
 /** Jazzer's targets: each parser either accepts its input or rejects it in its documented way. */
 public enum ParserTarget {
@@ -82,7 +83,7 @@ public enum ParserTarget {
           .map(
               type ->
                   MemoryRecords.withRecords(Compression.of(type).build(), record, record).buffer())
-          .map(buffer -> Arrays.copyOf(buffer.array(), buffer.limit()))
+          .map(Utils::toArray)
           .toList();
     }
   },
