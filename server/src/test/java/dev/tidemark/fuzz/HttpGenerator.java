@@ -183,7 +183,7 @@ final class HttpGenerator {
           .append("\r\n");
     }
     byte[] body = new byte[0];
-    if (!operation.body().isMissingNode() || (twistsRarely())) {
+    if (!operation.body().isMissingNode() || twistsRarely()) {
       boolean isJson = random.nextInt(4) > 0;
       head.append("Content-Type: ")
           .append(isJson ? "application/json" : "text/plain")
