@@ -99,6 +99,8 @@
     <tidemark.fuzz.frames>100000</tidemark.fuzz.frames>
     <tidemark.includedTags/>
     <tidemark.excludedTags>slow,nightly</tidemark.excludedTags>
+    <!-- The profile lint turns it on. -->
+    <spotless.check.skip>true</spotless.check.skip>
     <!-- Coverage slows the tests down; -Djacoco.skip=false writes the reports. -->
     <jacoco.skip>true</jacoco.skip>
     <tidemark.faults.runs>3</tidemark.faults.runs>
@@ -168,6 +170,7 @@
       <dependency><groupId>io.netty</groupId><artifactId>netty-common</artifactId><version>${netty.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId><version>${netty.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><version>${netty.version}</version><classifier>linux-x86_64</classifier></dependency>
+      <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><version>${netty.version}</version><classifier>linux-aarch_64</classifier></dependency>
       <dependency>
         <groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId><version>${netty.version}</version>
         <exclusions>
@@ -228,50 +231,6 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
           <version>${compiler-plugin.version}</version>
-          <configuration>
-            <showWarnings>true</showWarnings>
-            <compilerArgs>
-              <arg>-Xlint:all</arg>
-              <!-- Annotations without a processor are normal; requires-automatic and the like are about modules, which we do not use. -->
-              <arg>-Xlint:-processing</arg>
-              <arg>-Xlint:-options</arg>
-              <arg>-Werror</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -XepExcludedPaths:.*/target/generated-.*</arg>
-            </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
-          </configuration>
-          <executions>
-            <execution>
-              <id>default-testCompile</id>
-              <configuration>
-                <!-- In a test a null that should not be is a failure of that test, which is what it is for. -->
-                  <compilerArgs combine.self="override">
-                    <arg>-Xlint:all</arg>
-                    <arg>-Xlint:-processing</arg>
-                    <arg>-Xlint:-options</arg>
-                    <arg>-Werror</arg>
-                    <arg>-XDcompilePolicy=simple</arg>
-                    <arg>--should-stop=ifError=FLOW</arg>
-                    <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                    <arg>-Xplugin:ErrorProne -Xep:NullAway:OFF -XepExcludedPaths:.*/target/generated-.*</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -446,6 +405,74 @@
   </build>
 
   <profiles>
+    <!--
+      Error Prone and the formatter use the compiler's internals, and a new JDK adds warnings. So they run only on the
+      JDKs that they are tested with, and newer ones just compile. -Dtidemark.lint=false turns them off.
+    -->
+    <profile>
+      <id>lint</id>
+      <activation>
+        <jdk>[17,26)</jdk>
+        <property><name>tidemark.lint</name><value>!false</value></property>
+      </activation>
+      <properties>
+        <spotless.check.skip>false</spotless.check.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <showWarnings>true</showWarnings>
+                <compilerArgs>
+                  <arg>-Xlint:all</arg>
+                  <!-- Annotations without a processor are normal; requires-automatic and the like are about modules, which we do not use. -->
+                  <arg>-Xlint:-processing</arg>
+                  <arg>-Xlint:-options</arg>
+                  <arg>-Werror</arg>
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                  <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -XepExcludedPaths:.*/target/generated-.*</arg>
+                </compilerArgs>
+                <annotationProcessorPaths>
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${errorprone.version}</version>
+                  </path>
+                  <path>
+                    <groupId>com.uber.nullaway</groupId>
+                    <artifactId>nullaway</artifactId>
+                    <version>${nullaway.version}</version>
+                  </path>
+                </annotationProcessorPaths>
+              </configuration>
+              <executions>
+                <execution>
+                  <id>default-testCompile</id>
+                  <configuration>
+                    <!-- In a test a null that should not be is a failure of that test, which is what it is for. -->
+                    <compilerArgs combine.self="override">
+                      <arg>-Xlint:all</arg>
+                      <arg>-Xlint:-processing</arg>
+                      <arg>-Xlint:-options</arg>
+                      <arg>-Werror</arg>
+                      <arg>-XDcompilePolicy=simple</arg>
+                      <arg>--should-stop=ifError=FLOW</arg>
+                      <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                      <arg>-Xplugin:ErrorProne -Xep:NullAway:OFF -XepExcludedPaths:.*/target/generated-.*</arg>
+                    </compilerArgs>
+                  </configuration>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
     <!-- Only the tests that the default build leaves out. All are in server and its dependencies. -->
     <profile>
       <id>slow</id>

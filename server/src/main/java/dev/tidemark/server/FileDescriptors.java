@@ -1,6 +1,8 @@
 package dev.tidemark.server;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.OptionalInt;
@@ -21,7 +23,7 @@ final class FileDescriptors {
   private static final int KEPT_FOR_THE_JVM = 128;
 
   /** Read once: reading it takes a descriptor. */
-  private static final OptionalInt LIMIT = readLimit();
+  private static final OptionalInt LIMIT = readLimit(LIMITS);
 
   private FileDescriptors() {}
 
@@ -69,17 +71,30 @@ final class FileDescriptors {
     return Math.min(limit / 2, Math.max(limit / 4, KEPT_FOR_FILES));
   }
 
-  private static OptionalInt readLimit() {
+  /** From Linux' file if there is one, because loading the management classes delays the start. */
+  static OptionalInt readLimit(Path limits) {
     try {
-      for (String line : Files.readAllLines(LIMITS)) {
+      for (String line : Files.readAllLines(limits)) {
         if (line.startsWith(LINE)) {
           String soft = line.substring(LINE.length()).strip().split(" +", 2)[0];
           return OptionalInt.of((int) Math.min(Integer.MAX_VALUE, Long.parseLong(soft)));
         }
       }
       return OptionalInt.empty();
-    } catch (IOException | NumberFormatException e) {
-      return OptionalInt.empty(); // not Linux, or no limit
+    } catch (NumberFormatException e) {
+      return OptionalInt.empty(); // "unlimited"
+    } catch (IOException e) {
+      return askTheJvm();
     }
+  }
+
+  private static OptionalInt askTheJvm() {
+    long limit =
+        ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+            ? unix.getMaxFileDescriptorCount()
+            : 0;
+    return limit > 0
+        ? OptionalInt.of((int) Math.min(Integer.MAX_VALUE, limit))
+        : OptionalInt.empty();
   }
 }

@@ -72,7 +72,7 @@ class LauncherIT {
   @Test
   void whatIsMissingIsBuiltOnceAndAgainWhenASourceIsNewer() throws Exception {
     Ran first = run(Map.of("JAVA_HOME", jdk.toString())).requireSuccess();
-    assertThat(first.err()).contains(BUILDING, "-pl server -am package");
+    assertThat(first.err()).contains(BUILDING, "-pl server -am package", "-Dtidemark.lint=false");
     assertThat(first.out()).isEqualTo("run by " + jdk + "/bin/java\n");
 
     Ran second = run(Map.of("JAVA_HOME", jdk.toString())).requireSuccess();
@@ -117,6 +117,63 @@ class LauncherIT {
     Ran withAnOldOne = run(Map.of("JAVA_HOME", old.toString(), "PATH", path));
     assertThat(withAnOldOne.err()).contains("JAVA_HOME=" + old + " is no JDK of at least 17");
     assertThat(withAnOldOne.out()).contains(onPath.toString());
+  }
+
+  @Test
+  void aShimOnThePathLeadsToTheJdkThatItChooses() throws Exception {
+    Path shims = Files.createDirectories(work.resolve("shims"));
+    executable(shims.resolve("java"), printsItsHome());
+
+    Ran ran = run(Map.of("PATH", tools + ":" + shims)).requireSuccess();
+
+    assertThat(ran.out()).isEqualTo("run by " + jdk + "/bin/java\n");
+  }
+
+  /** Apple's /usr/bin/java runs $JAVA_HOME/bin/java, and so itself for ever if that is /usr. */
+  @Test
+  void theDirectoryAboveAStubIsNotTakenForAJdk() throws Exception {
+    Path usr = work.resolve("usr");
+    Path bin = Files.createDirectories(usr.resolve("bin"));
+    executable(bin.resolve("java"), "[ -z \"$JAVA_HOME\" ] || exit 1\n" + printsItsHome());
+    executable(bin.resolve("javac"), "");
+    executable(tools.resolve("mvn"), "mkdir -p server/target/dist/lib; echo \"in $JAVA_HOME.\"");
+
+    for (String javaHome : List.of("", usr.toString())) {
+      Ran ran = run(Map.of("PATH", tools + ":" + bin, "JAVA_HOME", javaHome)).requireSuccess();
+      assertThat(ran.err()).contains("in " + jdk + ".").doesNotContain("is no JDK");
+      assertThat(ran.out()).isEqualTo("run by " + jdk + "/bin/java\n");
+    }
+  }
+
+  private String printsItsHome() {
+    return "echo '    java.home = %s\nopenjdk version \"21.0.1\"' >&2".formatted(jdk);
+  }
+
+  /** As on macOS: sh is bash, readlink has no -f, and there is no /proc and no nproc. */
+  @Test
+  void aServerIsSizedAndStartedWithoutLinuxTools() throws Exception {
+    Path installed = jdk("Library/Java/JavaVirtualMachines/new.jdk/Contents/Home", 99);
+    executable(installed.resolve("bin/java"), "echo \"$0 $*\"");
+    Files.delete(tools.resolve("readlink"));
+    executable(tools.resolve("readlink"), "[ $# = 1 ] && " + programOf("readlink") + " \"$1\"");
+    executable(
+        tools.resolve("sysctl"),
+        "case $2 in hw.ncpu) echo 8 ;; hw.memsize) echo 17179869184 ;; *) exit 1 ;; esac");
+    Files.createDirectories(home.resolve("lib"));
+    ProcessBuilder bash =
+        command(
+            Map.of(
+                "BASH_COMPAT", "32",
+                "TIDEMARK_ARCHIVE", "off",
+                "TIDEMARK_SYSTEM_ROOT", work.toString()),
+            "server");
+    bash.command().addAll(0, List.of(programOf("bash").toString(), "--posix"));
+    assertThat(Ran.of(bash, "").requireSuccess().out())
+        .startsWith(installed + "/bin/java ")
+        .contains("-XX:+UseG1GC", "-Xmx2048m");
+
+    Files.createSymbolicLink(tools.resolve("java"), tools.relativize(jdk.resolve("bin/java")));
+    assertThat(Ran.of(bash, "").requireSuccess().out()).isEqualTo("run by " + jdk + "/bin/java\n");
   }
 
   @ParameterizedTest
@@ -218,13 +275,17 @@ class LauncherIT {
   }
 
   private Ran run(Map<String, String> environment, String command) throws Exception {
+    return Ran.of(command(environment, command), "");
+  }
+
+  private ProcessBuilder command(Map<String, String> environment, String command) {
     ProcessBuilder builder = new ProcessBuilder(home.resolve("bin/tidemark").toString(), command);
     builder.environment().clear();
     builder.environment().put("PATH", tools.toString());
     builder.environment().put("HOME", work.toString());
     builder.environment().putAll(environment);
     builder.directory(home.toFile());
-    return Ran.of(builder, "");
+    return builder;
   }
 
   private static void failsWith(Ran ran, String... parts) {

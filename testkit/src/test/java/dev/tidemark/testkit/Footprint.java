@@ -50,7 +50,7 @@ record Footprint(
   }
 
   private static long openFilesNow() throws IOException {
-    try (Stream<Path> all = Files.list(Path.of("/proc/self/fd"))) {
+    try (Stream<Path> all = Files.list(Path.of("/dev/fd"))) {
       return all.count();
     }
   }

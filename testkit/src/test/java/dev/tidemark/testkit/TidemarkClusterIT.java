@@ -124,7 +124,7 @@ class TidemarkClusterIT {
 
   /** Of this process, but for sockets, which the system may take a moment to forget. */
   private static long openFiles() throws IOException {
-    try (Stream<Path> all = Files.list(Path.of("/proc/self/fd"))) {
+    try (Stream<Path> all = Files.list(Path.of("/dev/fd"))) {
       return all.filter(Files::isRegularFile).count();
     }
   }
