@@ -11,6 +11,9 @@
   <properties>
     <server.target>${project.basedir}/../server/target</server.target>
     <jib.from.image>eclipse-temurin:25-jre</jib.from.image>
+    <image.architecture>amd64</image.architecture>
+    <!-- Debian Policy requires an address. The project has none, and .invalid never resolves. -->
+    <deb.maintainer>The Tidemark project &lt;maintainers@tidemark.invalid&gt;</deb.maintainer>
     <maven.install.skip>true</maven.install.skip>
   </properties>
   <dependencies>
@@ -27,6 +30,26 @@
       <resource><directory>..</directory><includes><include>LICENSE</include></includes></resource>
     </resources>
     <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>debian-documents</id>
+            <phase>prepare-package</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>sh</executable>
+              <arguments>
+                <argument>${project.basedir}/src/deb/documents.sh</argument>
+                <argument>${project.build.directory}/debian-documents</argument>
+                <argument>${project.version}</argument>
+                <argument>${deb.maintainer}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.vafer</groupId>
         <artifactId>jdeb</artifactId>
@@ -45,6 +68,11 @@
                   <!-- A class archive fits one JDK and path, so the service makes its own. -->
                   <excludes>bin/**,config/**,lib/*.jsa,lib/*.aot,lib/archive.place</excludes>
                   <mapper><type>perm</type><prefix>/usr/share/tidemark</prefix></mapper>
+                </data>
+                <data>
+                  <type>directory</type>
+                  <src>${project.build.directory}/debian-documents</src>
+                  <mapper><type>perm</type><prefix>/usr/share</prefix></mapper>
                 </data>
                 <data>
                   <type>files</type>
@@ -112,6 +140,7 @@
             </paths>
             <permissions>
               <permission><file>/usr/share/tidemark/bin/*</file><mode>755</mode></permission>
+              <permission><file>/usr/local/bin/tidemark</file><mode>755</mode></permission>
               <!-- Jib cannot set an owner. A new volume inherits this mode, so any user can create data/ in it. -->
               <permission><file>/var/lib/tidemark</file><mode>777</mode></permission>
             </permissions>
@@ -121,9 +150,54 @@
           <execution>
             <phase>package</phase>
             <goals><goal>buildTar</goal></goals>
+            <configuration>
+              <!-- An image file holds one platform. -->
+              <from>
+                <platforms>
+                  <platform><os>linux</os><architecture>${image.architecture}</architecture></platform>
+                </platforms>
+              </from>
+            </configuration>
           </execution>
         </executions>
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <id>on-arm64</id>
+      <activation><os><arch>aarch64</arch></os></activation>
+      <properties>
+        <image.architecture>arm64</image.architecture>
+      </properties>
+    </profile>
+    <!-- Jib takes the property image as the name to push. -->
+    <profile>
+      <id>push</id>
+      <activation><property><name>image</name></property></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.google.cloud.tools</groupId>
+            <artifactId>jib-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>push</id>
+                <phase>package</phase>
+                <goals><goal>build</goal></goals>
+                <configuration>
+                  <from>
+                    <platforms>
+                      <platform><os>linux</os><architecture>amd64</architecture></platform>
+                      <platform><os>linux</os><architecture>arm64</architecture></platform>
+                    </platforms>
+                  </from>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

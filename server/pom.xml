@@ -273,6 +273,20 @@
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
+          <!-- The launcher uses every jar there, and the assembly would leave those of older versions. -->
+          <execution>
+            <id>remove-old-dist</id>
+            <phase>prepare-package</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>rm</executable>
+              <arguments>
+                <argument>-rf</argument>
+                <argument>${project.build.directory}/dist</argument>
+                <argument>${project.build.directory}/built</argument>
+              </arguments>
+            </configuration>
+          </execution>
           <execution>
             <id>archive-and-pack</id>
             <phase>package</phase>

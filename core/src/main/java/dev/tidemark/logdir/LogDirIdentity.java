@@ -29,10 +29,11 @@ public record LogDirIdentity(String clusterId, int nodeId, Uuid directoryId, int
   private static final String FORMAT_KEY = "tidemark.format.version";
 
   /**
-   * Names that a folder may hold and still count as empty; an interrupted format leaves the last.
+   * Names that a folder may hold and still count as empty. The launcher creates {@code .cache} if
+   * the folder is its user's home, and an interrupted format leaves the last.
    */
   private static final List<String> NOT_DATA =
-      List.of("lost+found", ".snapshot", ".snapshots", ".zfs", ".lock", FILE + ".tmp");
+      List.of("lost+found", ".snapshot", ".snapshots", ".zfs", ".cache", ".lock", FILE + ".tmp");
 
   /**
    * Reads the identity of a folder; empty when it is not formatted. Throws {@link

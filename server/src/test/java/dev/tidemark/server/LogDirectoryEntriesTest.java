@@ -83,7 +83,8 @@ class LogDirectoryEntriesTest {
   }
 
   @Test
-  void aVolumeWithASnapshotDirectoryIsFormatted() throws Exception {
+  void aVolumeWithASnapshotDirectoryOrTheLaunchersCacheIsFormatted() throws Exception {
+    Files.createDirectories(root.resolve("a/.cache/tidemark"));
     Files.createDirectories(root.resolve("a/.snapshot"));
     start("a");
     assertThat(produce("t")).isZero();
