@@ -199,6 +199,7 @@
                 <exclude>**/RebalanceIT.java</exclude>
                 <exclude>**/TidemarkClientsIT.java</exclude>
                 <exclude>**/ConcurrentResetIT.java</exclude>
+                <exclude>**/WindowsRulesIT.java</exclude>
               </excludes>
               <additionalClasspathElements>
                 <additionalClasspathElement>${project.build.directory}/libraries/kafka-clients-${kafka3.version}.jar</additionalClasspathElement>
@@ -253,6 +254,20 @@
                 <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
                 <junit.jupiter.execution.parallel.config.dynamic.factor>2</junit.jupiter.execution.parallel.config.dynamic.factor>
               </systemPropertyVariables>
+              <additionalClasspathElements>
+                <additionalClasspathElement>${project.build.directory}/libraries/kafka-clients-${kafka.version}.jar</additionalClasspathElement>
+              </additionalClasspathElements>
+            </configuration>
+          </execution>
+          <execution>
+            <id>under-the-rules-of-windows</id>
+            <goals><goal>integration-test</goal></goals>
+            <configuration>
+              <test>WindowsRulesIT,PowerLossIT,LostTailIT,ResetIT,SecureIT</test>
+              <argLine>
+                -Xmx512m ${tidemark.test.jvm} -Dio.netty.transport.noNative=true
+                -Djava.nio.file.spi.DefaultFileSystemProvider=dev.tidemark.testkit.windows.WindowsRules
+              </argLine>
               <additionalClasspathElements>
                 <additionalClasspathElement>${project.build.directory}/libraries/kafka-clients-${kafka.version}.jar</additionalClasspathElement>
               </additionalClasspathElements>

@@ -22,6 +22,12 @@ public interface Embedding {
     return VolumeSync.of(folder);
   }
 
+  /** A file or directory has been renamed, and has replaced what had that name. */
+  default void onMoved(Path source, Path target) {}
+
+  /** A file, or a directory with all it held, has been deleted. */
+  default void onDeleted(Path path) {}
+
   /** Which run of the machine this is: after a loss of power it is another. */
   default String bootId() {
     return BootId.read();

@@ -7,23 +7,22 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** A folder of the file system. Safe for use by several threads. */
 public final class FileDirectory implements Directory {
   private static final String TEMPORARY_SUFFIX = ".tmp";
 
   private final Path path;
+
+  /** The directory from which this one was reached, or itself. */
+  private final Path root;
 
   /** Of this folder and those that were reached from it. */
   private final OpenFiles open;
@@ -36,7 +35,14 @@ public final class FileDirectory implements Directory {
   /** The same, whose open files {@code open} will know. */
   FileDirectory(Path path, OpenFiles open) {
     this.path = path.toAbsolutePath().normalize();
+    this.root = this.path;
     this.open = open;
+  }
+
+  private FileDirectory(FileDirectory parent, String name) {
+    this.path = parent.resolve(name);
+    this.root = parent.root;
+    this.open = parent.open;
   }
 
   @Override
@@ -76,7 +82,7 @@ public final class FileDirectory implements Directory {
 
   @Override
   public Directory directory(String name) {
-    return new FileDirectory(resolve(name), open);
+    return new FileDirectory(this, name);
   }
 
   @Override
@@ -162,7 +168,7 @@ public final class FileDirectory implements Directory {
         }
         open.sync(temporary, channel);
       }
-      open.move(temporary, target);
+      open.move(root, temporary, target);
     } catch (IOException e) {
       throw FileFailure.of("write", target, e);
     }
@@ -174,7 +180,7 @@ public final class FileDirectory implements Directory {
     Path source = resolve(from);
     Path target = resolve(to);
     try {
-      open.move(source, target);
+      open.move(root, source, target);
     } catch (IOException e) {
       throw FileFailure.of("rename to " + target.getFileName(), source, e);
     }
@@ -183,23 +189,17 @@ public final class FileDirectory implements Directory {
   @Override
   public void delete(String name) throws IOException {
     Path victim = resolve(name);
-    open.keepOpen(victim);
-    open.retrying(
-        victim,
-        () -> {
-          deleteAll(victim);
-          return victim;
-        });
+    try {
+      open.delete(root, victim);
+    } catch (IOException e) {
+      throw FileFailure.of("delete", victim, e);
+    }
   }
 
   /** Deletes a file, or a folder with all it holds; without effect if there is none. */
   public static void deleteAll(Path victim) throws IOException {
     try {
-      if (Files.isDirectory(victim)) {
-        Files.walkFileTree(victim, new DeleteAll());
-      } else {
-        Files.deleteIfExists(victim);
-      }
+      WindowsFiles.whenUnused(victim, () -> FileTrees.delete(victim));
     } catch (IOException e) {
       throw FileFailure.of("delete", victim, e);
     }
@@ -208,8 +208,9 @@ public final class FileDirectory implements Directory {
   @Override
   public void syncFile(String name) throws IOException {
     Path file = resolve(name);
-    try (FileChannel channel =
-        open.retrying(file, () -> FileChannel.open(file, StandardOpenOption.READ))) {
+    StandardOpenOption access = // Windows syncs only what is open for writing
+        WindowsFiles.isOnWindows(file) ? StandardOpenOption.WRITE : StandardOpenOption.READ;
+    try (FileChannel channel = open.retrying(file, () -> FileChannel.open(file, access))) {
       open.sync(file, channel);
     } catch (NoSuchFileException e) {
       return; // nothing is left that could be lost
@@ -220,9 +221,8 @@ public final class FileDirectory implements Directory {
 
   @Override
   public void sync() throws IOException {
-    try (FileChannel channel =
-        open.retrying(path, () -> FileChannel.open(path, StandardOpenOption.READ))) {
-      open.sync(path, channel);
+    try {
+      open.syncDirectory(path);
     } catch (IOException e) {
       throw FileFailure.of("sync the folder", path, e);
     }
@@ -260,32 +260,5 @@ public final class FileDirectory implements Directory {
       throw new IllegalArgumentException("'" + name + "' is not a name of an entry of " + path);
     }
     return path.resolve(name);
-  }
-
-  /** Deletes bottom-up; entries that vanish meanwhile are none of our concern. */
-  private static final class DeleteAll extends SimpleFileVisitor<Path> {
-    @Override
-    public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-      Files.deleteIfExists(file);
-      return FileVisitResult.CONTINUE;
-    }
-
-    @Override
-    public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
-      if (failure instanceof NoSuchFileException) {
-        return FileVisitResult.CONTINUE;
-      }
-      throw failure;
-    }
-
-    @Override
-    public FileVisitResult postVisitDirectory(Path folder, @Nullable IOException failure)
-        throws IOException {
-      if (failure != null) {
-        throw failure;
-      }
-      Files.deleteIfExists(folder);
-      return FileVisitResult.CONTINUE;
-    }
   }
 }

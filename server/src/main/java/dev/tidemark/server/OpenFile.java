@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,7 @@ final class OpenFile {
   private volatile Path path;
   private @Nullable FileChannel channel;
   private @Nullable Object inode;
+  private @Nullable Condition unpinned;
   private int pins;
   private boolean usedLately;
   private boolean closed;
@@ -55,7 +57,8 @@ final class OpenFile {
     file.pin();
     file.options.remove(StandardOpenOption.CREATE);
     files.add(file);
-    if (!OpenFiles.isMetadata(path)) { // a node cannot outlive a failure to reopen those
+    // A node cannot outlive a failure to reopen the metadata log, so that keeps its descriptors.
+    if (!OpenFiles.isMetadata(path) || WindowsFiles.isOnWindows(path)) {
       file.unpin();
     }
     return file;
@@ -153,6 +156,9 @@ final class OpenFile {
     lock.lock();
     try {
       pins--;
+      if (pins == 0 && unpinned != null) {
+        unpinned.signalAll();
+      }
     } finally {
       lock.unlock();
     }
@@ -200,6 +206,17 @@ final class OpenFile {
     }
   }
 
+  /** Closes the descriptor after the calls that use it now; the caller holds the {@link #lock}. */
+  void closeDescriptor() throws IOException {
+    while (pins > 0) {
+      if (unpinned == null) {
+        unpinned = lock.newCondition();
+      }
+      unpinned.awaitUninterruptibly();
+    }
+    closeChannel();
+  }
+
   /** Follows a rename; the caller holds the {@link #lock}. */
   void movedTo(Path target) {
     if (!closed) {
@@ -229,13 +246,14 @@ final class OpenFile {
     lock.lock();
     try {
       closed = true;
-      files.remove(this);
       closeChannel();
     } catch (IOException e) {
       throw FileFailure.of("close", path, e);
     } finally {
+      files.remove(this);
       lock.unlock();
     }
+    files.deleteIfAbandoned(path);
   }
 
   private void closeChannel() throws IOException {

@@ -2,12 +2,12 @@ package dev.tidemark.server;
 
 import dev.tidemark.env.Shortage;
 import dev.tidemark.quorum.SingleVoterLog;
-import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
@@ -20,7 +20,6 @@ import org.slf4j.LoggerFactory;
 final class OpenFiles {
   private static final Logger LOG = LoggerFactory.getLogger(OpenFiles.class);
   private static final int MAX_RETRIES = 32;
-  private static final char SEPARATOR = File.separatorChar;
 
   /** By path and id, so that all files below a directory are adjacent. */
   private final NavigableMap<String, OpenFile> files = new ConcurrentSkipListMap<>();
@@ -55,7 +54,11 @@ final class OpenFiles {
   }
 
   private static String key(OpenFile file) {
-    return file.path().toString() + SEPARATOR + file.id();
+    return prefix(file.path()) + file.id();
+  }
+
+  private static String prefix(Path path) {
+    return path + path.getFileSystem().getSeparator();
   }
 
   static boolean isMetadata(Path file) {
@@ -90,12 +93,39 @@ final class OpenFiles {
         && reserves.stream().anyMatch(reserve -> reserve.releaseFor(path, retries));
   }
 
-  /** Renames a file or directory atomically; open files follow. */
-  void move(Path source, Path target) throws IOException {
-    keepOpen(target);
+  /** Renames a file or directory below {@code root} atomically; open files follow. */
+  void move(Path root, Path source, Path target) throws IOException {
+    WindowsFiles.whenUnused(
+        source,
+        () -> {
+          keepUsable(root, target);
+          return rename(source, target);
+        });
+    embedding.onMoved(source, target);
+  }
+
+  /** Deletes a file or directory below {@code root}; open files stay usable. */
+  void delete(Path root, Path victim) throws IOException {
+    WindowsFiles.whenUnused(
+        victim,
+        () -> {
+          keepUsable(root, victim);
+          return retrying(victim, () -> FileTrees.delete(victim));
+        });
+    embedding.onDeleted(victim);
+  }
+
+  private Path rename(Path source, Path target) throws IOException {
     List<OpenFile> moved = below(source);
-    moved.forEach(file -> file.lock().lock());
+    int locked = 0;
     try {
+      for (OpenFile file : moved) {
+        file.lock().lock();
+        locked++;
+        if (WindowsFiles.isOnWindows(source)) {
+          file.closeDescriptor();
+        }
+      }
       retrying(
           target,
           () ->
@@ -109,25 +139,45 @@ final class OpenFiles {
           file.movedTo(target.resolve(source.relativize(file.path())));
         }
       }
+      return target;
     } finally {
-      moved.forEach(file -> file.lock().unlock());
+      moved.subList(0, locked).forEach(file -> file.lock().unlock());
     }
   }
 
-  /** Pins the files that are about to lose their name, since they cannot be reopened afterwards. */
-  void keepOpen(Path doomed) {
+  /** Files that lose their name cannot be reopened, so they are pinned or get another name. */
+  private void keepUsable(Path root, Path doomed) throws IOException {
     for (OpenFile file : below(doomed)) {
+      if (!WindowsFiles.isOnWindows(doomed)) {
+        pin(file);
+      } else if (file.path().startsWith(doomed) && Files.exists(file.path())) {
+        deleteIfAbandoned(rename(file.path(), WindowsFiles.setAsideName(root, file)));
+      }
+    }
+  }
+
+  private static void pin(OpenFile file) {
+    try {
+      file.pin();
+    } catch (IOException e) {
+      LOG.debug("{} is closed already, or its next read will fail", file.path(), e);
+    }
+  }
+
+  /** Deletes a file that was set aside, once nobody uses it. */
+  void deleteIfAbandoned(Path file) {
+    if (WindowsFiles.isSetAside(file) && below(file).isEmpty()) {
       try {
-        file.pin();
+        Files.deleteIfExists(file);
       } catch (IOException e) {
-        LOG.debug("{} is closed already, or its next read will fail", file.path(), e);
+        LOG.warn("Cannot delete {}, which is no longer needed: {}", file, e.toString());
       }
     }
   }
 
   /** In the order in which they are locked. */
   private List<OpenFile> below(Path path) {
-    String prefix = path.toString() + SEPARATOR;
+    String prefix = prefix(path);
     return files.subMap(prefix, prefix + Character.MAX_VALUE).values().stream()
         .sorted(Comparator.comparingLong(OpenFile::id))
         .toList();
@@ -135,6 +185,16 @@ final class OpenFiles {
 
   void sync(Path path, FileChannel channel) throws IOException {
     embedding.sync(path, channel);
+  }
+
+  /** Windows cannot open a directory to sync it; Kafka skips that too. */
+  void syncDirectory(Path directory) throws IOException {
+    if (!WindowsFiles.isOnWindows(directory)) {
+      try (FileChannel channel =
+          retrying(directory, () -> FileChannel.open(directory, StandardOpenOption.READ))) {
+        sync(directory, channel);
+      }
+    }
   }
 
   /** Syncs a folder with all it holds; false where that is not possible at once. */

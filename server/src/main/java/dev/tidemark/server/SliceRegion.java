@@ -16,7 +16,7 @@ final class SliceRegion extends DefaultFileRegion {
   /** Sendfile needs the descriptor for as long as the region is queued, so only some get one. */
   static FileRegion of(ChannelSlice slice) {
     DescriptorPool descriptors = slice.file().files().descriptors();
-    if (descriptors.tryBeginTransfer()) {
+    if (!WindowsFiles.isOnWindows(slice.file().path()) && descriptors.tryBeginTransfer()) {
       try {
         return new SliceRegion(slice, slice.file().pin());
       } catch (IOException e) {

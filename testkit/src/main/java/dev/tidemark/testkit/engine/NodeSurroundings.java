@@ -51,6 +51,16 @@ final class NodeSurroundings implements Embedding {
   }
 
   @Override
+  public void onMoved(Path source, Path target) {
+    disk.onMoved(source, target);
+  }
+
+  @Override
+  public void onDeleted(Path path) {
+    disk.onDeleted(path);
+  }
+
+  @Override
   public String bootId() {
     return disk.bootId();
   }

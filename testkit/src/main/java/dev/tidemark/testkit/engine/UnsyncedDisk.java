@@ -8,7 +8,8 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
@@ -18,19 +19,10 @@ import java.util.stream.Stream;
  */
 final class UnsyncedDisk {
   private final Path folder;
-  private final Map<Object, Synced> synced = new ConcurrentHashMap<>();
   private final AtomicInteger losses = new AtomicInteger();
 
-  /** A file as its last sync found it, by the system's key for it. */
-  private record Synced(Path file, long bytes) {
-    /**
-     * Files are written under a longer name and renamed. Any other name means that the system has
-     * given the key of a deleted file to a new one.
-     */
-    boolean isOf(Path now) {
-      return file.toString().startsWith(now.toString());
-    }
-  }
+  /** Each file's length at its last sync. By path, because Windows has no file keys. */
+  private final NavigableMap<String, Long> synced = new TreeMap<>();
 
   UnsyncedDisk(Path folder) {
     this.folder = folder;
@@ -41,31 +33,44 @@ final class UnsyncedDisk {
     return "power-" + losses.get();
   }
 
-  void sync(Path file) throws IOException {
+  synchronized void sync(Path file) throws IOException {
     BasicFileAttributes now = Files.readAttributes(file, BasicFileAttributes.class);
     if (now.isRegularFile()) {
-      synced.put(key(file, now), new Synced(file.toAbsolutePath(), now.size()));
+      synced.put(key(file), now.size());
     }
   }
 
-  /** Where the system has no keys the name must do. */
-  private static Object key(Path file, BasicFileAttributes now) {
-    Object key = now.fileKey();
-    return key == null ? file.toAbsolutePath() : key;
+  synchronized void onMoved(Path source, Path target) {
+    Map<String, Long> moved = new TreeMap<>(below(source));
+    onDeleted(source);
+    onDeleted(target);
+    int prefix = key(source).length();
+    moved.forEach((file, bytes) -> synced.put(key(target) + file.substring(prefix), bytes));
+  }
+
+  synchronized void onDeleted(Path path) {
+    below(path).clear();
+  }
+
+  private Map<String, Long> below(Path path) {
+    return synced.subMap(key(path), key(path) + Character.MAX_VALUE);
+  }
+
+  /** Ends with a separator, so that the keys of a directory's files begin with its own. */
+  private static String key(Path path) {
+    return path.toAbsolutePath().normalize() + path.getFileSystem().getSeparator();
   }
 
   /** What was written and not synced is gone. Nobody may use the files. */
-  void losePower() throws IOException {
+  synchronized void losePower() throws IOException {
     int unused = losses.incrementAndGet();
     List<Path> files;
     try (Stream<Path> all = Files.walk(folder.toAbsolutePath())) {
       files = all.filter(Files::isRegularFile).toList();
     }
     for (Path file : files) {
-      BasicFileAttributes now = Files.readAttributes(file, BasicFileAttributes.class);
-      Synced last = synced.get(key(file, now));
-      long kept = last == null || !last.isOf(file) ? 0 : last.bytes();
-      if (now.size() > kept) {
+      long kept = synced.getOrDefault(key(file), 0L);
+      if (Files.size(file) > kept) {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
           FileChannel unusedToo = channel.truncate(kept);
         }

@@ -1,0 +1,52 @@
+package dev.tidemark.server;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * What differs on Windows, where the testkit has to run. A directory cannot be opened there, nor
+ * renamed while a file below it is open, and an open file keeps its name when it is deleted or
+ * replaced. So there {@link OpenFiles} pins a file only for one call and closes descriptors before
+ * a rename. A file that loses its name while in use is set aside until it is closed.
+ */
+final class WindowsFiles {
+  private static final String SET_ASIDE = "tidemark-deleted.";
+  private static final int MAX_ATTEMPTS = 50;
+  private static final long BACKOFF_NS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  private WindowsFiles() {}
+
+  static boolean isOnWindows(Path path) {
+    return !path.getFileSystem().supportedFileAttributeViews().contains("posix");
+  }
+
+  /** Where a file waits for its last user; outside any directory that may be deleted. */
+  static Path setAsideName(Path root, OpenFile file) {
+    return root.resolve(SET_ASIDE + file.id());
+  }
+
+  static boolean isSetAside(Path file) {
+    return String.valueOf(file.getFileName()).startsWith(SET_ASIDE);
+  }
+
+  /**
+   * Runs a rename or a deletion. On Windows it is repeated while another thread or a virus scanner
+   * has a file open for a moment.
+   */
+  static <T> T whenUnused(Path path, OpenFiles.Call<T> call) throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return call.run();
+      } catch (AccessDeniedException | DirectoryNotEmptyException e) {
+        if (attempt == MAX_ATTEMPTS || !isOnWindows(path)) {
+          throw e;
+        }
+        LockSupport.parkNanos(BACKOFF_NS);
+      }
+    }
+  }
+}
