@@ -78,6 +78,11 @@ public final class ConfigParser {
     if (Placeholders.isProviderKey(key)) {
       return;
     }
+    ConfigDefinition<Integer> limit = SecurityConfigs.listenerLimit(key);
+    if (limit != null) {
+      var unused = new ConfigDefinition<>(key, null, limit.parser(), limit.expected()).parse(text);
+      return;
+    }
     String plain = SecurityConfigs.withoutListener(key);
     if (plain.startsWith("ssl.") && !BrokerSecurityConfigs.CONFIG_DEF.names().contains(plain)) {
       warnings.add(unknown(plain));

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +59,21 @@ public final class SecurityConfigs {
     return values;
   }
 
+  /** The listener's own value of one of the limits on connections; unlimited without one. */
+  public int limitOf(String listener, ConfigDefinition<Integer> limit) {
+    String text = texts.get(prefixOf(listener) + limit.name());
+    return text == null ? Integer.MAX_VALUE : limit.parse(text);
+  }
+
+  /** The definition of a limit on connections that the key sets for one listener; else null. */
+  static @Nullable ConfigDefinition<Integer> listenerLimit(String key) {
+    return Stream.of(
+            SupportedConfigs.MAX_CONNECTIONS, SupportedConfigs.MAX_CONNECTION_CREATION_RATE)
+        .filter(limit -> listenerOf(key) != null && limit.name().equals(withoutListener(key)))
+        .findFirst()
+        .orElse(null);
+  }
+
   /** What the keys of one listener start with, including the last dot. */
   public static String prefixOf(String listener) {
     return LISTENER_PREFIX + listener.toLowerCase(Locale.ROOT) + ".";
@@ -103,6 +119,7 @@ public final class SecurityConfigs {
     // SASL keys of a listener have the mechanism as a further prefix.
     return DETAIL_PREFIXES.stream().anyMatch(plain::startsWith)
         || Placeholders.isProviderKey(key)
+        || listenerLimit(key) != null
         || plain.contains(".sasl.")
         || plain.endsWith(".connections.max.reauth.ms");
   }

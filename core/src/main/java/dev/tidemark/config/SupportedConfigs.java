@@ -72,6 +72,8 @@ public final class SupportedConfigs {
       add(ConfigDefinition.ofLong("connections.max.idle.ms", 600_000L, Long.MIN_VALUE));
   public static final ConfigDefinition<Integer> MAX_CONNECTIONS =
       add(ConfigDefinition.ofInt("max.connections", Integer.MAX_VALUE, 0));
+  public static final ConfigDefinition<Integer> MAX_CONNECTION_CREATION_RATE =
+      add(ConfigDefinition.ofInt("max.connection.creation.rate", Integer.MAX_VALUE, 0));
   public static final ConfigDefinition<Integer> MAX_CONNECTIONS_PER_IP =
       add(ConfigDefinition.ofInt("max.connections.per.ip", Integer.MAX_VALUE, 0));
   public static final ConfigDefinition<List<String>> MAX_CONNECTIONS_PER_IP_OVERRIDES =

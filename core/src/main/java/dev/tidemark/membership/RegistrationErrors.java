@@ -24,7 +24,7 @@ final class RegistrationErrors {
             brokerId,
             timeoutMs,
             last == null
-                ? "no active controller is known; are a majority of the controllers running, and is controller.quorum.bootstrap.servers right?"
+                ? "no active controller is known; are a majority of the controllers running, and are their addresses right?"
                 : last);
   }
 }

@@ -329,6 +329,11 @@ public final class PeerConnection implements AutoCloseable {
     }
 
     @Override
+    public boolean isWanted() {
+      return isCurrent();
+    }
+
+    @Override
     public void onRefused() {
       lost(Failure.REFUSED);
     }

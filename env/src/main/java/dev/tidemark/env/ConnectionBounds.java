@@ -11,6 +11,9 @@ public interface ConnectionBounds {
   /** Sets the number of connections from one address, at least 0. */
   void maxConnectionsPerIp(int count);
 
+  /** Sets the number of new connections per second, if the transport can pace them. */
+  default void maxConnectionCreationRate(int perSecond) {}
+
   /** For a process without a transport. */
   static ConnectionBounds none() {
     return new ConnectionBounds() {

@@ -23,5 +23,10 @@ public interface Dialer {
 
     /** Nothing is known of the port: the host is unknown, unreachable, or silent. */
     void onUnreachable(String why);
+
+    /** False once the caller has given up; a dialer may then keep the connection for another. */
+    default boolean isWanted() {
+      return true;
+    }
   }
 }

@@ -1,6 +1,7 @@
 package dev.tidemark.cli;
 
 import dev.tidemark.config.NearestName;
+import dev.tidemark.server.NameCache;
 import dev.tidemark.server.ServerLogging;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,7 @@ public final class Tidemark {
 
   /** Runs one command and ends the process with its exit code: 0, 1 failed, 2 not understood. */
   public static void main(String[] args) {
+    NameCache.shorten();
     int code = run(List.of(args));
     System.out.flush();
     System.err.flush();

@@ -221,6 +221,7 @@ public final class BrokerProcess {
     openHttp();
     NodeNetwork sockets = new NodeNetwork(settings, data, control, tls, embedding);
     network = sockets;
+    probe.explainWith(sockets::explain);
     List<Shard> dataShards = data.stream().map(embedding::dataShard).toList();
     Shard controlShard = embedding.controlShard(control);
     Broker started =
@@ -245,7 +246,11 @@ public final class BrokerProcess {
     if (http != null) {
       http.onStarting(new NodeScraper(started, isBroker, List.of(), control, sockets));
     }
-    startOutcome.await("start", START_TIMEOUT_MS);
+    try {
+      startOutcome.await("start", START_TIMEOUT_MS);
+    } catch (IOException e) {
+      throw sockets.explain(e);
+    }
     sockets.acceptClients(started.shardCount());
     if (http != null) {
       http.onServing(

@@ -26,6 +26,7 @@ final class ConnectionAdmission {
   private final ShardNetwork clients;
   private final @Nullable ShardNetwork nodes;
   private final boolean exempt;
+  private final ListenerLimit own;
   private final Map<Connection, ConnectionLimits> admitted = new HashMap<>();
   private final Map<Connection, Pending> pending = new LinkedHashMap<>(); // oldest first
 
@@ -35,7 +36,9 @@ final class ConnectionAdmission {
    * @param nodes for connections from other nodes; null if none use this listener
    * @param exempt whether max.connections does not apply to this listener (KIP-402)
    */
-  ConnectionAdmission(ShardNetwork clients, @Nullable ShardNetwork nodes, boolean exempt) {
+  ConnectionAdmission(
+      ShardNetwork clients, @Nullable ShardNetwork nodes, boolean exempt, ListenerLimit own) {
+    this.own = own;
     this.clients = clients;
     this.nodes = nodes;
     this.exempt = exempt;
@@ -86,6 +89,9 @@ final class ConnectionAdmission {
     ConnectionLimits limits = admitted.remove(connection);
     if (limits != null) {
       limits.remove(connection.remoteAddress());
+      if (isForClients(limits)) {
+        own.remove();
+      }
     }
     Pending waiting = pending.remove(connection);
     if (waiting != null) {
@@ -97,10 +103,16 @@ final class ConnectionAdmission {
   private @Nullable String admit(Connection connection, ConnectionLimits limits) {
     admitted.put(connection, limits);
     String exceeded = limits.add(connection.remoteAddress(), exempt);
+    String ofListener = isForClients(limits) ? own.add() : null;
+    exceeded = exceeded == null ? ofListener : exceeded;
     if (exceeded != null) {
       release(connection);
     }
     return exceeded;
+  }
+
+  private boolean isForClients(ConnectionLimits limits) {
+    return limits.equals(clients.connections());
   }
 
   private void rejectIfPending(Connection connection) {

@@ -16,6 +16,7 @@ final class ConnectionLimits implements ConnectionBounds {
   private int maxPerIp;
   private final Map<InetAddress, Integer> overrides;
   private final Map<InetAddress, Integer> perIp = new HashMap<>();
+  private final ConnectionRate rate = new ConnectionRate(Integer.MAX_VALUE);
   private int all;
 
   /**
@@ -37,6 +38,15 @@ final class ConnectionLimits implements ConnectionBounds {
   @Override
   public synchronized void maxConnectionsPerIp(int count) {
     maxPerIp = count;
+  }
+
+  @Override
+  public void maxConnectionCreationRate(int perSecond) {
+    rate.set(perSecond);
+  }
+
+  ConnectionRate rate() {
+    return rate;
   }
 
   synchronized int all() {

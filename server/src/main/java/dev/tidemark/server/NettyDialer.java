@@ -1,51 +1,80 @@
 package dev.tidemark.server;
 
+import dev.tidemark.env.Background;
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.Dialer;
-import dev.tidemark.network.ClientErrorLogLimiter;
+import dev.tidemark.env.Timers;
 import dev.tidemark.server.tls.ListenerTls;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.socket.SocketChannel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.nio.channels.ClosedChannelException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Connections of this node to others, on one shard. What they receive is not counted against the
  * memory for clients' requests, for clients may wait for it.
+ *
+ * <p>A TLS handshake outlives the attempt that started it, and serves the next attempt at the same
+ * address. On a machine that is short of CPU it takes longer than a vote may, and nodes that began
+ * anew each time would never connect.
  */
 public final class NettyDialer implements Dialer {
-  private static final Logger LOG = LoggerFactory.getLogger(NettyDialer.class);
 
   /** The listener's name of connections that no listener accepted. */
   static final String NAME = "OUTBOUND";
 
+  static final Resolver JVM_RESOLVER = host -> List.of(InetAddress.getAllByName(host));
+
+  /** While an address does not answer, the name is looked up again this often. */
+  private static final long LOOK_UP_INTERVAL_MS = 500;
+
+  /** How long a secured connection waits for an attempt; less than the time to authenticate. */
+  private static final long SPARE_MS = 3_000;
+
   private final ShardNetwork network;
+  private final UnreachablePeers unreachablePeers;
+  private final Resolver resolver;
   private final Set<NettyConnection> connections = new LinkedHashSet<>();
+  private final Set<Calling> handshakes = new LinkedHashSet<>();
   private final Map<String, InetAddress> lastConnected = new HashMap<>();
   private long connectionCounter;
   private boolean closed;
+
+  /** Looks a name up. It may block, and is never called on the shard. */
+  interface Resolver {
+    List<InetAddress> addressesOf(String host) throws UnknownHostException;
+  }
 
   /**
    * @param network for these connections alone: its bounds for memory hold for what others answer
    */
   public NettyDialer(ShardNetwork network) {
+    this(network, new UnreachablePeers(SystemClock.INSTANCE), JVM_RESOLVER);
+  }
+
+  NettyDialer(ShardNetwork network, UnreachablePeers unreachablePeers, Resolver resolver) {
     this.network = network;
+    this.unreachablePeers = unreachablePeers;
+    this.resolver = resolver;
   }
 
   @Override
@@ -60,19 +89,30 @@ public final class NettyDialer implements Dialer {
 
   private void resolve(
       String host, int port, @Nullable ListenerTls tls, long timeoutMs, Attempt attempt) {
-    NettyShard shard = network.shard();
-    shard
+    lookUp(
+        host,
+        (addresses, failure) -> {
+          if (addresses == null) {
+            onFailed(host, port, UnreachablePeers.UNKNOWN_NAME);
+            attempt.onUnreachable(String.valueOf(failure));
+          } else {
+            connect(host, addresses, port, tls, timeoutMs, attempt);
+          }
+        });
+  }
+
+  private void lookUp(String host, Background.Completion<List<InetAddress>> completion) {
+    // A name server that is slow for one name holds up no other.
+    network
+        .shard()
         .background()
-        .run(
-            "resolve " + host, // a name server that is slow for one name holds up no other
-            () -> List.of(InetAddress.getAllByName(host)),
-            (addresses, failure) -> {
-              if (addresses == null) {
-                attempt.onUnreachable(String.valueOf(failure));
-              } else {
-                connect(host, addresses, port, tls, timeoutMs, attempt);
-              }
-            });
+        .run("resolve " + host, () -> resolver.addressesOf(host), completion);
+  }
+
+  private void onFailed(String host, int port, String why) {
+    if (!closed) {
+      unreachablePeers.onFailed(host, port, why);
+    }
   }
 
   /** Connects to a host that is resolved, beginning with the address that worked last. */
@@ -88,7 +128,11 @@ public final class NettyDialer implements Dialer {
     if (preferred != null && ordered.remove(preferred)) {
       ordered.addFirst(preferred);
     }
-    new Call(host, ordered, port, tls, nowMs() + timeoutMs, attempt).tryNext();
+    Call call = new Call(host, ordered, port, tls, nowMs() + timeoutMs, attempt);
+    handshakes.stream()
+        .filter(handshake -> handshake.isSpareFor(call))
+        .findFirst()
+        .ifPresentOrElse(handshake -> handshake.serve(call), call::tryNext);
   }
 
   private long nowMs() {
@@ -104,6 +148,7 @@ public final class NettyDialer implements Dialer {
     private final long deadlineMs;
     private final Attempt attempt;
     private @Nullable String unreachable;
+    private Timers.@Nullable Timer lookUpTimer;
 
     Call(
         String host,
@@ -129,29 +174,55 @@ public final class NettyDialer implements Dialer {
       NettyShard shard = network.shard();
       long startMs = nowMs();
       long timeoutMs = Math.max(1, (deadlineMs - startMs) / addresses.size());
-      new Bootstrap()
-          .group(shard.loop())
-          .disableResolver() // the address is resolved; it would start a thread at the shard's end
-          .channelFactory(() -> shard.io().newChannel())
-          .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(timeoutMs))
-          .option(ChannelOption.TCP_NODELAY, true)
-          .option(ChannelOption.ALLOCATOR, network.memory().allocator())
-          .option(ChannelOption.MESSAGE_SIZE_ESTIMATOR, WholeSizeEstimator.INSTANCE)
-          .handler(
-              new ChannelInitializer<SocketChannel>() {
-                @Override
-                protected void initChannel(SocketChannel channel) {
-                  channel.pipeline().addLast(new Calling(channel, Call.this));
-                }
-              })
-          .connect(new InetSocketAddress(addresses.remove(), port))
-          .addListener(
-              result -> {
-                Throwable cause = result.cause();
-                if (cause != null) {
-                  failed(cause, nowMs() - startMs);
-                }
-              });
+      InetAddress address = addresses.remove();
+      ChannelFuture connecting =
+          new Bootstrap()
+              .group(shard.loop())
+              .disableResolver() // the address is resolved; it would start a thread at the shard's
+              // end
+              .channelFactory(() -> shard.io().newChannel())
+              .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(timeoutMs))
+              .option(ChannelOption.TCP_NODELAY, true)
+              .option(ChannelOption.ALLOCATOR, network.memory().allocator())
+              .option(ChannelOption.MESSAGE_SIZE_ESTIMATOR, WholeSizeEstimator.INSTANCE)
+              .handler(
+                  new ChannelInitializer<SocketChannel>() {
+                    @Override
+                    protected void initChannel(SocketChannel channel) {
+                      channel.pipeline().addLast(new Calling(channel, Call.this, address));
+                    }
+                  })
+              .connect(new InetSocketAddress(address, port));
+      followName(connecting, address);
+      connecting.addListener(
+          result -> {
+            if (lookUpTimer != null) {
+              lookUpTimer.cancel();
+            }
+            Throwable cause = result.cause();
+            if (cause != null) {
+              failed(cause, nowMs() - startMs);
+            }
+          });
+    }
+
+    /** The address of a node that has moved is often silent, and the timeout can be 30 s. */
+    private void followName(ChannelFuture connecting, InetAddress address) {
+      Background.Completion<List<InetAddress>> onLookedUp =
+          (current, failure) -> {
+            if (connecting.isDone()) {
+              return;
+            }
+            if (current == null || current.contains(address)) {
+              followName(connecting, address);
+            } else {
+              addresses.clear();
+              addresses.addAll(current);
+              var unused = connecting.channel().close(); // fails it, so the next is tried
+            }
+          };
+      lookUpTimer =
+          network.shard().timers().schedule(LOOK_UP_INTERVAL_MS, () -> lookUp(host, onLookedUp));
     }
 
     /** A host that says so itself is told from one that is not reached. */
@@ -159,7 +230,10 @@ public final class NettyDialer implements Dialer {
       if (network.shard().io().isRefusal(cause, elapsedMs)) {
         refused();
       } else {
-        unreachable = String.valueOf(cause.getMessage());
+        unreachable =
+            cause instanceof ConnectTimeoutException || cause instanceof ClosedChannelException
+                ? UnreachablePeers.TIMED_OUT
+                : String.valueOf(cause.getMessage());
         goOn();
       }
     }
@@ -172,14 +246,17 @@ public final class NettyDialer implements Dialer {
       if (!addresses.isEmpty()) {
         tryNext();
       } else if (unreachable != null) {
+        onFailed(host, port, unreachable);
         attempt.onUnreachable(unreachable);
       } else {
+        onFailed(host, port, UnreachablePeers.REFUSED);
         attempt.onRefused();
       }
     }
 
     Connection.Listener connected(NettyConnection connection) {
       lastConnected.put(host, connection.remoteAddress());
+      unreachablePeers.onReached(host, port);
       return attempt.onConnected(connection);
     }
   }
@@ -198,13 +275,20 @@ public final class NettyDialer implements Dialer {
   /** Stands in the pipeline until the connection stands, and makes way for it. */
   private final class Calling extends ChannelInboundHandlerAdapter implements ConnectionOwner {
     private final SocketChannel channel;
-    private final Call call;
+    private final InetAddress address;
+    private Call call;
+
+    /** Whether {@link #call} has had its outcome. */
     private boolean reported;
+
+    private @Nullable NettyConnection secured;
+    private Timers.@Nullable Timer timer;
     private @Nullable String failure;
 
-    Calling(SocketChannel channel, Call call) {
+    Calling(SocketChannel channel, Call call, InetAddress address) {
       this.channel = channel;
       this.call = call;
+      this.address = address;
     }
 
     @Override
@@ -218,20 +302,78 @@ public final class NettyDialer implements Dialer {
       channel.pipeline().replace(this, "connection", connection);
       connection.channelActive(channel.pipeline().context(connection));
       if (call.tls != null) {
+        handshakes.add(this);
+        awaitHandshake();
         call.tls.connect(
             channel,
             call.host,
             call.port,
-            Math.max(1, call.deadlineMs - nowMs()),
-            () -> connection.onSecured(Optional.empty()),
-            this::onTlsFailure);
+            Math.max(ListenerTls.HANDSHAKE_TIMEOUT_MS, call.deadlineMs - nowMs()),
+            () -> onSecured(connection),
+            why -> failure = why);
       }
     }
 
-    private void onTlsFailure(String why) {
-      failure = why;
-      if (network.mistakes().mayTell(ClientErrorLogLimiter.Kind.TLS_FAILED)) {
-        LOG.warn("TLS to the node at {}:{} failed: {}", call.host, call.port, why);
+    boolean isSpareFor(Call other) {
+      return (reported || !call.attempt.isWanted())
+          && channel.isActive()
+          && Objects.equals(call.tls, other.tls)
+          && call.host.equals(other.host)
+          && call.port == other.port
+          && other.addresses.contains(address);
+    }
+
+    void serve(Call next) {
+      report("the attempt was given up");
+      call = next;
+      reported = false;
+      if (secured == null) {
+        awaitHandshake();
+      } else {
+        onSecured(secured);
+      }
+    }
+
+    private void awaitHandshake() {
+      setTimer(
+          Math.max(1, call.deadlineMs - nowMs()),
+          () -> {
+            String why = "the TLS handshake is not complete yet; a machine may be overloaded";
+            onFailed(call.host, call.port, why);
+            report(why);
+          });
+    }
+
+    private void onSecured(NettyConnection connection) {
+      secured = connection;
+      if (reported || !call.attempt.isWanted()) {
+        unreachablePeers.onReached(call.host, call.port);
+        setTimer(SPARE_MS, connection::close);
+      } else {
+        endHandshake();
+        connection.onSecured(Optional.empty());
+      }
+    }
+
+    private void setTimer(long delayMs, Runnable action) {
+      if (timer != null) {
+        timer.cancel();
+      }
+      timer = network.shard().timers().schedule(delayMs, action);
+    }
+
+    private void endHandshake() {
+      handshakes.remove(this);
+      if (timer != null) {
+        timer.cancel();
+      }
+    }
+
+    /** Never a refusal: a process has accepted the connection, and may still be serving. */
+    private void report(String why) {
+      if (!reported) {
+        reported = true;
+        call.attempt.onUnreachable(why);
       }
     }
 
@@ -278,13 +420,18 @@ public final class NettyDialer implements Dialer {
     @Override
     public void closed(NettyConnection connection) {
       connections.remove(connection);
-      if (!reported && !network.shard().hasCrashed()) {
-        if (failure == null && !closed) {
-          onTlsFailure(
-              "it closed the connection during the handshake. If it runs, check that its listener uses TLS.");
+      endHandshake();
+      if (call.tls != null && !network.shard().hasCrashed()) {
+        String why =
+            "TLS failed: "
+                + Objects.requireNonNullElse(
+                    failure,
+                    "it closed the connection during the handshake. If it runs, check that its listener uses TLS");
+        // In TLS 1.3 a peer rejects this node's certificate only after the handshake.
+        if (failure != null || secured == null) {
+          onFailed(call.host, call.port, why.replaceFirst("\\.$", ""));
         }
-        // Never a refusal: a process has accepted the connection, and may still be serving.
-        call.attempt.onUnreachable("TLS failed: " + failure);
+        report(why);
       }
     }
   }

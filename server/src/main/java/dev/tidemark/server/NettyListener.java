@@ -6,6 +6,7 @@ import dev.tidemark.metrics.MetricVisitor;
 import dev.tidemark.server.tls.ListenerTls;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -21,7 +22,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -37,8 +40,10 @@ public final class NettyListener {
   private final String securityProtocol;
   private final List<Accepted> shards = new ArrayList<>();
   private final AtomicLong connectionCounter = new AtomicLong();
+  private final List<ConnectionRate> rates = new ArrayList<>();
   private volatile int shardsInUse;
   private @Nullable ServerChannel server;
+  private @Nullable Future<?> resumption;
 
   /**
    * A listener's part on one shard.
@@ -88,6 +93,7 @@ public final class NettyListener {
                   @Override
                   public void channelRead(ChannelHandlerContext context, Object accepted) {
                     leastBusy().adopt((SocketChannel) accepted);
+                    pauseIfTooFast(context.channel());
                   }
                 })
             .childHandler(new ChannelInboundHandlerAdapter()); // required, but never reached
@@ -100,6 +106,28 @@ public final class NettyListener {
     }
     server = (ServerChannel) bound.channel();
     return (InetSocketAddress) bound.channel().localAddress();
+  }
+
+  /** Accepts no faster than this, which other listeners may share; before {@link #bind}. */
+  void limitTo(ConnectionRate rate) {
+    rates.add(rate);
+  }
+
+  private void pauseIfTooFast(Channel listening) {
+    long pauseNs = 0;
+    for (ConnectionRate rate : rates) {
+      pauseNs = Math.max(pauseNs, rate.onAcceptedPauseNs());
+    }
+    if (pauseNs > 0) {
+      listening.config().setAutoRead(false);
+      if (resumption != null) {
+        resumption.cancel(false); // NIO accepts several connections before it passes them on
+      }
+      resumption =
+          listening
+              .eventLoop()
+              .schedule(() -> listening.config().setAutoRead(true), pauseNs, TimeUnit.NANOSECONDS);
+    }
   }
 
   /** From now on connections are accepted. */

@@ -2,6 +2,7 @@ package dev.tidemark.server;
 
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.ListenerAddress;
+import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.controller.BrokerIncarnation;
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.ConnectionBounds;
@@ -34,6 +35,7 @@ final class NodeNetwork {
   private final NodeTls tls;
   private final Embedding embedding;
   private final NetworkSettings limits;
+  private final UnreachablePeers unreachable = new UnreachablePeers(SystemClock.INSTANCE);
   private final List<ShardNetwork> clients;
   private final List<ShardNetwork> others = new ArrayList<>();
   private final List<NettyDialer> dialers = new ArrayList<>();
@@ -55,11 +57,24 @@ final class NodeNetwork {
     this.control = control;
     this.limits = NetworkSettings.of(settings);
     this.clients = ShardNetwork.across(data, limits);
+    bounds().maxConnectionCreationRate(settings.get(SupportedConfigs.MAX_CONNECTION_CREATION_RATE));
     DirectMemory.ofProcess().warnings(settings).forEach(LOG::warn);
   }
 
   ConnectionBounds bounds() {
     return clients.get(0).connections();
+  }
+
+  /** Adds the peers that cannot be reached, if any, to why the node does not serve. */
+  String explain(String reason) {
+    return unreachable.explain(reason);
+  }
+
+  /** The same for a start that failed. */
+  IOException explain(IOException failure) {
+    String reason = String.valueOf(failure.getMessage());
+    String explained = explain(reason);
+    return explained.equals(reason) ? failure : new IOException(explained, failure);
   }
 
   /** What the node calls others with; a node that is a whole cluster calls nobody. */
@@ -83,7 +98,9 @@ final class NodeNetwork {
   /** Their memory is apart from that for clients, who may wait for what they bring. */
   private List<NettyDialer> dialers(List<NettyShard> shards) {
     List<NettyDialer> made =
-        networks(shards, limits.forResponses()).stream().map(NettyDialer::new).toList();
+        networks(shards, limits.forResponses()).stream()
+            .map(network -> new NettyDialer(network, unreachable, NettyDialer.JVM_RESOLVER))
+            .toList();
     dialers.addAll(made);
     return made;
   }
@@ -109,25 +126,38 @@ final class NodeNetwork {
     for (ListenerAddress address : controllers) {
       ShardNetwork nodes = networks(List.of(control), limits.forNodeRequests()).get(0);
       OnShard onControl =
-          new OnShard(new ConnectionAdmission(network, nodes, false), broker.controllerAcceptor());
+          new OnShard(
+              new ConnectionAdmission(
+                  network, nodes, false, ListenerLimit.of(settings, address.name())),
+              broker.controllerAcceptor());
       bind(address, List.of(onControl), controllerListeners, controllerAddresses);
     }
     broker.whenControllerServes(() -> controllerListeners.forEach(NettyListener::accept));
   }
 
   private List<OnShard> onDataShards(ListenerAddress address, List<Connection.Acceptor> acceptors) {
-    boolean hasNodes =
-        address.name().equals(settings.cluster().interBrokerListener())
-            && !settings.cluster().isAlone();
+    boolean hasNodes = hasNodes(address);
     List<ShardNetwork> nodes = hasNodes ? networks(data, limits.forNodeRequests()) : List.of();
-    boolean exempt = hasNodes && settings.listeners().size() > 1;
+    boolean exempt = isExempt(address);
+    ListenerLimit own = ListenerLimit.of(settings, address.name());
     return IntStream.range(0, data.size())
         .mapToObj(
             i ->
                 new OnShard(
-                    new ConnectionAdmission(clients.get(i), hasNodes ? nodes.get(i) : null, exempt),
+                    new ConnectionAdmission(
+                        clients.get(i), hasNodes ? nodes.get(i) : null, exempt, own),
                     acceptors.get(i)))
         .toList();
+  }
+
+  private boolean hasNodes(ListenerAddress address) {
+    return address.name().equals(settings.cluster().interBrokerListener())
+        && !settings.cluster().isAlone();
+  }
+
+  /** Clients on other listeners must not use up the node's limits for replication (KIP-402). */
+  private boolean isExempt(ListenerAddress address) {
+    return hasNodes(address) && settings.listeners().size() > 1;
   }
 
   private void bind(
@@ -139,6 +169,14 @@ final class NodeNetwork {
     NettyListener listener =
         new NettyListener(
             parts, address.name(), address.securityProtocol(), tls.of(address.name()));
+    listener.limitTo(
+        new ConnectionRate(
+            settings
+                .security()
+                .limitOf(address.name(), SupportedConfigs.MAX_CONNECTION_CREATION_RATE)));
+    if (settings.listeners().contains(address) && !isExempt(address)) {
+      listener.limitTo(clients.get(0).connections().rate());
+    }
     to.add(listener);
     bound.add(listener.bind(bindAddress(address)));
   }

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,7 @@ final class ProcessProbe {
   private final List<? extends Shard> serving;
   private final Duration timeout;
   private volatile Supplier<Optional<String>> readiness = Optional::empty;
+  private volatile UnaryOperator<String> explanation = reason -> reason;
   private volatile @Nullable String notServing = "the broker starts";
   private volatile @Nullable String fatalFailure;
   private volatile @Nullable String internalError;
@@ -34,6 +36,11 @@ final class ProcessProbe {
   void onServing(Supplier<Optional<String>> whyNotReady) {
     readiness = whyNotReady;
     notServing = null;
+  }
+
+  /** {@code more} adds what else is known to a reason for not being ready; on any thread. */
+  void explainWith(UnaryOperator<String> more) {
+    explanation = more;
   }
 
   void onStopping() {
@@ -64,7 +71,8 @@ final class ProcessProbe {
   CompletableFuture<Optional<String>> whyNotReady() {
     String why = notServing;
     why = why == null ? internalError : why;
-    return why == null ? check(readiness) : CompletableFuture.completedFuture(Optional.of(why));
+    return (why == null ? check(readiness) : CompletableFuture.completedFuture(Optional.of(why)))
+        .thenApply(reason -> reason.map(explanation));
   }
 
   private CompletableFuture<Optional<String>> check(Supplier<Optional<String>> onShard) {

@@ -10,7 +10,9 @@ public final class ClientListeners {
   public static NettyListener create(
       ShardNetwork network, String name, Connection.Acceptor acceptor) {
     return new NettyListener(
-        List.of(new NettyListener.OnShard(new ConnectionAdmission(network, null, false), acceptor)),
+        List.of(
+            new NettyListener.OnShard(
+                new ConnectionAdmission(network, null, false, ListenerLimit.none()), acceptor)),
         name,
         "PLAINTEXT",
         null);

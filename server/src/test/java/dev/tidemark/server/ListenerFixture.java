@@ -88,7 +88,8 @@ abstract class ListenerFixture {
       ShardNetwork shared, String protocol, @Nullable ListenerTls tls, Connection.Acceptor acceptor)
       throws IOException, InterruptedException {
     network = shared;
-    ConnectionAdmission admission = new ConnectionAdmission(shared, null, false);
+    ConnectionAdmission admission =
+        new ConnectionAdmission(shared, null, false, ListenerLimit.none());
     NettyListener listener =
         new NettyListener(
             List.of(new NettyListener.OnShard(admission, acceptor)), protocol, protocol, tls);

@@ -1,12 +1,16 @@
 package dev.tidemark.server;
 
+import static dev.tidemark.server.tls.TestCertificates.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.InboundFrame;
 import dev.tidemark.env.OutboundFrame;
 import dev.tidemark.process.Await;
+import dev.tidemark.server.tls.NodeTls;
+import dev.tidemark.server.tls.TestCertificates;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -19,6 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -177,9 +183,9 @@ class NettyDialerTest {
     void aSilentAddressGetsAShareOfTheTimeoutAndIsNotTriedFirstAgain() throws Exception {
       listen(NetworkSettings.defaults(), new Echo());
       own = new ShardNetwork(shard(), NetworkSettings.defaults());
-      dialer = new NettyDialer(own);
       InetAddress silent = InetAddress.getByAddress(new byte[] {127, 0, 0, 2});
       List<InetAddress> addresses = List.of(silent, InetAddress.getLoopbackAddress());
+      dialer = new NettyDialer(own, new UnreachablePeers(SystemClock.INSTANCE), host -> addresses);
       // Linux drops SYNs once the backlog plus one connections wait to be accepted.
       try (ServerSocket full = new ServerSocket(port(), 1, silent);
           Socket first = new Socket();
@@ -206,6 +212,59 @@ class NettyDialerTest {
         shard()
             .execute(() -> dialer.connect("host", addresses, port(), null, 600_000, new Caller()));
         assertThat(next()).isEqualTo("connected");
+      }
+    }
+
+    @Test
+    void aConnectionThatHangsFollowsItsNameToANewAddress() throws Exception {
+      listen(NetworkSettings.defaults(), new Echo());
+      InetAddress silent = InetAddress.getByAddress(new byte[] {127, 0, 0, 2});
+      AtomicInteger lookUps = new AtomicInteger();
+      own = new ShardNetwork(shard(), NetworkSettings.defaults());
+      dialer =
+          new NettyDialer(
+              own,
+              new UnreachablePeers(SystemClock.INSTANCE),
+              host ->
+                  List.of(
+                      lookUps.incrementAndGet() < 3 ? silent : InetAddress.getLoopbackAddress()));
+      try (ServerSocket full = new ServerSocket(port(), 1, silent);
+          Socket first = new Socket();
+          Socket second = new Socket()) {
+        first.connect(full.getLocalSocketAddress());
+        second.connect(full.getLocalSocketAddress());
+
+        shard().execute(() -> dialer.connect("pod", port(), 600_000, new Caller()));
+
+        assertThat(next()).isEqualTo("connected");
+        assertThat(connection.remoteAddress()).isNotEqualTo(silent);
+      }
+    }
+
+    @Test
+    void aHandshakeOutlivesItsAttemptAndServesTheNext() throws Exception {
+      Map<String, String> configs = TestCertificates.configs(node(), node());
+      configs.put("listeners", "SSL://:0");
+      NodeTls tls = new NodeTls(BrokerConfig.parse(configs));
+      own = new ShardNetwork(shard(), NetworkSettings.defaults());
+      dialer = new NettyDialer(own);
+      Dialer secured = dialer.with(tls.of("SSL"));
+      try (ServerSocket slow =
+          TestCertificates.context(configs)
+              .getServerSocketFactory()
+              .createServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+        shard().execute(() -> secured.connect(HOST, slow.getLocalPort(), 500, new Caller()));
+        try (SSLSocket accepted = (SSLSocket) slow.accept()) {
+          assertThat(next()).isEqualTo("unreachable");
+          accepted.startHandshake();
+
+          shard().execute(() -> secured.connect(HOST, slow.getLocalPort(), 5_000, new Caller()));
+          assertThat(next()).isEqualTo("connected");
+          send(1);
+          assertThat(accepted.getInputStream().readNBytes(5)).containsExactly(0, 0, 0, 1, 0);
+        }
+      } finally {
+        tls.close();
       }
     }
 

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class ListenerTls {
   private static final Logger LOG = LoggerFactory.getLogger(ListenerTls.class);
 
-  static final long HANDSHAKE_TIMEOUT_MS = 10_000;
+  public static final long HANDSHAKE_TIMEOUT_MS = 10_000;
 
   /** Beyond it the oldest is closed, so that silent peers cannot lock others out. */
   static final int MAX_HANDSHAKES = 512;

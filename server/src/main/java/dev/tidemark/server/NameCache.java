@@ -1,0 +1,27 @@
+package dev.tidemark.server;
+
+import java.security.Security;
+
+/**
+ * Shortens the JVM's cache of host names, which keeps an address for 30 s and a failed look-up for
+ * 10 s. A node that returns at another address, as a pod does, would be missed for that long.
+ */
+public final class NameCache {
+  private static final String SECONDS = "1";
+  private static final String JDK_NEGATIVE_SECONDS = "10";
+
+  private NameCache() {}
+
+  /** Only for a process of our own, before its first look-up. Times that the user has set stay. */
+  public static void shorten() {
+    String positive = "networkaddress.cache.ttl";
+    if (Security.getProperty(positive) == null) {
+      Security.setProperty(positive, System.getProperty("sun.net.inetaddr.ttl", SECONDS));
+    }
+    String negative = "networkaddress.cache.negative.ttl";
+    String set = Security.getProperty(negative);
+    if (set == null || set.equals(JDK_NEGATIVE_SECONDS)) {
+      Security.setProperty(negative, System.getProperty("sun.net.inetaddr.negative.ttl", SECONDS));
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package dev.tidemark.server;
+
+import dev.tidemark.env.Clock;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The nodes that this one cannot connect to, and why; over all shards. Thread-safe. */
+final class UnreachablePeers {
+  private static final Logger LOG = LoggerFactory.getLogger(UnreachablePeers.class);
+
+  static final String REFUSED = "the connection is refused; check that the node runs";
+  static final String UNKNOWN_NAME = "its name is unknown; check the name and DNS";
+  static final String TIMED_OUT = "connecting timed out; check the address and firewalls";
+
+  /** A node that restarts refuses connections for a moment. */
+  private static final long REFUSAL_GRACE_MS = 2_000;
+
+  private static final long NEW_CAUSE_INTERVAL_MS = 10_000;
+  private static final long SAME_CAUSE_INTERVAL_MS = 60_000;
+
+  /** A peer that is not called for this long is of no concern any more. */
+  private static final long FORGET_MS = 60_000;
+
+  private static final int MAX_DESCRIBED = 10;
+
+  private final Clock clock;
+  private final Map<String, Peer> peers = new TreeMap<>();
+
+  private static final class Peer {
+    String why = "";
+    String loggedWhy = "";
+    long failingSinceMs;
+    long failedMs;
+    long loggedMs;
+    boolean reached = true;
+    boolean owesRecoveryLine;
+  }
+
+  UnreachablePeers(Clock clock) {
+    this.clock = clock;
+  }
+
+  synchronized void onFailed(String host, int port, String why) {
+    long nowMs = clock.monotonicMs();
+    forgetOld(nowMs);
+    String address = address(host, port);
+    Peer peer = peers.computeIfAbsent(address, unused -> new Peer());
+    if (peer.reached) {
+      peer.reached = false;
+      peer.failingSinceMs = nowMs;
+    }
+    peer.why = why;
+    peer.failedMs = nowMs;
+    long intervalMs = why.equals(peer.loggedWhy) ? SAME_CAUSE_INTERVAL_MS : NEW_CAUSE_INTERVAL_MS;
+    if ((peer.loggedWhy.isEmpty() || nowMs - peer.loggedMs >= intervalMs)
+        && (!why.equals(REFUSED) || nowMs - peer.failingSinceMs >= REFUSAL_GRACE_MS)) {
+      peer.loggedWhy = why;
+      peer.loggedMs = nowMs;
+      peer.owesRecoveryLine = true;
+      LOG.warn("Cannot reach the node at {} ({}).", address, why);
+    }
+  }
+
+  /** The peer is remembered, so that one that comes and goes cannot flood the log. */
+  synchronized void onReached(String host, int port) {
+    Peer peer = peers.get(address(host, port));
+    if (peer != null) {
+      peer.reached = true;
+      if (peer.owesRecoveryLine) {
+        peer.owesRecoveryLine = false;
+        LOG.info("Reached the node at {} again.", address(host, port));
+      }
+    }
+  }
+
+  /** Adds the peers whose last connection failed to the reason why this node does not serve. */
+  synchronized String explain(String reason) {
+    forgetOld(clock.monotonicMs());
+    String failing =
+        peers.entrySet().stream()
+            .filter(peer -> !peer.getValue().reached)
+            .limit(MAX_DESCRIBED)
+            .map(peer -> peer.getKey() + " (" + peer.getValue().why + ")")
+            .collect(Collectors.joining(", "));
+    return failing.isEmpty()
+        ? reason
+        : reason + (reason.endsWith("?") ? "" : ".") + " This node cannot reach " + failing;
+  }
+
+  private void forgetOld(long nowMs) {
+    peers.values().removeIf(peer -> nowMs - peer.failedMs > FORGET_MS);
+  }
+
+  private static String address(String host, int port) {
+    return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
+  }
+}
