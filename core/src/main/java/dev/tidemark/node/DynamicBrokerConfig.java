@@ -45,6 +45,7 @@ final class DynamicBrokerConfig implements MetadataListener {
     ConfigValues now = new Now(image);
     bounds.maxConnections(now.get(SupportedConfigs.MAX_CONNECTIONS));
     bounds.maxConnectionsPerIp(now.get(SupportedConfigs.MAX_CONNECTIONS_PER_IP));
+    bounds.maxConnectionsPerIpOverrides(now.get(SupportedConfigs.MAX_CONNECTIONS_PER_IP_OVERRIDES));
     bounds.maxConnectionCreationRate(now.get(SupportedConfigs.MAX_CONNECTION_CREATION_RATE));
     cleaner.accept(LogCleanerConfig.of(now).cappedBy(settings.heap()));
     warnIfMinIsrDiffers(now);

@@ -1,20 +1,27 @@
 package dev.tidemark.server;
 
 import dev.tidemark.env.ConnectionBounds;
+import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * How many connections a node has, in all and per address, over all its listeners and shards.
  * Thread-safe.
  */
 final class ConnectionLimits implements ConnectionBounds {
+  private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimits.class);
+
   private final int descriptors = FileDescriptors.connections(Integer.MAX_VALUE);
   private int max;
   private int maxPerIp;
-  private final Map<InetAddress, Integer> overrides;
+  private final Map<InetAddress, Integer> ofFile;
+  private Map<InetAddress, Integer> overrides;
   private final Map<InetAddress, Integer> perIp = new HashMap<>();
   private final ConnectionRate rate = new ConnectionRate(Integer.MAX_VALUE);
   private int all;
@@ -27,7 +34,8 @@ final class ConnectionLimits implements ConnectionBounds {
   ConnectionLimits(int max, int maxPerIp, Map<InetAddress, Integer> overrides) {
     this.max = max;
     this.maxPerIp = maxPerIp;
-    this.overrides = Map.copyOf(overrides);
+    this.ofFile = Map.copyOf(overrides);
+    this.overrides = ofFile;
   }
 
   @Override
@@ -38,6 +46,32 @@ final class ConnectionLimits implements ConnectionBounds {
   @Override
   public synchronized void maxConnectionsPerIp(int count) {
     maxPerIp = count;
+  }
+
+  /** Runs on a shard, so it knows only the host names that were looked up at the start. */
+  @Override
+  public synchronized void maxConnectionsPerIpOverrides(List<String> pairs) {
+    Map<InetAddress, Integer> now = new HashMap<>();
+    for (String pair : pairs) {
+      int colon = pair.lastIndexOf(':');
+      InetAddress address = addressOf(pair.substring(0, colon));
+      if (address == null) {
+        LOG.warn(
+            "{} in max.connections.per.ip.overrides is not applied: give an IP address, or put the host name in server.properties.",
+            pair);
+      } else {
+        now.put(address, Integer.parseInt(pair.substring(colon + 1)));
+      }
+    }
+    overrides = now;
+  }
+
+  private @Nullable InetAddress addressOf(String host) {
+    // Unlike getHostName, toString never looks a name up.
+    return ofFile.keySet().stream()
+        .filter(known -> known.toString().startsWith(host + "/"))
+        .findFirst()
+        .orElseGet(() -> NetUtil.createInetAddressFromIpAddressString(host));
   }
 
   @Override

@@ -79,7 +79,8 @@ final class DiskReserve {
   private synchronized void appendStep() throws IOException {
     byte[] filler = new byte[STEP_BYTES];
     ThreadLocalRandom.current().nextBytes(filler); // file systems may compress zeros away
-    Files.write(file, filler, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    FileAccess.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE).close();
+    Files.write(file, filler, StandardOpenOption.APPEND);
   }
 
   /**

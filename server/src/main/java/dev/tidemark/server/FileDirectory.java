@@ -88,7 +88,7 @@ public final class FileDirectory implements Directory {
   @Override
   public void create() throws IOException {
     try {
-      open.retrying(path, () -> Files.createDirectories(path));
+      open.retrying(path, () -> FileAccess.createDirectories(path));
     } catch (IOException e) {
       throw FileFailure.of("create the folder", path, e);
     }
@@ -157,7 +157,7 @@ public final class FileDirectory implements Directory {
           open.retrying(
               temporary,
               () ->
-                  FileChannel.open(
+                  FileAccess.open(
                       temporary,
                       StandardOpenOption.WRITE,
                       StandardOpenOption.CREATE,

@@ -33,7 +33,7 @@ public final class FolderLock implements AutoCloseable {
     Path file = folder.resolve(FILE_NAME);
     FileChannel channel;
     try {
-      channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+      channel = FileAccess.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     } catch (IOException e) {
       throw FileFailure.of("write to the data folder", folder, e);
     }

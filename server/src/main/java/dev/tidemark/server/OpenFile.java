@@ -169,7 +169,7 @@ final class OpenFile {
       throw new IOException("another program has replaced it");
     }
     files.descriptors().makeRoom();
-    FileChannel opened = files.retrying(path, () -> FileChannel.open(path, options));
+    FileChannel opened = files.retrying(path, () -> FileAccess.open(path, options));
     try {
       inode = readInode();
     } catch (IOException e) {

@@ -3,6 +3,7 @@ package dev.tidemark.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.tidemark.cli.CommandUnderTest;
 import dev.tidemark.process.Await;
 import dev.tidemark.process.FreePorts;
 import java.io.IOException;
@@ -76,6 +77,30 @@ class ListenerLimitsTest {
             return false;
           }
         });
+  }
+
+  @Test
+  void anAddressesOwnLimitCanBeChangedWhileTheNodeRuns() throws Exception {
+    start("max.connections.per.ip", 100);
+
+    CommandUnderTest.against(
+            "127.0.0.1:" + ports.get(0),
+            "",
+            "config set --cluster max.connections.per.ip.overrides=127.0.0.2:0")
+        .requireSuccess();
+
+    Await.until(
+        "a refusal",
+        () -> {
+          new Socket(
+                  InetAddress.getLoopbackAddress(),
+                  ports.get(0),
+                  InetAddress.getByAddress(new byte[] {127, 0, 0, 2}),
+                  0)
+              .close();
+          return !log.with("max.connections.per.ip.overrides=127.0.0.2:0 is reached").isEmpty();
+        });
+    assertThat(ping(0)).isTrue();
   }
 
   @ParameterizedTest
