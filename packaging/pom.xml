@@ -186,6 +186,8 @@
                 <phase>package</phase>
                 <goals><goal>build</goal></goals>
                 <configuration>
+                  <!-- Jib can list several platforms only in this format. -->
+                  <container><format>Docker</format></container>
                   <from>
                     <platforms>
                       <platform><os>linux</os><architecture>amd64</architecture></platform>

@@ -1,22 +1,19 @@
 """Stands in for docker, as far as docs/packages.md uses it. Its state is in $ENGINE.
 
 A container is a scratch machine with the image's layers. All share one loopback
-interface, so published ports need no forwarding.
+interface, so published ports need no forwarding. Unlike docker, -d returns only when
+the node is ready, which stands in for the time that a person takes to type.
 """
 
 import argparse
-import json
 import os
 import re
-import signal
 import subprocess
 import sys
-import time
-from collections.abc import Callable
 from pathlib import Path
 
 import yaml
-from machine import PATH, TIMEOUT_S, Machine, Variables, image_variables
+from machine import PATH, Detached, Machine, Variables, image_variables
 
 STATE = Path(os.environ["ENGINE"])
 
@@ -42,39 +39,10 @@ class Container:
         sys.exit(subprocess.call(command, env=self.variables))
 
     def detach(self, name: str, arguments: list[str]) -> subprocess.Popen[bytes]:
-        with (STATE / f"{name}.log").open("w") as log:
-            process = subprocess.Popen(
-                self.machine.enter(self.entry_point + arguments, self.user),
-                env=self.variables,
-                stdin=subprocess.DEVNULL,
-                stdout=log,
-                stderr=log,
-            )
-        state = [process.pid, str(self.machine.root), self.user, self.variables]
-        (STATE / f"{name}.json").write_text(json.dumps(state))
-        return process
-
-
-def await_condition(condition: Callable[[], bool]) -> None:
-    deadline = time.monotonic() + TIMEOUT_S
-    while not condition():
-        assert time.monotonic() < deadline, "timed out"
-        time.sleep(0.1)
-
-
-def await_ready(name: str, process: subprocess.Popen[bytes]) -> None:
-    """Stands in for the time that a person takes to type the next command."""
-    log = STATE / f"{name}.log"
-    await_condition(lambda: "is ready" in log.read_text() or process.poll() is not None)
-    assert process.poll() is None, log.read_text()
-
-
-def stop(name: str) -> None:
-    state = STATE / f"{name}.json"
-    pid = json.loads(state.read_text())[0]
-    os.kill(pid, signal.SIGTERM)
-    await_condition(lambda: not Path(f"/proc/{pid}/root").exists())
-    state.unlink()
+        command = self.entry_point + arguments
+        return Detached(STATE / name).start(
+            self.machine, command, self.user, self.variables
+        )
 
 
 def service(file: Path, definition: dict) -> Container:
@@ -104,7 +72,9 @@ def run(words: list[str]) -> None:
     given = parser.parse_args(words)
     container = Container(given.image, given.v, dict(e.split("=", 1) for e in given.e))
     if given.d:
-        await_ready(given.name, container.detach(given.name, given.arguments))
+        Detached(STATE / given.name).await_ready(
+            container.detach(given.name, given.arguments)
+        )
     else:
         container.run(given.arguments)
 
@@ -117,7 +87,7 @@ def compose(file: Path, words: list[str]) -> None:
         case ["up", "-d"]:
             started = {n: service(file, s).detach(n, []) for n, s in services.items()}
             for name, process in started.items():
-                await_ready(name, process)
+                Detached(STATE / name).await_ready(process)
         case _:
             sys.exit(f"docker compose {words} is not expected")
 
@@ -129,11 +99,9 @@ def main(words: list[str]) -> None:
         case ["run", *rest]:
             run(rest)
         case ["exec", "-i", name, *command] | ["exec", name, *command]:
-            _, root, user, variables = json.loads((STATE / f"{name}.json").read_text())
-            entered = Machine(Path(root)).enter(command, user)
-            sys.exit(subprocess.call(entered, env=variables))
+            sys.exit(Detached(STATE / name).execute(command))
         case ["stop", name]:
-            stop(name)
+            Detached(STATE / name).stop()
         case ["compose", "-f", file, *rest]:
             compose(Path(file), rest)
         case _:

@@ -1,5 +1,6 @@
 """Scratch machines for the package tests, and the commands of a documentation page."""
 
+import contextlib
 import json
 import os
 import re
@@ -8,7 +9,9 @@ import signal
 import subprocess
 import tarfile
 import tempfile
+import time
 import unittest
+from collections.abc import Callable
 from pathlib import Path
 from typing import IO, Any
 
@@ -136,6 +139,60 @@ class Machine:
 
 def image_variables(image: dict[str, Any]) -> Variables:
     return dict(entry.split("=", 1) for entry in image["config"]["Env"])
+
+
+def await_condition(condition: Callable[[], bool]) -> None:
+    deadline = time.monotonic() + TIMEOUT_S
+    while not condition():
+        assert time.monotonic() < deadline, "timed out"
+        time.sleep(0.1)
+
+
+class Detached:
+    """A container's process, which outlives the stand-in that starts it."""
+
+    def __init__(self, name: Path) -> None:
+        self.state = name.with_suffix(".json")
+        self.output = name.with_suffix(".log")
+
+    @staticmethod
+    def kill_all(directory: Path) -> None:
+        for state in directory.glob("*.json"):
+            Detached(state).stop(signal.SIGKILL)
+
+    def start(
+        self, machine: Machine, command: list[str], user: str, variables: Variables
+    ) -> subprocess.Popen[bytes]:
+        with self.output.open("w") as log:
+            process = subprocess.Popen(
+                machine.enter(command, user),
+                env=variables,
+                stdin=subprocess.DEVNULL,
+                stdout=log,
+                stderr=log,
+            )
+        state = [process.pid, str(machine.root), machine.network, user, variables]
+        self.state.write_text(json.dumps(state))
+        return process
+
+    def log(self) -> str:
+        return self.output.read_text()
+
+    def await_ready(self, process: subprocess.Popen[bytes]) -> None:
+        await_condition(lambda: "is ready" in self.log() or process.poll() is not None)
+        assert process.poll() is None, self.log()
+
+    def execute(self, command: list[str]) -> int:
+        _, root, network, user, variables = json.loads(self.state.read_text())
+        entered = Machine(Path(root), network).enter(command, user)
+        return subprocess.call(entered, env=variables)
+
+    def stop(self, how: signal.Signals = signal.SIGTERM) -> None:
+        pid = json.loads(self.state.read_text())[0]
+        with contextlib.suppress(ProcessLookupError):
+            os.kill(pid, how)
+        await_condition(lambda: not Path(f"/proc/{pid}/root").exists())
+        self.state.unlink()
 
 
 class NodeTest(unittest.TestCase):

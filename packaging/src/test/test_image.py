@@ -7,7 +7,7 @@ import shutil
 import unittest
 import zipfile
 
-from machine import CHECKOUT, TARGET, Machine, documented, scratch, shell
+from machine import CHECKOUT, TARGET, Detached, Machine, documented, scratch, shell
 
 
 class ImageTest(unittest.TestCase):
@@ -15,11 +15,7 @@ class ImageTest(unittest.TestCase):
         self.checkout, self.engine = scratch(), scratch()
         (self.checkout / "packaging").symlink_to(TARGET.parent)
         shutil.copytree(CHECKOUT / "deploy", self.checkout / "deploy")
-        self.addCleanup(self.stop_containers)
-
-    def stop_containers(self) -> None:
-        for state in self.engine.glob("*.json"):
-            self.run_block(f"kill -9 {json.loads(state.read_text())[0]}")
+        self.addCleanup(Detached.kill_all, self.engine)
 
     def run_block(self, block: str) -> str:
         return shell(block, self.checkout, {"ENGINE": str(self.engine)})

@@ -1,0 +1,66 @@
+{{/* Of every object. A StatefulSet's name may have 52 characters. */}}
+{{- define "tidemark.name" -}}
+{{- ternary .Release.Name (printf "%s-tidemark" .Release.Name) (contains "tidemark" .Release.Name) | trunc 52 | trimSuffix "-" -}}
+{{- end }}
+
+{{- define "tidemark.selector" -}}
+app.kubernetes.io/name: tidemark
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{- define "tidemark.metadata" -}}
+name: {{ include "tidemark.name" . }}
+namespace: {{ .Release.Namespace | quote }}
+labels:
+  {{- include "tidemark.selector" . | nindent 2 }}
+  app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
+  app.kubernetes.io/managed-by: {{ .Release.Service }}
+{{- end }}
+
+{{/* A pod's host name; takes the root context and the ordinal. */}}
+{{- define "tidemark.host" -}}
+{{- $root := first . }}
+{{- $name := include "tidemark.name" $root }}
+{{- printf "%s-%d.%s.%s.svc.%s" $name (last .) $name $root.Release.Namespace $root.Values.clusterDomain }}
+{{- end }}
+
+{{- define "tidemark.validate" -}}
+{{- if not .Values.clusterId }}
+{{- fail "set clusterId to the output of 'tidemark random-uuid'" }}
+{{- end }}
+{{- if and .Release.IsInstall (not (kindIs "bool" .Values.bootstrap)) }}
+{{- fail "set bootstrap=true for a new cluster, or bootstrap=false if its volumes exist" }}
+{{- end }}
+{{- if gt (int .Values.controllers) (int .Values.replicas) }}
+{{- fail "replicas must be at least controllers" }}
+{{- end }}
+{{- if and .Values.plaintext (or .Values.tls.secretName .Values.scram.secretName) }}
+{{- fail "plaintext=true would ignore tls.secretName and scram.secretName; remove it or them" }}
+{{- end }}
+{{- if not (or .Values.plaintext (and .Values.tls.secretName .Values.scram.secretName)) }}
+{{- fail "set tls.secretName and scram.secretName, or plaintext=true for a cluster that is open to all pods" }}
+{{- end }}
+{{- end }}
+
+{{- define "tidemark.container" -}}
+image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+env:
+  - name: POD_NAME
+    valueFrom: { fieldRef: { fieldPath: metadata.name } }
+  {{- with .Values.env }}
+  {{- toYaml . | nindent 2 }}
+  {{- end }}
+resources: {{- toYaml .Values.resources | nindent 2 }}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: { drop: [ALL] }
+volumeMounts:
+  - { name: data, mountPath: /var/lib/tidemark }
+  - { name: tmp, mountPath: /tmp }
+  - { name: nodes, mountPath: /etc/tidemark/nodes, readOnly: true }
+  {{- if not .Values.plaintext }}
+  - { name: tls, mountPath: /etc/tidemark/tls, readOnly: true }
+  {{- end }}
+{{- end }}
