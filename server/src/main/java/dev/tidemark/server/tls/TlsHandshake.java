@@ -10,10 +10,14 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Puts TLS in front of a channel's other handlers, bounds its handshake, and reports the outcome.
@@ -26,12 +30,19 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
   /** How long a close waits for a peer that does not take the close_notify alert. */
   private static final long CLOSE_TIMEOUT_MS = 100;
 
+  /** Bounds a handshake that keeps making progress. */
+  private static final long MAX_DURATION_MS = 60_000;
+
+  private static final String TIMED_OUT = "the handshake timed out.";
+
   private final Channel channel;
   private final SSLEngine engine;
   private final Executor executor;
   private final Consumer<SSLSession> onSecured;
   private final Consumer<String> onFailure;
   private final InputLimit inputLimit = new InputLimit();
+  private long stepTimeoutMs;
+  private @Nullable Future<?> stepTimeout;
   private boolean secured;
   private boolean failed;
 
@@ -52,11 +63,32 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     this.onFailure = onFailure;
   }
 
+  /**
+   * @param timeoutMs for each step of the peer. The time that this side's steps take, or wait for
+   *     the executor, does not count.
+   */
   void start(long timeoutMs) {
+    stepTimeoutMs = timeoutMs;
+    awaitPeer();
+    var unused = channel.closeFuture().addListener(closed -> stopWaiting());
     SslHandler tls = new SslHandler(engine, this::delegate);
-    tls.setHandshakeTimeoutMillis(timeoutMs);
+    tls.setHandshakeTimeoutMillis(Math.max(timeoutMs, MAX_DURATION_MS));
     tls.setCloseNotifyFlushTimeoutMillis(CLOSE_TIMEOUT_MS);
     channel.pipeline().addFirst(this).addFirst(tls).addFirst(inputLimit);
+  }
+
+  private void awaitPeer() {
+    stopWaiting();
+    if (!secured && channel.isOpen()) {
+      stepTimeout =
+          channel.eventLoop().schedule(() -> fail(TIMED_OUT), stepTimeoutMs, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void stopWaiting() {
+    if (stepTimeout != null) {
+      stepTimeout.cancel(false);
+    }
   }
 
   private void delegate(Runnable task) {
@@ -65,12 +97,22 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
       channel.eventLoop().execute(() -> fail("the peer renegotiates, which is not supported."));
       return;
     }
+    stopWaiting();
     executor.execute(
         () -> {
           if (channel.isOpen()) { // so that the backlog of a flood drains at no cost
             task.run();
+            afterStep();
           }
         });
+  }
+
+  private void afterStep() {
+    try {
+      channel.eventLoop().execute(this::awaitPeer);
+    } catch (RejectedExecutionException expected) {
+      // The shard has stopped, and has closed the channel.
+    }
   }
 
   void fail(String why) {
@@ -86,11 +128,12 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     if (!(event instanceof SslHandshakeCompletionEvent handshake)) {
       context.fireUserEventTriggered(event);
     } else if (handshake.cause() instanceof SslHandshakeTimeoutException) {
-      fail("the handshake timed out.");
+      fail(TIMED_OUT);
     } else if (handshake.cause() instanceof SSLException cause) {
       fail(TlsErrors.ofConnection(cause));
     } else if (handshake.isSuccess() && !secured && !failed && channel.isActive()) {
       secured = true;
+      stopWaiting();
       channel.pipeline().remove(inputLimit);
       channel.config().setAutoRead(true);
       onSecured.accept(engine.getSession());

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +26,37 @@ class TlsHandshakeTest {
     channel.freezeTime();
     tls.accept(channel, principal -> failures.add("secured"), failures::add);
     return channel;
+  }
+
+  @Test
+  void aPeersTimeStartsAgainAfterEachStepOfTheHandshake() throws Exception {
+    EmbeddedChannel channel = new EmbeddedChannel();
+    channel.freezeTime();
+    List<Runnable> tasks = new ArrayList<>();
+    SSLContext context = TestCertificates.context(configs);
+    SSLEngine server = context.createSSLEngine();
+    server.setUseClientMode(false);
+    new TlsHandshake(channel, server, tasks::add, session -> {}, failures::add).start(10_000);
+    SSLEngine client = context.createSSLEngine();
+    client.setUseClientMode(true);
+    ByteBuffer hello = ByteBuffer.allocate(client.getSession().getPacketBufferSize());
+    client.wrap(ByteBuffer.allocate(0), hello);
+    channel.writeInbound(Unpooled.wrappedBuffer(hello.flip()));
+
+    advance(channel, 15_000); // this side is too busy to run its step
+    tasks.remove(0).run();
+    advance(channel, 0);
+    advance(channel, 9_999);
+    assertThat(failures).isEmpty();
+
+    advance(channel, 1);
+    assertThat(failures).containsExactly("the handshake timed out.");
+    channel.finishAndReleaseAll();
+  }
+
+  private static void advance(EmbeddedChannel channel, long millis) {
+    channel.advanceTimeBy(millis, TimeUnit.MILLISECONDS);
+    channel.runPendingTasks();
   }
 
   @Test
