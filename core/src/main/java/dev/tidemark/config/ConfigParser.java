@@ -226,10 +226,12 @@ public final class ConfigParser {
     List<String> servers = orEmpty(value(SupportedConfigs.CONTROLLER_QUORUM_BOOTSTRAP_SERVERS));
     Set<Integer> voters =
         StaticVoters.parse(orEmpty(value(SupportedConfigs.CONTROLLER_QUORUM_VOTERS))).keySet();
-    int nodeId = number(SupportedConfigs.NODE_ID);
+    int brokerId = number(SupportedConfigs.BROKER_ID);
+    boolean usesBrokerId = brokerId >= 0 && !values.containsKey(SupportedConfigs.NODE_ID.name());
+    int nodeId = usesBrokerId ? brokerId : number(SupportedConfigs.NODE_ID);
     if (!roles.contains("controller") && voters.contains(nodeId)) {
       throw InvalidConfigException.of(
-          SupportedConfigs.NODE_ID.name(),
+          (usesBrokerId ? SupportedConfigs.BROKER_ID : SupportedConfigs.NODE_ID).name(),
           String.valueOf(nodeId),
           "a node that is only a broker must not have an id from controller.quorum.voters");
     }

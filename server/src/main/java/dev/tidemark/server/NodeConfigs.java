@@ -1,5 +1,6 @@
 package dev.tidemark.server;
 
+import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.ConfigParser;
 import dev.tidemark.config.InvalidConfigException;
 import dev.tidemark.config.ListenerConfig;
@@ -13,6 +14,7 @@ import dev.tidemark.server.config.ConfigOrigins;
 import dev.tidemark.server.config.ConfigProviders;
 import dev.tidemark.server.config.Variables;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,7 +81,9 @@ public final class NodeConfigs {
 
   /** A broker.id of -1 is Kafka's way to leave it unset. */
   private static boolean isChosen(String key, @Nullable ConfigEntry entry) {
-    return entry != null && !(key.equals("broker.id") && entry.value().startsWith("-"));
+    return entry != null
+        && !entry.value().isEmpty()
+        && !(key.equals("broker.id") && entry.value().startsWith("-"));
   }
 
   private void resolvePlaceholders() {
@@ -117,6 +121,7 @@ public final class NodeConfigs {
         all.remove(key);
         String spelled = EnvironmentConfig.withListenerName(key, listeners.protocols().keySet());
         setUnlessOverridden(spelled, entry);
+        origins.respell(key, spelled);
       }
     }
     if (listeners.protocols().values().stream().anyMatch(ListenerProtocols::usesTls)
@@ -156,6 +161,12 @@ public final class NodeConfigs {
     return apache.systemProperties();
   }
 
+  /** As in Bitnami's image, a formatted node keeps its cluster whatever a variable says. */
+  private boolean isFormatted() {
+    return BrokerConfig.parse(values()).logDirs().stream()
+        .anyMatch(directory -> Files.exists(Path.of(directory, "meta.properties")));
+  }
+
   /** Completes the options of {@code format} from variables, and resolves their placeholders. */
   public FormatOptions complete(FormatOptions given) {
     List<String> users = new ArrayList<>(bitnami.scramUsers(all));
@@ -163,7 +174,8 @@ public final class NodeConfigs {
     try (ConfigProviders providers = new ConfigProviders(values())) {
       given.scram().forEach(user -> users.add(providers.require("--add-scram", user)));
     }
-    String clusterId = given.clusterId() == null ? bitnami.clusterId() : given.clusterId();
+    String clusterId =
+        given.clusterId() == null && !isFormatted() ? bitnami.clusterId() : given.clusterId();
     String controllers = bitnami.initialControllers();
     return controllers != null
             && given.voters() == FormatOptions.Voters.DEFAULT

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.config.AuthorizerConfigs;
+import dev.tidemark.config.BrokerConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.junit.jupiter.api.Test;
@@ -147,6 +149,29 @@ class NodeConfigsTest {
   }
 
   @Test
+  void aBrokerIdStandsForTheNodeIdInACluster() throws IOException {
+    NodeConfigs configs =
+        load(
+            "process.roles=broker\ncontroller.listener.names=C\ncontroller.quorum.voters=1@c:1",
+            "KAFKA_BROKER_ID=7",
+            "KAFKA_LOG_DIR=");
+
+    assertThat(BrokerConfig.parse(configs.values()).nodeId()).isEqualTo(7);
+    assertThat(configs.values()).containsKey("log.dirs");
+  }
+
+  @Test
+  void bitnamisClusterIdAppliesToANewNodeOnly() throws IOException {
+    String id = Uuid.randomUuid().toString();
+    NodeConfigs configs = load("", "KAFKA_KRAFT_CLUSTER_ID=" + id);
+    assertThat(configs.complete(FormatOptions.DEFAULTS).clusterId()).isEqualTo(id);
+
+    BrokerProcess.format(configs.values(), FormatOptions.DEFAULTS);
+
+    assertThat(configs.complete(FormatOptions.DEFAULTS).clusterId()).isNull();
+  }
+
+  @Test
   void apachesTlsAndSaslVariablesApply() throws IOException {
     write("etc/kafka/secrets/creds", "abcdefgh\n");
     NodeConfigs configs =
@@ -190,6 +215,12 @@ class NodeConfigsTest {
         .hasMessageContaining("KAFKA_CFG_NUM_PARTITIONS");
     assertThatThrownBy(() -> load("", "KAFKA_AUTHORISER_CLASS_NAME=x"))
         .hasMessageContaining("KAFKA_AUTHORISER_CLASS_NAME");
+    assertThatThrownBy(
+            () ->
+                load(
+                    "listeners=SASL_SSL://:1\nconfig.providers=env",
+                    "KAFKA_LISTENER_NAME_SASL_SSL_SSL_KEY_PASSWORD=${env:KEY}"))
+        .hasMessageContainingAll("${env:KEY}", "env.class is not set", "SASL_SSL_SSL_KEY_PASSWORD");
     assertThat(load("", "KAFKA_NUM_PARTITION=3").warnings())
         .singleElement()
         .asString()

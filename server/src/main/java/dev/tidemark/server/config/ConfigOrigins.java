@@ -31,6 +31,12 @@ public final class ConfigOrigins {
     notes.put(key, problem);
   }
 
+  /** What is recorded about a key also holds under its corrected spelling. */
+  public void respell(String key, String spelled) {
+    notes.computeIfAbsent(spelled, same -> notes.get(key));
+    placeholders.computeIfAbsent(spelled, same -> placeholders.get(key));
+  }
+
   public String explain(String message) {
     String text = message;
     List<String> origins = new ArrayList<>();
