@@ -25,6 +25,11 @@ final class ProtectionCheck {
   /** The same with the brokers' listeners, for a controller that shares its file with them. */
   private final Map<String, String> known = new TreeMap<>();
 
+  /** The protocol map as it is written; other nodes may have its listeners. */
+  private final Map<String, String> mapped;
+
+  private final boolean allClientsLogIn;
+
   /** The protocol of the HTTP listener, which can always check a login; null without one. */
   private final @Nullable String http;
 
@@ -36,10 +41,14 @@ final class ProtectionCheck {
     this.properties = properties;
     this.warnings = warnings;
     ConfigDefinition<List<String>> map = SupportedConfigs.LISTENER_SECURITY_PROTOCOL_MAP;
+    this.mapped =
+        ListenerProtocols.parse(map.parse(properties.getOrDefault(map.name(), ""))).byListener();
     if (listeners.clients().isEmpty()) {
-      String text = properties.getOrDefault(map.name(), "");
-      known.putAll(ListenerProtocols.parse(map.parse(text)).byListener());
+      known.putAll(mapped);
     }
+    this.allClientsLogIn =
+        listeners.clients().stream()
+            .allMatch(listener -> ListenerProtocols.usesSasl(listener.securityProtocol()));
     own.putAll(listeners.protocols());
     known.putAll(own);
     boolean https = Boolean.TRUE.equals(values.value(SupportedConfigs.TIDEMARK_HTTP_SSL_ENABLE));
@@ -71,8 +80,11 @@ final class ProtectionCheck {
 
   /** Users that are listed for one listener ask for a login there. */
   private static boolean isDemand(Protection protection, @Nullable String listener) {
-    return !protection.kind().onlyRestricts()
-        || (listener != null && protection.key().equals("sasl.jaas.config"));
+    return !protection.kind().onlyRestricts() || (listener != null && listsLogins(protection));
+  }
+
+  private static boolean listsLogins(Protection protection) {
+    return protection.kind() == Kind.REQUIRES_SASL || protection.key().equals("sasl.jaas.config");
   }
 
   private boolean nodeMeets(Kind kind) {
@@ -95,6 +107,9 @@ final class ProtectionCheck {
       throw unmet(key, "it cannot be set for one listener", "Set " + protection.key());
     }
     String protocol = known.get(listener);
+    if (protocol == null && allClientsLogIn && listsLogins(protection)) {
+      protocol = mapped.get(listener); // a shared file's other listener leaves nothing open here
+    }
     if (protocol == null && listener.equals(HTTP) && kind != Kind.LISTENER) {
       if (http != null && kind == Kind.REQUIRES_TLS && !kind.isMetBy(http)) {
         throw unmet(key, "the HTTP listener has no TLS", "Set tidemark.http.ssl.enable=true");

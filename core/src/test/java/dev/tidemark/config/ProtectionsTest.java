@@ -108,6 +108,17 @@ class ProtectionsTest {
   }
 
   @Test
+  void aBrokerMayHaveAnotherListenersUsersIfAllItsOwnRequireALogin() {
+    String line = "listener.name.peers.plain.sasl.jaas.config=x";
+    String map = "listener.security.protocol.map";
+
+    assertThat(
+            parse(Map.of("listeners", "A://:1", map, "A:SASL_SSL,PEERS:SASL_SSL"), line).warnings())
+        .hasSize(1);
+    assertStops(Map.of("listeners", "A://:1", map, "A:PLAINTEXT,PEERS:SASL_SSL"), line);
+  }
+
+  @Test
   void aClientCertificateThatOnlySaslListenersWouldAskForIsPointedOut() {
     assertThat(parse(Map.of("listeners", "SASL_SSL://:1"), "ssl.client.auth=required").warnings())
         .singleElement()

@@ -93,6 +93,8 @@ public final class LocalSecurity {
         MECHANISM,
         "sasl.mechanism.inter.broker.protocol",
         MECHANISM,
+        SecurityConfigs.prefixOf(listener) + "ssl.client.auth",
+        "none",
         prefix + ".sasl.jaas.config",
         login(ADMIN));
   }

@@ -175,7 +175,11 @@ class HttpAuthorizationTest {
     BrokerProcess node =
         nodes.start(
             "broker,controller",
-            Map.of("listener.security.protocol.map", "USERS:PLAINTEXT,CONTROLLER:SASL_PLAINTEXT"));
+            Map.of(
+                "listener.security.protocol.map",
+                "USERS:PLAINTEXT,CONTROLLER:SASL_PLAINTEXT",
+                "listener.name.users.plain.sasl.jaas.config",
+                ""));
 
     assertThat(status(node, "POST " + RECORDS, null)).isEqualTo(403);
     assertThat(status(node, "GET /metrics", "admin")).isEqualTo(403);

@@ -117,7 +117,8 @@ class SecretsTest {
         "listener.name.users.plain.sasl.jaas.config | Module %s;",
         "listener.name.users.plain.sasl.jaas.config | password=%s",
         "ssl.keystore.key | %s",
-        "ssl.key.password | %s"
+        "ssl.keystore.certificate.chain | %s",
+        "ssl.key.password | ${%s}"
       })
   void aStartThatFailsOverASecretDoesNotQuoteIt(String key, String value) throws Exception {
     Map<String, String> configs = TestCertificates.configs(TestCertificates.node());

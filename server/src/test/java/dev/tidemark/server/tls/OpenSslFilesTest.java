@@ -127,7 +127,8 @@ class OpenSslFilesTest {
 
     assertThatThrownBy(() -> load(configs))
         .isInstanceOf(InvalidConfigException.class)
-        .hasMessageContaining(expected);
+        .hasMessageContaining(expected)
+        .hasMessageNotContaining("wrong");
   }
 
   @ParameterizedTest
