@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides IncrementalAlterConfigs (KIP-339) and the older AlterConfigs, which replaces all. */
 final class ConfigAlteration {
+  /** Kafka's limit on the records of one request; each resource is validated as a whole. */
+  private static final int MAX_RESOURCES = 10_000;
+
   private final ConfigRules rules;
   private final PartitionPolicy policy;
 
@@ -38,6 +41,7 @@ final class ConfigAlteration {
 
   Decision<IncrementalAlterConfigsResponseData> decide(
       MetadataImage image, IncrementalAlterConfigsRequestData request) {
+    checkNumber(request.resources().size());
     List<ApiMessageAndVersion> records = new ArrayList<>();
     IncrementalAlterConfigsResponseData response = new IncrementalAlterConfigsResponseData();
     Set<ConfigResource> seen = new HashSet<>();
@@ -62,6 +66,7 @@ final class ConfigAlteration {
   }
 
   Decision<AlterConfigsResponseData> decide(MetadataImage image, AlterConfigsRequestData request) {
+    checkNumber(request.resources().size());
     List<ApiMessageAndVersion> records = new ArrayList<>();
     AlterConfigsResponseData response = new AlterConfigsResponseData();
     Set<ConfigResource> seen = new HashSet<>();
@@ -86,6 +91,15 @@ final class ConfigAlteration {
       response.responses().add(result);
     }
     return request.validateOnly() ? Decision.of(response) : new Decision<>(records, response);
+  }
+
+  private static void checkNumber(int resources) {
+    if (resources > MAX_RESOURCES) {
+      throw new Refusal(
+          Errors.POLICY_VIOLATION,
+          "A request may alter up to %d resources; send several requests."
+              .formatted(MAX_RESOURCES));
+    }
   }
 
   private static ConfigResource resource(byte type, String name) {

@@ -21,9 +21,9 @@ final class KeyHashes {
   private static final long BASE_STEPS = 10_000_000;
 
   /** Enough for the 10,000 consecutive partitions that one request may create. */
-  private static final long STEPS_PER_KEY = 10_000;
+  private static final long STEPS_PER_KEY = 5_000;
 
-  private static final long MAX_STEPS = 200_000_000;
+  private static final long MAX_STEPS = 55_000_000;
 
   private static final int SMALLEST_TABLE = 5;
 
@@ -32,6 +32,22 @@ final class KeyHashes {
 
   private long maxSteps = BASE_STEPS;
   private long steps;
+
+  private final boolean presized;
+
+  private KeyHashes(boolean presized) {
+    this.presized = presized;
+  }
+
+  /** A reader sizes its table for the array, which still grows once, for the last entry. */
+  static KeyHashes ofRequest() {
+    return new KeyHashes(true);
+  }
+
+  /** A response's table grows from the smallest. */
+  static KeyHashes ofResponse() {
+    return new KeyHashes(false);
+  }
 
   /** Adds the keys of one array, in their order. */
   void add(String array, List<?> keys) {
@@ -50,9 +66,8 @@ final class KeyHashes {
       }
     }
     maxSteps = Math.min(MAX_STEPS, maxSteps + STEPS_PER_KEY * hashes.length);
-    // A reader sizes its table for the array; a response's table grows from the smallest.
-    charge(array, hashes, 2 * hashes.length + 1);
-    for (int slots = SMALLEST_TABLE; slots / 2 <= hashes.length; slots = 2 * slots + 1) {
+    int first = presized ? 2 * hashes.length + 1 : SMALLEST_TABLE;
+    for (int slots = first; slots / 2 <= hashes.length; slots = 2 * slots + 1) {
       charge(array, hashes, slots);
     }
   }
@@ -111,8 +126,12 @@ final class KeyHashes {
 
     void reseat(int slot) {
       int entry = entries[slot] - 1;
-      entries[slot] = 0;
-      seat(entry);
+      if (homes[entry] == slot) {
+        steps++;
+      } else {
+        entries[slot] = 0;
+        seat(entry);
+      }
     }
 
     boolean isTaken(int slot) {

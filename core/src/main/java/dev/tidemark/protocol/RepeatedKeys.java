@@ -55,7 +55,8 @@ final class RepeatedKeys {
   private int fields;
   private int entries;
 
-  private final KeyHashes keys = new KeyHashes();
+  private final KeyHashes requestKeys = KeyHashes.ofRequest();
+  private final KeyHashes responseKeys = KeyHashes.ofResponse();
   private final String plainList;
 
   private RepeatedKeys(ApiKeys api, ByteBuffer body) {
@@ -110,7 +111,8 @@ final class RepeatedKeys {
         Object unused = read(element, name);
       }
     }
-    keys.add(name, hashes);
+    requestKeys.add(name, hashes);
+    responseKeys.add(name, hashes);
     return null;
   }
 

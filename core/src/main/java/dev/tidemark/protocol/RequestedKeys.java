@@ -44,7 +44,7 @@ public final class RequestedKeys {
   /** A response has some hundred bytes for each. */
   static final int MAX_NAMES = 100_000;
 
-  private final KeyHashes hashes = new KeyHashes();
+  private final KeyHashes hashes = KeyHashes.ofResponse();
 
   private RequestedKeys() {}
 

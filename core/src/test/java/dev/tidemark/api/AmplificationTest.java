@@ -20,10 +20,12 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
+import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -354,5 +356,29 @@ class AmplificationTest {
     node.advanceMs(500);
     assertThat(((ListTransactionsResponseData) listing.answer().data()).transactionStates())
         .hasSize(2);
+  }
+
+  @Test
+  void theConfigsOfGroupsThatNeedNotExistAreBounded() {
+    var described = new DescribeConfigsRequestData();
+    var altered = new AlterConfigsRequestData();
+    byte group = ConfigResource.Type.GROUP.id();
+    for (int i = 0; i <= 10_000; i++) {
+      described
+          .resources()
+          .add(
+              new DescribeConfigsRequestData.DescribeConfigsResource()
+                  .setResourceType(group)
+                  .setResourceName("g" + i));
+      altered
+          .resources()
+          .add(
+              new AlterConfigsRequestData.AlterConfigsResource()
+                  .setResourceType(group)
+                  .setResourceName("g" + i));
+    }
+    assertThat(call(described, 4).errorCounts())
+        .containsOnlyKeys(Errors.NONE, Errors.POLICY_VIOLATION);
+    assertThat(call(altered, 2).errorCounts()).containsOnlyKeys(Errors.POLICY_VIOLATION);
   }
 }

@@ -2,6 +2,7 @@ package dev.tidemark.api.admin;
 
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
+import dev.tidemark.protocol.ErrorText;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -14,9 +15,19 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.ObjectSerializationCache;
 
 /** DescribeConfigs: every key of a resource with its value, where it comes from and its default. */
 public final class DescribeConfigsHandler implements RequestHandler {
+  /** Any name of a group has all group configs, so a few bytes can ask for kilobytes. */
+  private static final long MAX_RESPONSE_BYTES = 32 << 20;
+
+  private static final String TOO_LARGE =
+      "The configs exceed " + MAX_RESPONSE_BYTES + " bytes; send several requests.";
+
+  /** What a group or subscription counts at least, since its keys are filtered only afterwards. */
+  private static final int MIN_BYTES_BESIDES_TOPICS = 4_096;
+
   private final ConfigDescriptions descriptions;
 
   public DescribeConfigsHandler(ConfigDescriptions descriptions) {
@@ -28,23 +39,38 @@ public final class DescribeConfigsHandler implements RequestHandler {
     DescribeConfigsRequestData data = request.data(DescribeConfigsRequestData.class);
     DescribeConfigsResponseData response = new DescribeConfigsResponseData();
     Set<ConfigResource> seen = new HashSet<>();
+    long bytes = 0;
     for (DescribeConfigsResource resource : data.resources()) {
       if (!seen.add(
           new ConfigResource(
               ConfigResource.Type.forId(resource.resourceType()), resource.resourceName()))) {
         continue; // told once: else few bytes asked for a huge answer
       }
-      response.results().add(describe(data, resource));
+      DescribeConfigsResult result =
+          bytes <= MAX_RESPONSE_BYTES
+              ? describe(data, resource)
+              : resultFor(resource)
+                  .setErrorCode(Errors.POLICY_VIOLATION.code())
+                  .setErrorMessage(TOO_LARGE);
+      boolean isTopic = resource.resourceType() == ConfigResource.Type.TOPIC.id();
+      bytes +=
+          Math.max(
+              isTopic ? 0 : MIN_BYTES_BESIDES_TOPICS,
+              result.size(new ObjectSerializationCache(), request.version()));
+      response.results().add(result);
     }
     request.answer(response);
   }
 
+  private static DescribeConfigsResult resultFor(DescribeConfigsResource resource) {
+    return new DescribeConfigsResult()
+        .setResourceType(resource.resourceType())
+        .setResourceName(resource.resourceName());
+  }
+
   DescribeConfigsResult describe(
       DescribeConfigsRequestData data, DescribeConfigsResource resource) {
-    DescribeConfigsResult result =
-        new DescribeConfigsResult()
-            .setResourceType(resource.resourceType())
-            .setResourceName(resource.resourceName());
+    DescribeConfigsResult result = resultFor(resource);
     try {
       List<DescribeConfigsResourceResult> configs =
           descriptions.describe(
@@ -58,7 +84,9 @@ public final class DescribeConfigsHandler implements RequestHandler {
       }
       return result.setConfigs(configs);
     } catch (ApiException e) {
-      return result.setErrorCode(Errors.forException(e).code()).setErrorMessage(e.getMessage());
+      return result
+          .setErrorCode(Errors.forException(e).code())
+          .setErrorMessage(ErrorText.shorten(String.valueOf(e.getMessage())));
     }
   }
 }
