@@ -15,6 +15,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
@@ -123,14 +124,18 @@ public final class GroupCoordination implements MetadataListener {
    * Each offset's record repeats the group's id, and the coordinator builds all records before it
    * checks their size. It does so too for all offsets of a group that it deletes.
    *
-   * @param topicChars the length of each offset's topic name, summed up
    * @throws InvalidCommitOffsetSizeException when they would take too much memory
    */
-  public void checkOffsets(String groupId, long count, long topicChars) {
+  public <T> void checkOffsets(
+      String groupId, List<T> topics, Function<T, String> name, Function<T, List<?>> offsets) {
     long stored =
         groupId.length() > RequestText.ORDINARY_LENGTH ? heapUsage.offsetCount(groupId) : 0;
     long maxChars = Math.max(RequestText.MAX_REPEATED_CHARS, maxMessageBytes.applyAsInt(OFFSETS));
-    if ((stored + count) * groupId.length() + topicChars > maxChars) {
+    long chars = stored * groupId.length();
+    for (T topic : topics) {
+      chars += (long) offsets.apply(topic).size() * (groupId.length() + name.apply(topic).length());
+    }
+    if (chars > maxChars) {
       throw new InvalidCommitOffsetSizeException(
           "The keys of the group's offsets exceed %d characters. Use a shorter group id or commit fewer offsets."
               .formatted(maxChars));

@@ -29,7 +29,7 @@ public final class RequestText {
 
   /** A byte that is not UTF-8 is read as U+FFFD, which takes three when it is written. */
   static String encodable(String text) {
-    if (!fits(text)) {
+    if (text.indexOf('\uFFFD') >= 0 && !fits(text)) {
       throw new RequestLimitException(
           "a string is not valid UTF-8 and would grow beyond %d bytes; send valid UTF-8"
               .formatted(Short.MAX_VALUE));

@@ -59,12 +59,7 @@ public final class OffsetCommitHandler implements RequestHandler {
       request.answer(response.build().data());
       return;
     }
-    groups.checkOffsets(
-        data.groupId(),
-        known.stream().mapToLong(topic -> topic.partitions().size()).sum(),
-        known.stream()
-            .mapToLong(one -> (long) one.name().length() * one.partitions().size())
-            .sum());
+    groups.checkOffsets(data.groupId(), known, topic -> topic.name(), topic -> topic.partitions());
     data.setTopics(known);
     GroupResponder.whenDone(
         request,

@@ -45,12 +45,7 @@ public final class TxnOffsetCommitHandler implements RequestHandler {
       request.answer(response.build().data());
       return;
     }
-    groups.checkOffsets(
-        data.groupId(),
-        known.stream().mapToLong(topic -> topic.partitions().size()).sum(),
-        known.stream()
-            .mapToLong(one -> (long) one.name().length() * one.partitions().size())
-            .sum());
+    groups.checkOffsets(data.groupId(), known, topic -> topic.name(), topic -> topic.partitions());
     GroupResponder.whenDone(
         request,
         groups
