@@ -1,0 +1,10 @@
+package dev.tidemark.fuzz.generated;
+
+/** A property that does not hold. */
+final class Finding extends AssertionError {
+  private static final long serialVersionUID = 1L;
+
+  Finding(String property, Object detail) {
+    super(property + ": " + detail);
+  }
+}

@@ -1,0 +1,55 @@
+package dev.tidemark.fuzz.generated;
+
+import dev.tidemark.server.ServerLogging;
+import java.util.Arrays;
+import java.util.logging.Handler;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+
+/** Takes the place of the process's log: no request may cause an error or a stack trace there. */
+final class LogWatch extends Handler {
+
+  /** Without ACLs, a request may fence or unregister the broker, and then these are right. */
+  private final Logger alarms;
+
+  private LogRecord first;
+
+  LogWatch() {
+    ServerLogging.server();
+    Logger root = Logger.getLogger("");
+    Arrays.stream(root.getHandlers()).forEach(root::removeHandler);
+    root.addHandler(this);
+    alarms = Logger.getLogger("dev.tidemark.controller.ElectionAlarms");
+    alarms.setLevel(Level.OFF);
+  }
+
+  /** Throws for the first such line since the last call. */
+  void check() {
+    LogRecord found = take();
+    if (found != null) {
+      Finding finding = new Finding("logged by " + found.getLoggerName(), found.getMessage());
+      finding.initCause(found.getThrown());
+      throw finding;
+    }
+  }
+
+  LogRecord take() {
+    LogRecord found = first;
+    first = null;
+    return found;
+  }
+
+  @Override
+  public void publish(LogRecord line) {
+    if (first == null && (line.getLevel().equals(Level.SEVERE) || line.getThrown() != null)) {
+      first = line;
+    }
+  }
+
+  @Override
+  public void flush() {}
+
+  @Override
+  public void close() {}
+}
