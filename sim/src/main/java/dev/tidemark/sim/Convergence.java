@@ -14,6 +14,7 @@ import dev.tidemark.sim.fault.FaultMix;
 import dev.tidemark.sim.fault.LastingFault;
 import dev.tidemark.sim.load.TransactionWorkload;
 import dev.tidemark.sim.load.Workload;
+import dev.tidemark.virtual.HeldFrames;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -124,6 +125,16 @@ final class Convergence {
       cluster.scheduler.runForMs(LOOK_MS);
     }
     return true;
+  }
+
+  /** Every request that a server holds now must be released in the end. */
+  void verifyFramesAreReleased() {
+    long nowNs = cluster.scheduler.nowNs();
+    HeldFrames held = cluster.network.heldFrames();
+    boolean unused =
+        reached(
+            () -> "the release of frames received on " + held.since(nowNs),
+            () -> held.since(nowNs).isEmpty());
   }
 
   /** Compares a partition with its history, which notes what does not hold. */

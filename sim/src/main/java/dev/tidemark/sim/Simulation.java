@@ -250,6 +250,7 @@ public final class Simulation {
       end.verify(transactional, transactions);
     }
     comparison.verify(end, checks, violations);
+    end.verifyFramesAreReleased();
   }
 
   /**

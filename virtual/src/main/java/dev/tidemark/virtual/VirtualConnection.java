@@ -3,7 +3,6 @@ package dev.tidemark.virtual;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.env.Connection;
-import dev.tidemark.env.InboundFrame;
 import dev.tidemark.env.OutboundFrame;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -161,7 +160,7 @@ final class VirtualConnection implements Connection {
               if (!closed && network.hasListened(peerHost)) {
                 FrameBytes.readSlicesAgain(parts, bytes);
               }
-              other.onArrived(new VirtualFrame(bytes.position(LENGTH_BYTES), departure));
+              other.onArrived(other.frameOf(bytes.position(LENGTH_BYTES), departure));
             });
   }
 
@@ -188,6 +187,12 @@ final class VirtualConnection implements Connection {
 
   // --- receiving ---
 
+  /** Only servers' memory is overwritten: simulated clients keep responses, and taps requests. */
+  private VirtualFrame frameOf(ByteBuffer bytes, Departure departure) {
+    return new VirtualFrame(
+        bytes, departure, shard, network.hasListened(host()) ? network.heldFrames() : null);
+  }
+
   private void onArrived(VirtualFrame frame) {
     arrived.add(frame);
     shard.arrive(this::deliver);
@@ -200,23 +205,19 @@ final class VirtualConnection implements Connection {
     }
     while (!arrived.isEmpty() && !paused && !closed) {
       VirtualFrame frame = arrived.remove();
-      if (frame.buffer.remaining() > maxFrameBytes) {
+      if (frame.buffer().remaining() > maxFrameBytes) {
         arrived.clear();
         paused = true;
         close();
         return;
       }
-      network.delivering(frame.departure);
+      network.delivering(frame.departure());
       owner.onFrame(this, frame);
+      frame.afterDelivery(id);
     }
     if (peerClosed && arrived.isEmpty() && !closed) {
       end(owner);
     }
-  }
-
-  private record VirtualFrame(ByteBuffer buffer, Departure departure) implements InboundFrame {
-    @Override
-    public void release() {}
   }
 
   @Override

@@ -48,6 +48,7 @@ public final class VirtualNetwork {
   private int opened;
   private Departure delivered = new Departure(0, false);
   private Consumer<SentFrame> taps = frame -> {};
+  private final HeldFrames heldFrames = new HeldFrames();
 
   /** What a cut link holds back: a frame, or that a connection begins, ends or has sent. */
   private record Held(boolean isFrame, boolean ignoresSteps, Runnable arrival) {
@@ -306,6 +307,10 @@ public final class VirtualNetwork {
   /** Of the frame that its receiver is looking at. */
   public Departure departure() {
     return delivered;
+  }
+
+  public HeldFrames heldFrames() {
+    return heldFrames;
   }
 
   /** From now on {@code tap} sees all frames as they leave. */
