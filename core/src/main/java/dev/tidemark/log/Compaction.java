@@ -218,6 +218,7 @@ public final class Compaction {
         Segment.resumed(state.folder, cleaned.summary(), state.clock.wallMs()));
     state.forgetPositions();
     dropSnapshots(end);
+    TxnIndexChecksum.update(state.folder, base);
     return true;
   }
 

@@ -39,6 +39,7 @@ final class LogClosing {
     Segment active = state.segments.active();
     if (active.isAnythingDirty()) {
       active.seal();
+      TxnIndexChecksum.update(state.folder, active.baseOffset());
     }
     if (!state.snapshots.has(state.logEndOffset) && state.isLongWithoutSnapshot()) {
       state.snapshots.take(state.logEndOffset, state.producers);

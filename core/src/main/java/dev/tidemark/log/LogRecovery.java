@@ -61,6 +61,7 @@ final class LogRecovery {
       LogFolder files = LogFolder.tidy(id, folder, names, state.unsynced);
       new LogRecovery(state, opening, files).run();
       SegmentMarkers.complete(state);
+      TxnIndexChecksum.updateAll(state);
       return state;
     } catch (IOException | RuntimeException e) {
       try {

@@ -85,6 +85,9 @@ final class LogState {
     if (batch.hasProducerId()) {
       AbortedTxn aborted = noteProducer(batch, buffer);
       if (aborted != null) {
+        if (active.txnIndex().isEmpty()) {
+          TxnIndexChecksum.begin(folder, active.baseOffset());
+        }
         active.txnIndex().append(aborted);
       }
     }
@@ -111,6 +114,7 @@ final class LogState {
   void roll(long baseOffset) throws IOException {
     changed = true;
     segments.active().seal();
+    TxnIndexChecksum.update(folder, segments.active().baseOffset());
     boolean followsGap = segments.active().endsBelow(baseOffset);
     flushes.noteSealed();
     if (!snapshots.has(baseOffset)) {

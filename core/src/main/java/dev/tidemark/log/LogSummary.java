@@ -86,7 +86,8 @@ public final class LogSummary {
     SegmentSummary active = segments.get(segments.size() - 1);
     boolean foundActive = false;
     int found = 0;
-    for (String name : folder.list()) {
+    List<String> names = folder.list();
+    for (String name : names) {
       long base = FileNames.offsetIn(name, FileNames.LOG);
       if (base >= 0) {
         if (!holds(base, folder.size(name))) {
@@ -100,7 +101,8 @@ public final class LogSummary {
     }
     // The file of a new log is made with its first records; no other may be missing.
     boolean activeIsToCome = !foundActive && active.size() == 0;
-    return found + (activeIsToCome ? 1 : 0) == segments.size();
+    return found + (activeIsToCome ? 1 : 0) == segments.size()
+        && TxnIndexChecksum.unconfirmed(folder, names).isEmpty();
   }
 
   /**

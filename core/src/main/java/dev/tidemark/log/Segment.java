@@ -378,9 +378,11 @@ final class Segment {
 
   // --- opening ---
 
-  /** True when both indexes are there and could be right. */
+  /** True when its indexes are there and could be right. */
   boolean indexesLookWhole() throws IOException {
-    return offsetIndex().entries.looksWhole() && timeIndex().entries.looksWhole();
+    return offsetIndex().entries.looksWhole()
+        && timeIndex().entries.looksWhole()
+        && !TxnIndexChecksum.contradicts(folder, baseOffset);
   }
 
   /**
@@ -475,6 +477,7 @@ final class Segment {
     if (!folder.exists(name() + FileNames.SWAP)) { // else a compacted segment takes its name
       SegmentMarkers.delete(folder, baseOffset);
     }
+    TxnIndexChecksum.delete(folder, baseOffset);
     List<String> deleted = new ArrayList<>();
     for (String suffix :
         List.of(FileNames.LOG, FileNames.OFFSET_INDEX, FileNames.TIME_INDEX, FileNames.TXN_INDEX)) {

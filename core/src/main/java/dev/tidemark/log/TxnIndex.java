@@ -32,6 +32,10 @@ final class TxnIndex {
     return name;
   }
 
+  boolean isEmpty() throws IOException {
+    return count() == 0;
+  }
+
   private long count() throws IOException {
     if (count < 0) {
       count = folder.exists(name) ? folder.size(name) / ENTRY_BYTES : 0;

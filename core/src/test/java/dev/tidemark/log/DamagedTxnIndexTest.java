@@ -1,0 +1,71 @@
+package dev.tidemark.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * A transaction index that was removed, shortened or changed while the log was closed is rebuilt.
+ */
+class DamagedTxnIndexTest {
+  private static final String INDEX = "00000000000000000000.txnindex";
+
+  private final LogFixture fixture = new LogFixture();
+
+  @ParameterizedTest
+  @CsvSource({
+    "removed,active",
+    "shortened,active",
+    "changed,active",
+    "removed,rolled",
+    "shortened,rolled",
+    "changed,rolled",
+    "removed,compacted",
+    "removed,older release"
+  })
+  void abortedTransactionsAreStillListed(String damage, String segment) throws Exception {
+    fixture.settings = fixture.settings.withCompact(segment.equals("compacted"));
+    PartitionLog log = fixture.open();
+    for (int producer = 1; producer <= 2; producer++) {
+      log.append(
+          Batches.keyed(producer, 0, 0, true, 1, "k" + producer, "v"), 1, AppendOrigin.COORDINATOR);
+      log.append(Batches.marker(producer, 0, false, 0, 1), 1, AppendOrigin.COORDINATOR);
+    }
+    if (segment.equals("compacted")) {
+      fixture.compact(log);
+      for (String name : log.takeFilesToDelete()) {
+        fixture.folder().delete(name);
+      }
+    } else if (!segment.equals("active")) {
+      log.roll();
+    }
+    log.append(Batches.keyed(-1, 0, 0, false, 1, "k", "v"), 1, AppendOrigin.COORDINATOR);
+    log.flushAndWait();
+    if (segment.equals("older release")) {
+      log.close(true);
+      fixture.folder().delete("tidemark-txnindex-00000000000000000000");
+      log = fixture.open(new LogOpening(true, 5, 0));
+    }
+    List<AbortedTxn> expected = log.abortedTransactions(0, 5);
+    assertThat(expected).hasSize(2);
+
+    if (segment.equals("active")) {
+      log.close(true);
+    }
+    LogSummary summary = log.summary();
+    fixture.disk.processKill();
+    assertThat(summary.isStillTrue(fixture.folder())).isTrue();
+    switch (damage) {
+      case "removed" -> fixture.folder().delete(INDEX);
+      case "shortened" -> fixture.cut(INDEX, 34);
+      default -> fixture.overwrite(INDEX, 9, (byte) 7);
+    }
+
+    assertThat(summary.isStillTrue(fixture.folder())).isFalse();
+    assertThat(
+            fixture.open(new LogOpening(segment.equals("active"), 4, 0)).abortedTransactions(0, 5))
+        .isEqualTo(expected);
+  }
+}
