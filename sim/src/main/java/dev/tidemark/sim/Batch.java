@@ -24,6 +24,7 @@ public final class Batch {
   private final Map<FaultKind, Integer> faults = new EnumMap<>(FaultKind.class);
   private final List<Long> broken = new ArrayList<>();
   private final List<Long> unrepeatable = new ArrayList<>();
+  private final ReachReport report = new ReachReport();
   private int runs;
   private int repeated;
   private long events;
@@ -49,6 +50,7 @@ public final class Batch {
       broken.add(seed);
     }
     outcome.faults().forEach((kind, count) -> faults.merge(kind, count, Integer::sum));
+    report.add(outcome);
     events += outcome.events();
     virtualMs += outcome.virtualMs();
     acknowledged += outcome.acknowledged();
@@ -63,6 +65,10 @@ public final class Batch {
   /** Rare branches that no run came through: nothing is proven of them. */
   public List<Probe> missedProbes() {
     return Stream.of(Probe.values()).filter(probe -> probe.count() == 0).toList();
+  }
+
+  public ReachReport report() {
+    return report;
   }
 
   /** The kinds of faults that came. */

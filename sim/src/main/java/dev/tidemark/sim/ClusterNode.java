@@ -52,7 +52,7 @@ public final class ClusterNode {
   private final InitialVoters voters;
   private final Map<String, String> properties = new TreeMap<>();
   private final List<String> failures = new ArrayList<>();
-  private List<String> onlineLogDirs = List.of("data");
+  private List<String> onlineLogDirs;
   private NodeWatch watch = NodeWatch.NONE;
   private Runnable afterEvents = () -> {};
   private @Nullable Broker broker;
@@ -111,6 +111,7 @@ public final class ClusterNode {
     properties.put("broker.heartbeat.interval.ms", "2000");
     properties.putAll(more);
     properties.values().removeIf(UNSET::equals);
+    onlineLogDirs = List.of(requireNonNull(properties.get("log.dirs")).split(",", -1));
     this.voters = roles.contains("controller") ? voters : new InitialVoters.Unknown();
     format();
   }
@@ -172,12 +173,31 @@ public final class ClusterNode {
     return machine.host();
   }
 
-  /** Where its data lie. */
+  /** Its first log directory, which holds the metadata log. */
   public Directory folder() {
     return machine.disk().root().directory("data");
   }
 
-  List<Directory> logDirectories() {
+  /** The log directory that holds a partition's directory; the first one if none does. */
+  public Directory logDirOf(String partition) {
+    for (Directory logDir : logDirectories()) {
+      try {
+        if (onlineLogDirs.size() == 1 || logDir.exists(partition)) {
+          return logDir;
+        }
+      } catch (IOException e) {
+        return logDir; // the failure concerns this partition, so it is here
+      }
+    }
+    return folder();
+  }
+
+  /** A partition's directory, which may not exist. */
+  public Directory directoryOf(String partition) {
+    return logDirOf(partition).directory(partition);
+  }
+
+  public List<Directory> logDirectories() {
     return onlineLogDirs.stream().<Directory>map(machine.disk().root()::directory).toList();
   }
 

@@ -42,11 +42,15 @@ final class ComparisonSetup {
   private @Nullable KeyWriter writer;
   private boolean isCalm;
 
-  ComparisonSetup(SimulatedCluster cluster) {
+  ComparisonSetup(SimulatedCluster cluster, boolean hasDefaults) {
     this.cluster = cluster;
     this.randomness = cluster.randomness("comparison");
-    this.isFrequent = randomness.chance(PERCENT_FREQUENT);
+    this.isFrequent = randomness.chance(PERCENT_FREQUENT) && !hasDefaults;
     this.hasKeys = randomness.chance(PERCENT_KEYS);
+  }
+
+  boolean hasKeys() {
+    return hasKeys;
   }
 
   /** Additions to the nodes' {@code server.properties}. */
@@ -162,7 +166,8 @@ final class ComparisonSetup {
   private Map<String, String> liveRecords(int nodeId) {
     try {
       return KeyHistory.liveRecords(
-          ReplicaLog.read(cluster.node(nodeId).folder(), KeyHistory.TOPIC, 0));
+          ReplicaLog.read(
+              cluster.node(nodeId).logDirOf(KeyHistory.TOPIC + "-0"), KeyHistory.TOPIC, 0));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

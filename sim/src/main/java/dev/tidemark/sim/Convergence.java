@@ -188,7 +188,10 @@ final class Convergence {
   private ByteBuffer log(String topic, int partition, int nodeId) {
     try {
       return ReplicaLog.read(
-          cluster.node(nodeId).folder(), topic, partition, checks.startOffset(topic, partition));
+          cluster.node(nodeId).logDirOf(topic + "-" + partition),
+          topic,
+          partition,
+          checks.startOffset(topic, partition));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -8,7 +8,7 @@ import java.util.List;
  * The cluster and the load of a simulation.
  *
  * @param nodes brokers, 3 or more
- * @param votersApart three more nodes vote; else the brokers do
+ * @param votersApart three more nodes vote; else the seed decides, mostly for the brokers
  * @param partitions of the topic that clients use, 3 or more, each with three replicas at first
  * @param recordsPerSecond what idempotent writers offer, 1 or more
  */
@@ -24,5 +24,9 @@ public record Layout(int nodes, boolean votersApart, int partitions, int records
         new ArrayList<>(Collections.nCopies(nodes, votersApart ? "broker" : "broker,controller"));
     roles.addAll(Collections.nCopies(votersApart ? VOTERS : 0, "controller"));
     return roles;
+  }
+
+  Layout withVotersApart() {
+    return new Layout(nodes, true, partitions, recordsPerSecond);
   }
 }

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
@@ -48,6 +49,7 @@ public final class SimulatedCluster {
   private final long seed;
   private final Map<Integer, ClusterNode> nodes = new TreeMap<>();
   private final SimShard client;
+  private Function<String, Map<String, String>> addedTopicConfigs = topic -> Map.of();
   private final Map<String, PeerConnection> connections = new TreeMap<>();
 
   /**
@@ -239,6 +241,11 @@ public final class SimulatedCluster {
     return type.cast(answer);
   }
 
+  /** From now on {@link #create} adds these configs, by topic name, where it is given no others. */
+  void addTopicConfigs(Function<String, Map<String, String>> configs) {
+    addedTopicConfigs = configs;
+  }
+
   /** Creates a topic; the error that was answered. */
   public Errors create(int nodeId, String topic, int partitions, int replicas) {
     return create(nodeId, topic, partitions, replicas, Map.of());
@@ -249,13 +256,12 @@ public final class SimulatedCluster {
       int nodeId, String topic, int partitions, int replicas, Map<String, String> configs) {
     CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(10_000);
     var given = new CreateTopicsRequestData.CreatableTopicConfigCollection();
-    new TreeMap<>(configs)
-        .forEach(
-            (name, value) ->
-                given.add(
-                    new CreateTopicsRequestData.CreatableTopicConfig()
-                        .setName(name)
-                        .setValue(value)));
+    Map<String, String> all = new TreeMap<>(addedTopicConfigs.apply(topic));
+    all.putAll(configs);
+    all.forEach(
+        (name, value) ->
+            given.add(
+                new CreateTopicsRequestData.CreatableTopicConfig().setName(name).setValue(value)));
     request
         .topics()
         .add(

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,8 @@ public final class Simulation {
 
   private static final String TOPIC = "tides";
   private static final int REPLICAS = 3;
+  private static final int PERCENT_DEFAULTS = 33;
+  private static final int PERCENT_VOTERS_APART = 15;
   private static final int PERCENT_LOOSE = 25;
   static final int PERCENT_QUORUM = 35;
   private static final int PERCENT_BOUNDED = 20;
@@ -61,6 +64,7 @@ public final class Simulation {
   private final Surroundings surroundings;
   private final @Nullable TransactionSetup transactionSetup;
   private final TransactionHistory transactions;
+  private final Reach reach = new Reach();
   private @Nullable FaultMix mix;
 
   /**
@@ -89,6 +93,7 @@ public final class Simulation {
    * @param transactions how many committed; 0 in a run without them
    * @param anomalies what clients saw that they must not see, in Jepsen's terms; empty if all held
    * @param hash of all that happened
+   * @param reach what it has used
    */
   public record Outcome(
       long seed,
@@ -103,7 +108,8 @@ public final class Simulation {
       Map<Anomaly, Integer> anomalies,
       long virtualMs,
       long events,
-      long hash) {}
+      long hash,
+      Reach reach) {}
 
   /**
    * A run that has not begun.
@@ -121,6 +127,7 @@ public final class Simulation {
     this.surroundings =
         Surroundings.draw(
             cluster.randomness("surroundings"),
+            cluster.randomness("defaults").chance(PERCENT_DEFAULTS),
             plan.faults.keySet().equals(Set.of(FaultKind.POWER_LOSS_ALL)));
     this.transactionSetup = TransactionSetup.draw(cluster.randomness("transactions"));
     this.transactions =
@@ -165,7 +172,8 @@ public final class Simulation {
         anomalies(),
         scheduler.nowNs() / NS_PER_MS,
         scheduler.trace().events(),
-        scheduler.trace().hash());
+        scheduler.trace().hash(),
+        reach);
   }
 
   private void requireNoGivingUp() {
@@ -192,13 +200,32 @@ public final class Simulation {
     if (transactionSetup != null) {
       settings.putAll(transactionSetup.settings());
     }
-    ComparisonSetup comparison = new ComparisonSetup(cluster);
+    ComparisonSetup comparison = new ComparisonSetup(cluster, surroundings.hasDefaults());
     settings.putAll(comparison.drawSettings());
-    cluster.formatted(plan.layout.roles(), settings);
+    reach.note(Feature.DEFAULTS, surroundings.hasDefaults());
+    reach.note(Feature.SYNCS, surroundings.syncs());
+    boolean votersApart =
+        reach.note(
+            Feature.SEPARATE_CONTROLLERS,
+            plan.layout.votersApart()
+                || cluster.randomness("controllers").chance(PERCENT_VOTERS_APART));
+    reach.note(Feature.TOMBSTONES, comparison.hasKeys());
+    reach.note(Feature.TRANSACTIONS, transactionSetup != null);
+    reach.note(
+        Feature.COMPACTED_TRANSACTIONS, transactionSetup != null && transactionSetup.compacted());
+    NodeFeatures features = new NodeFeatures(cluster, reach, plan.layout);
+    List<String> roles = (votersApart ? plan.layout.withVotersApart() : plan.layout).roles();
+    cluster.formatted(
+        roles,
+        IntStream.range(0, roles.size())
+            .mapToObj(i -> features.ofNode(i + 1, roles.get(i), settings))
+            .toList());
+    cluster.addTopicConfigs(features::ofTopic);
+    cluster.network.tap(reach);
     surroundings.place(cluster);
     cluster.network.tap(new ToldHighWatermarks(cluster.brokers(), violations));
     SeededRandomness shards = cluster.randomness("shards");
-    int maxShards = shards.chance(PERCENT_SHARDED) ? MAX_SHARDS : 1;
+    int maxShards = reach.note(Feature.SHARDS, shards.chance(PERCENT_SHARDED)) ? MAX_SHARDS : 1;
     for (ClusterNode node : cluster.all()) {
       SeededRandomness counts = shards.fork(node.host());
       node.drawShards(() -> 1 + counts.nextInt(maxShards));
@@ -207,6 +234,7 @@ public final class Simulation {
     }
     compareLogsNowAndThen();
     cluster.startAll();
+    features.setRates();
     createMainTopic();
     Workload load =
         new Workload(
@@ -216,7 +244,7 @@ public final class Simulation {
         new PartitionHistory(0, one -> violations.add(ClusterChecks.LOOSE_TOPIC + ", " + one));
     checks.reportEpochs(ClusterChecks.LOOSE_TOPIC, 0, looseHistory);
     boolean hasLoose = loose.chance(surroundings.syncs() ? 2 * PERCENT_LOOSE : PERCENT_LOOSE);
-    if (hasLoose) {
+    if (reach.note(Feature.UNCLEAN_TOPIC, hasLoose)) {
       Map<String, String> configs =
           new TreeMap<>(looseConfigs(!surroundings.syncs() || loose.chance(50)));
       if (loose.chance(PERCENT_QUORUM)) {
@@ -298,12 +326,12 @@ public final class Simulation {
     SeededRandomness commit = cluster.randomness("commit");
     Map<String, String> configs = new TreeMap<>(surroundings.topicConfigs());
     int replicas = REPLICAS;
-    if (commit.chance(PERCENT_QUORUM)) {
+    if (reach.note(Feature.QUORUM_COMMIT, commit.chance(PERCENT_QUORUM))) {
       replicas += commit.nextInt(plan.layout.nodes() - REPLICAS + 1);
       configs.put(CommitConfig.SLACK, String.valueOf(1 + commit.nextInt(replicas - 2)));
     }
     SeededRandomness reads = cluster.randomness("reads");
-    if (reads.chance(PERCENT_BOUNDED)) {
+    if (reach.note(Feature.BOUNDED_READS, reads.chance(PERCENT_BOUNDED))) {
       int boundMs = reads.chance(30) ? 0 : reads.nextInt(3_000);
       configs.put(ReadConfig.MAX_STALENESS_MS, String.valueOf(boundMs));
       configs.put(ReadConfig.CONFIRM, reads.chance(15) ? "round" : "lease");

@@ -16,6 +16,7 @@ import java.util.TreeMap;
  * @param lagMs after so long a follower that is behind leaves the ISR
  * @param maxDistanceMs no link takes longer
  * @param prefersDefaults a short session is left unset, which gives the shipped mix of 3 s and 9 s
+ * @param hasDefaults the sizes and times above are not applied at all
  */
 record Surroundings(
     boolean syncs,
@@ -24,7 +25,8 @@ record Surroundings(
     int sessionMs,
     int lagMs,
     int maxDistanceMs,
-    boolean prefersDefaults) {
+    boolean prefersDefaults,
+    boolean hasDefaults) {
   private static final int PERCENT_SYNCS = 33;
 
   /** The largest batch of a writer has to fit. */
@@ -45,7 +47,7 @@ record Surroundings(
   private static final int MAX_CACHE_MISS_PERCENT = 40;
   private static final int HEARTBEATS_IN_A_SESSION = 5;
 
-  static Surroundings draw(SeededRandomness randomness, boolean mustSync) {
+  static Surroundings draw(SeededRandomness randomness, boolean hasDefaults, boolean mustSync) {
     // With little in each answer a follower that is far away would never catch up.
     boolean isFar = randomness.chance(50);
     return new Surroundings(
@@ -57,13 +59,18 @@ record Surroundings(
         randomness.chance(50) ? SHORT_SESSION_MS : SESSION_MS,
         randomness.chance(50) ? SHORT_LAG_MS : LAG_MS,
         isFar ? FAR_MS : 0,
-        randomness.chance(50));
+        randomness.chance(50),
+        hasDefaults);
   }
 
   /** The nodes' {@code server.properties}. */
   Map<String, String> settings() {
     Map<String, String> settings = new TreeMap<>(explicitSettings());
-    if (prefersDefaults && sessionMs == SHORT_SESSION_MS) {
+    if (hasDefaults) {
+      settings.remove("replica.lag.time.max.ms");
+      settings.remove("replica.fetch.max.bytes");
+    }
+    if (hasDefaults || (prefersDefaults && sessionMs == SHORT_SESSION_MS)) {
       settings.putAll(ClusterNode.SHIPPED_TIMEOUTS);
     }
     return settings;
@@ -89,7 +96,7 @@ record Surroundings(
 
   /** The configs of the topic that clients use. */
   Map<String, String> topicConfigs() {
-    return Map.of("internal.segment.bytes", String.valueOf(segmentBytes));
+    return hasDefaults ? Map.of() : Map.of("internal.segment.bytes", String.valueOf(segmentBytes));
   }
 
   /** Gives each link a length, each clock an error, and some disks a page cache that misses. */

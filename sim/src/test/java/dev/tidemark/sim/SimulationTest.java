@@ -37,6 +37,10 @@ class SimulationTest {
   void whatWasPromisedHoldsUnderAllFaults() {
     Batch batch = holds(USUAL, RUNS);
     assertThat(batch.faultKinds()).containsExactly(FaultKind.values());
+    assertThat(batch.report().total().features()).containsExactly(Feature.values());
+    assertThat(NotDrawn.withoutReason(batch.report().total()))
+        .as("draw these, or give a reason in NotDrawn")
+        .isEmpty();
     if (IS_LONG) {
       assertThat(batch.missedProbes()).isEmpty();
     }

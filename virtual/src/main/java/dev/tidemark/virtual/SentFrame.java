@@ -5,6 +5,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A frame as it leaves a host.
@@ -20,6 +21,13 @@ public record SentFrame(
   /** Whether it is a request of that API. */
   public boolean asks(ApiKeys api) {
     return !listenerName.equals(VirtualNetwork.DIALED) && bytes.getShort(LENGTH_BYTES) == api.id;
+  }
+
+  /** Null for a response. */
+  public @Nullable ApiKeys requestedApi() {
+    return listenerName.equals(VirtualNetwork.DIALED)
+        ? null
+        : ApiKeys.forId(bytes.getShort(LENGTH_BYTES));
   }
 
   /** Whether it is the answer to a request of its connection. */

@@ -236,7 +236,9 @@ public final class ClusterChecks implements NodeWatch, Committed {
   /** Lost tails go with their replica. */
   private void rememberTails(ClusterNode node, LogId id) {
     try {
-      goneTails.addAll(LostRecords.listed(id, node.id(), node.folder()));
+      for (Directory logDir : node.logDirectories()) {
+        goneTails.addAll(LostRecords.listed(id, node.id(), logDir));
+      }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -260,8 +262,10 @@ public final class ClusterChecks implements NodeWatch, Committed {
   long purgedEndOffset(LogId id) {
     for (NodeTrack node : nodes.values()) {
       try {
+        ReplicaTrack replica = node.find(id);
+        long logEndOffset = replica == null ? 0 : replica.log.logEndOffset();
         long endOffset =
-            PurgeMark.read(node.node.folder().directory(id.folderName()), 0).endOffset();
+            PurgeMark.read(node.node.directoryOf(id.folderName()), logEndOffset).endOffset();
         purgedEndOffsets.merge(id, endOffset, Math::max);
       } catch (IOException e) {
         // The disk fails now; an earlier look may have seen the mark.
@@ -411,7 +415,9 @@ public final class ClusterChecks implements NodeWatch, Committed {
   public LostRecords lost(String topic, int partition) throws IOException {
     LostRecords lost = new LostRecords(topic, partition);
     for (NodeTrack node : nodes.values()) {
-      lost.read(node.node.id(), node.node.folder());
+      for (Directory logDir : node.node.logDirectories()) {
+        lost.read(node.node.id(), logDir);
+      }
     }
     truths.keySet().stream()
         .filter(id -> id.topic().equals(topic) && id.partition() == partition)

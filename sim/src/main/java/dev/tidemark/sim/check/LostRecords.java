@@ -1,6 +1,7 @@
 package dev.tidemark.sim.check;
 
 import dev.tidemark.env.Directory;
+import dev.tidemark.log.CorruptLog;
 import dev.tidemark.log.LogId;
 import dev.tidemark.replica.LostTail;
 import dev.tidemark.replica.LostTailEntry;
@@ -37,12 +38,21 @@ public final class LostRecords {
     for (String name : dataFolder.list()) {
       boolean isLeft = name.startsWith(id.folderName() + ".") && !name.endsWith("-delete");
       if (isLeft || name.equals(id.folderName())) {
-        for (LostTail tail : LostTails.listedIn(dataFolder.directory(name))) {
+        for (LostTail tail : readable(dataFolder.directory(name))) {
           listed.add(tail.entry(id.topic(), id.partition(), nodeId));
         }
       }
     }
     return listed;
+  }
+
+  /** A damaged list excuses no loss. Its entries were noted before a fault damaged it. */
+  private static List<LostTail> readable(Directory partition) throws IOException {
+    try {
+      return LostTails.listedIn(partition);
+    } catch (CorruptLog e) {
+      return List.of();
+    }
   }
 
   /** What a node tells, or told before its folder was lost. */

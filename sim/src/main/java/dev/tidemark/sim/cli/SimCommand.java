@@ -72,12 +72,13 @@ public final class SimCommand implements Callable<Integer> {
   @Option(
       names = "--nodes",
       paramLabel = "N",
-      description = "Nodes, 3 to 5, each a broker and a voter (default: ${DEFAULT-VALUE}).")
+      description = "Nodes, 3 to 5, each a broker (default: ${DEFAULT-VALUE}).")
   private int nodes = Layout.USUAL.nodes();
 
   @Option(
       names = "--voters-apart",
-      description = "The nodes are only brokers, and three more nodes vote.")
+      description =
+          "The nodes are only brokers, and three more nodes vote. Without it, some seeds draw that.")
   private boolean votersApart;
 
   @Option(
@@ -119,6 +120,12 @@ public final class SimCommand implements Callable<Integer> {
       description = "Writes each event of the run to a file; only with --seed.")
   private @Nullable Path trace;
 
+  @Option(
+      names = "--report",
+      description =
+          "Also prints which features and faults have run together, and the APIs and configs used.")
+  private boolean reportsReach;
+
   /** Runs the command and ends the process with its exit code. */
   public static void main(String[] args) {
     java.util.logging.LogManager.getLogManager().reset(); // brokers that are killed all the time
@@ -144,6 +151,9 @@ public final class SimCommand implements Callable<Integer> {
             one -> file == null ? new Simulation(one, plan, null).run() : traced(one, plan, file));
     chosenSeeds(beganNs).forEach(one -> run(batch, one, plan));
     out().println(batch.summary((System.nanoTime() - beganNs) / NS_PER_MS));
+    if (reportsReach) {
+      batch.report().lines().forEach(out()::println);
+    }
     return batch.held() ? HELD : VIOLATION;
   }
 

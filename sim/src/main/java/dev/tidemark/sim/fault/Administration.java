@@ -1,6 +1,9 @@
 package dev.tidemark.sim.fault;
 
+import dev.tidemark.env.Directory;
+import dev.tidemark.log.LogId;
 import dev.tidemark.metadata.CommitConfig;
+import dev.tidemark.node.NodeInsight;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.sim.SimulatedCluster;
 import dev.tidemark.sim.check.TransactionHistory;
@@ -11,6 +14,9 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDir;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
@@ -18,6 +24,7 @@ import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.jspecify.annotations.Nullable;
 
 /** What administrators ask of a cluster, of any node and without waiting for the answer. */
 final class Administration {
@@ -67,7 +74,56 @@ final class Administration {
     }
   }
 
+  void reassignAndCancel(int durationMs, Runnable over) {
+    int partition = stage.randomness.nextInt(stage.partitions);
+    reassign(stage.topic, partition, drawReplicas());
+    stage.after(
+        stage.randomness.nextInt(1 + durationMs / 10),
+        "cancel",
+        () -> {
+          reassign(stage.topic, partition, null);
+          over.run();
+        });
+  }
+
+  /**
+   * Any replica of the first of {@code nodes} that has several log directories, internal topics
+   * too.
+   */
+  void moveLogDir(List<ClusterNode> nodes) {
+    ClusterNode node =
+        nodes.stream().filter(one -> one.logDirectories().size() > 1).findFirst().orElseThrow();
+    List<LogId> hosted = new ArrayList<>();
+    NodeInsight insight = node.insight();
+    if (insight != null) {
+      insight.forEachReplica(replica -> hosted.add(replica.log().id()));
+    }
+    if (hosted.isEmpty()) {
+      return;
+    }
+    LogId id = hosted.get(stage.randomness.nextInt(hosted.size()));
+    List<Directory> targets = node.logDirectories();
+    var target =
+        new AlterReplicaLogDir()
+            .setPath(targets.get(stage.randomness.nextInt(targets.size())).path());
+    target
+        .topics()
+        .add(
+            new AlterReplicaLogDirTopic()
+                .setName(id.topic())
+                .setPartitions(List.of(id.partition())));
+    AlterReplicaLogDirsRequestData request = new AlterReplicaLogDirsRequestData();
+    request.dirs().add(target);
+    var unused =
+        stage.cluster.send(node.id(), ClusterNode.PORT, ApiKeys.ALTER_REPLICA_LOG_DIRS, 2, request);
+  }
+
   private void reassign(String topic, int partitions) {
+    List<Integer> replicas = drawReplicas();
+    reassign(topic, stage.randomness.nextInt(partitions), replicas);
+  }
+
+  private List<Integer> drawReplicas() {
     List<Integer> replicas =
         new ArrayList<>(
             stage.shuffled().stream().filter(ClusterNode::isBroker).map(ClusterNode::id).toList());
@@ -75,10 +131,13 @@ final class Administration {
         || (replicas.size() > LEAST_REPLICAS && stage.randomness.chance(40))) {
       replicas.remove(0);
     }
+    return replicas;
+  }
+
+  /** Null replicas cancel. */
+  private void reassign(String topic, int index, @Nullable List<Integer> replicas) {
     ReassignablePartition partition =
-        new ReassignablePartition()
-            .setPartitionIndex(stage.randomness.nextInt(partitions))
-            .setReplicas(replicas);
+        new ReassignablePartition().setPartitionIndex(index).setReplicas(replicas);
     ask(
         ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
         0,

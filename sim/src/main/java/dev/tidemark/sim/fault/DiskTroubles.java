@@ -44,7 +44,9 @@ final class DiskTroubles {
       return;
     }
     faults.failedSyncsDrop(true);
-    node.machine().disk().evictDroppedPagesUnder(node.folder().path() + "/" + stage.topic);
+    node.machine()
+        .disk()
+        .evictDroppedPagesUnder(node.logDirOf(stage.topic + "-0").path() + "/" + stage.topic);
     faults.failNext(
         FAILING.get(stage.randomness.nextInt(FAILING.size())),
         stage.randomness.nextInt(MAX_CHANGES_BETWEEN));

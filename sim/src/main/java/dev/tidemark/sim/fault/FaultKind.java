@@ -34,6 +34,9 @@ public enum FaultKind {
   SHORTENED_REPLICA(Lane.MACHINES),
   /** An old segment is removed or shortened after a clean shutdown, a kill or a power loss. */
   LOST_SEGMENT(Lane.MACHINES),
+  /** Any other file of a replica is removed, shortened or changed while its node is down. */
+  DAMAGED_FILE(Lane.MACHINES),
+
   /** A replica's files fail under a running broker, and come back without their unsynced pages. */
   REMOUNT(Lane.MACHINES),
   /** Syncs of a node take up to half a second, reads and writes up to some milliseconds. */
@@ -85,12 +88,18 @@ public enum FaultKind {
   ELECT(Lane.REQUESTS),
   /** Partitions are moved to other nodes, or their replicas are put in another order. */
   REASSIGN(Lane.REQUESTS),
+  /** The reassignments of a partition are cancelled, soon after one has begun. */
+  CANCEL_REASSIGNMENT(Lane.REQUESTS),
+
   /** Topics ask for another min.insync.replicas. */
   MIN_ISR(Lane.REQUESTS),
   /** The topic is switched between the ISR rule and quorum commit. */
   COMMIT_RULE(Lane.REQUESTS),
   /** Topics are created, deleted, and given more partitions. */
-  TOPICS(Lane.REQUESTS);
+  TOPICS(Lane.REQUESTS),
+
+  /** Replicas are moved between the log directories of their broker. */
+  MOVE_LOG_DIR(Lane.MOVES);
 
   /** Faults of one lane come one after the other, those of several beside each other. */
   enum Lane {
@@ -99,7 +108,8 @@ public enum FaultKind {
     REQUESTS(2_001),
     METADATA(3_001),
     LAST(4_001),
-    SHARDS(5_001);
+    SHARDS(5_001),
+    MOVES(6_001);
 
     /** Faults are numbered in the order in which they come, those of a lane from here on. */
     final int firstNumber;

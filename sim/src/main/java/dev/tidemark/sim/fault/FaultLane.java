@@ -84,6 +84,9 @@ final class FaultLane {
     if (stage.cluster.all().stream().allMatch(node -> node.dataShards().size() == 1)) {
       kinds.removeIf(kind -> kind == FaultKind.STALL_SHARD);
     }
+    if (stage.cluster.all().stream().allMatch(node -> node.logDirectories().size() == 1)) {
+      kinds.removeIf(kind -> kind == FaultKind.MOVE_LOG_DIR);
+    }
     if (!kinds.isEmpty()) {
       pause();
     }
@@ -160,6 +163,7 @@ final class FaultLane {
       case REMOUNT -> damage.remount(one);
       case SHORTENED_REPLICA -> damage.shorten(one, durationMs);
       case LOST_SEGMENT -> damage.loseOldSegment(one, durationMs);
+      case DAMAGED_FILE -> damage.damageOtherFile(one, durationMs);
       case NEVER_RETURNS -> throw new IllegalArgumentException(kind + " is not drawn in a lane");
       case BIT_ROT -> damage.rot(one, durationMs);
       case LOST_REPLICA -> damage.remove(one, durationMs);
@@ -184,6 +188,8 @@ final class FaultLane {
       case REPEATED_REQUESTS -> metadata.repeatRequests(durationMs);
       case ELECT -> ask(administration::elect);
       case REASSIGN -> ask(() -> administration.reassign(hasTransactions));
+      case CANCEL_REASSIGNMENT -> administration.reassignAndCancel(durationMs, this::pause);
+      case MOVE_LOG_DIR -> ask(() -> administration.moveLogDir(nodes));
       case MIN_ISR -> ask(administration::alterMinIsr);
       case COMMIT_RULE -> ask(administration::switchCommitRule);
       case TOPICS -> ask(administration::changeTopics);

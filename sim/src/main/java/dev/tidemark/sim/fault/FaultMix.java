@@ -11,10 +11,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Faults drawn from a seed, in five lanes beside each other: what befalls machines, what befalls
- * links, how metadata misbehave, which shards stall, and what administrators ask for. In each lane
- * one comes after the other, lasts a while, is undone, and the cluster has a moment before the next
- * one.
+ * Faults drawn from a seed, in six lanes beside each other: what befalls machines, what befalls
+ * links, how metadata misbehave, which shards stall, which replicas move between log directories,
+ * and what else administrators ask for. In each lane one comes after the other, lasts a while, is
+ * undone, and the cluster has a moment before the next one.
  *
  * <p>A topic that does not sync survives a loss of power by its replicas: the next machine loses
  * power, or its disk, only when all replicas are in sync again.
@@ -127,14 +127,16 @@ public final class FaultMix {
     return switch (kind) {
       case POWER_LOSS, DISK_ERRORS -> syncs || committed.isWhole();
       case POWER_LOSS_ALL -> syncs;
-      case BIT_ROT, LOST_REPLICA, SHORTENED_REPLICA, LOST_SEGMENT, REMOUNT -> committed.isWhole();
+      case BIT_ROT, LOST_REPLICA, SHORTENED_REPLICA, LOST_SEGMENT, DAMAGED_FILE, REMOUNT ->
+          committed.isWhole();
       case EMPTY_DISK, RESTORED_DISK, OUTAGE_AND_DISK_LOSS ->
           committed.isWhole()
               && isResting(FaultKind.Lane.LINKS)
               && isResting(FaultKind.Lane.METADATA)
               && isResting(FaultKind.Lane.SHARDS);
       case AMBUSH -> !begins;
-      default -> !begins || kind.lane() == FaultKind.Lane.REQUESTS;
+      default ->
+          !begins || kind.lane() == FaultKind.Lane.REQUESTS || kind == FaultKind.MOVE_LOG_DIR;
     };
   }
 

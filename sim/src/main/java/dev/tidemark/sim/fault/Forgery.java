@@ -21,7 +21,7 @@ public final class Forgery {
    * one.
    */
   public static boolean forge(ClusterNode node, String folderName, long offset) throws IOException {
-    Directory folder = node.folder().directory(folderName);
+    Directory folder = node.directoryOf(folderName);
     BatchHeader batch = new BatchHeader();
     for (String name : folder.list().stream().filter(one -> one.endsWith(".log")).toList()) {
       byte[] bytes = folder.readAll(name);

@@ -44,7 +44,7 @@ public record LastingFault(String description, List<Integer> suspects, Runnable 
     }
     List<String> paths =
         IntStream.range(0, stage.partitions)
-            .mapToObj(partition -> victim.folder().directory(stage.topic + "-" + partition).path())
+            .mapToObj(partition -> victim.directoryOf(stage.topic + "-" + partition).path())
             .toList();
     victim
         .machine()

@@ -110,10 +110,17 @@ final class OldSegmentRot {
     }
   }
 
+  /** False once the replica was deleted, or moved to another log directory. */
+  private boolean isInPlace() throws IOException {
+    String name = log.id().folderName();
+    return node.logDirOf(name).exists(name)
+        && node.directoryOf(name).path().equals(log.folder().path());
+  }
+
   private boolean isDamaged() {
     Directory folder = log.folder();
     try {
-      if (!node.folder().exists(log.id().folderName()) || !folder.exists(place.file())) {
+      if (!isInPlace() || !folder.exists(place.file())) {
         return false;
       }
       byte[] bytes = folder.readAll(place.file());

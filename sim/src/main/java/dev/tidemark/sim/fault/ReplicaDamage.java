@@ -8,12 +8,16 @@ import dev.tidemark.node.NodeInsight;
 import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.sim.ClusterNode;
+import dev.tidemark.sim.check.ClusterChecks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.metadata.PartitionRegistration;
@@ -50,7 +54,7 @@ final class ReplicaDamage {
       return;
     }
     processes.powerLoss(List.of(node), durationMs);
-    harm(node, name -> rotIn(node, node.folder().directory(name)));
+    harm(node, name -> rotIn(node, node.directoryOf(name)));
   }
 
   /** As docs/operations.md has it for a replica that differs from the others. */
@@ -62,8 +66,9 @@ final class ReplicaDamage {
             harm(
                 node,
                 name -> {
-                  node.folder().delete(name);
-                  node.folder().sync();
+                  Directory logDir = node.logDirOf(name);
+                  logDir.delete(name);
+                  logDir.sync();
                 }));
   }
 
@@ -79,13 +84,13 @@ final class ReplicaDamage {
 
   /** Below the checkpointed high watermark: without a reboot, a smaller loss may leave no trace. */
   private void shorten(ClusterNode node, String name) throws IOException {
-    Directory folder = node.folder().directory(name);
+    Directory folder = node.directoryOf(name);
     String newest = newestSegment(folder);
     if (newest == null) {
       return;
     }
     long highWatermark = 0;
-    for (LogDirCheckpoint.Entry entry : LogDirCheckpoint.read(node.folder()).all()) {
+    for (LogDirCheckpoint.Entry entry : LogDirCheckpoint.read(node.logDirOf(name)).all()) {
       if (entry.id().folderName().equals(name)) {
         highWatermark = entry.highWatermark();
       }
@@ -96,15 +101,73 @@ final class ReplicaDamage {
       committedBytes += batch.lastOffset() < highWatermark ? batch.sizeInBytes() : 0;
     }
     if (committedBytes > 0) {
-      try (LogFile file = folder.open(newest, Directory.OpenMode.READ_WRITE)) {
-        file.truncate(stage.randomness.nextInt(committedBytes));
-        file.sync();
-      }
+      truncate(folder, newest, stage.randomness.nextInt(committedBytes));
     }
   }
 
   void loseOldSegment(ClusterNode node, int durationMs) {
-    Runnable lose = () -> harm(node, name -> loseOldSegment(node.folder().directory(name)));
+    whileDown(node, durationMs, () -> harm(node, name -> loseOldSegment(node.directoryOf(name))));
+  }
+
+  /** An index, a snapshot, a checkpoint or a marker, of any topic. The others would be segments. */
+  void damageOtherFile(ClusterNode node, int durationMs) {
+    whileDown(
+        node,
+        durationMs,
+        () -> {
+          try {
+            Map<String, List<String>> pathsByKind = new TreeMap<>();
+            for (Directory logDir : node.logDirectories()) {
+              for (String partition : logDir.list()) {
+                if (partition.matches("[\\w-]+-\\d+")
+                    && !partition.startsWith(Topic.CLUSTER_METADATA_TOPIC_NAME)
+                    && !partition.startsWith(ClusterChecks.LOOSE_TOPIC)) {
+                  for (String file : logDir.directory(partition).list()) {
+                    pathsByKind
+                        .computeIfAbsent(file.replaceAll("\\d", ""), kind -> new ArrayList<>())
+                        .add(partition + "/" + file);
+                  }
+                }
+              }
+            }
+            pathsByKind.remove(".log");
+            if (!pathsByKind.isEmpty()) {
+              String[] path = pick(pick(List.copyOf(pathsByKind.values()))).split("/", -1);
+              node.noteDamage(path[0]);
+              damage(node, node.directoryOf(path[0]), path[1]);
+            }
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
+  }
+
+  private void damage(ClusterNode node, Directory folder, String name) throws IOException {
+    int bytes = (int) folder.size(name);
+    // With another topic id, a directory is another topic's, which only an operator may move away.
+    int way = bytes == 0 ? 0 : stage.randomness.nextInt(name.equals("partition.metadata") ? 2 : 3);
+    if (way == 0) {
+      folder.delete(name);
+      folder.sync();
+    } else if (way == 1) {
+      truncate(folder, name, stage.randomness.nextInt(bytes));
+    } else {
+      node.machine().disk().rot(folder.path() + "/" + name, stage.randomness.nextInt(bytes));
+    }
+  }
+
+  private static void truncate(Directory folder, String name, int bytes) throws IOException {
+    try (LogFile file = folder.open(name, Directory.OpenMode.READ_WRITE)) {
+      file.truncate(bytes);
+      file.sync();
+    }
+  }
+
+  private <T> T pick(List<T> choices) {
+    return choices.get(stage.randomness.nextInt(choices.size()));
+  }
+
+  private void whileDown(ClusterNode node, int durationMs, Runnable lose) {
     switch (stage.randomness.nextInt(3)) {
       case 0 -> processes.stop(node, durationMs, lose);
       case 1 -> {
@@ -129,10 +192,7 @@ final class ReplicaDamage {
       folder.delete(name);
       folder.sync();
     } else {
-      try (LogFile file = folder.open(name, Directory.OpenMode.READ_WRITE)) {
-        file.truncate(stage.randomness.nextInt(bytes));
-        file.sync();
-      }
+      truncate(folder, name, stage.randomness.nextInt(bytes));
     }
   }
 
@@ -185,8 +245,8 @@ final class ReplicaDamage {
 
   private static void dropUnsyncedPages(ClusterNode node, String name) {
     try {
-      Directory folder = node.folder().directory(name);
-      String newest = node.folder().exists(name) ? newestSegment(folder) : null;
+      Directory folder = node.directoryOf(name);
+      String newest = node.logDirOf(name).exists(name) ? newestSegment(folder) : null;
       if (newest != null) {
         node.machine().disk().dropUnsyncedPages(folder.path() + "/" + newest);
       }
@@ -205,7 +265,7 @@ final class ReplicaDamage {
   private void harm(ClusterNode node, Harm harm) {
     String name = stage.topic + "-" + stage.randomness.nextInt(stage.partitions);
     try {
-      if (node.folder().exists(name)) {
+      if (node.logDirOf(name).exists(name)) {
         node.noteDamage(name);
         harm.to(name);
       }

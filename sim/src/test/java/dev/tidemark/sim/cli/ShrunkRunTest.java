@@ -3,6 +3,7 @@ package dev.tidemark.sim.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.sim.Layout;
+import dev.tidemark.sim.Reach;
 import dev.tidemark.sim.Simulation;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,7 @@ class ShrunkRunTest {
     List<String> violations =
         breaks ? List.of("log-matching at 31,000 ms: t-0") : List.of("something else");
     return new Simulation.Outcome(
-        1, violations, Map.of(), List.of(), numbers, 0, 0, 0, 0, Map.of(), 0, 0, 0);
+        1, violations, Map.of(), List.of(), numbers, 0, 0, 0, 0, Map.of(), 0, 0, 0, new Reach());
   }
 
   @Test

@@ -1,0 +1,33 @@
+package dev.tidemark.sim;
+
+import java.util.Locale;
+
+/** What a seed may turn on for a whole run. */
+public enum Feature {
+  /** The shipped timeouts, sizes and intervals, instead of drawn ones. */
+  DEFAULTS,
+  /** Each node and topic draws further configs of its own. */
+  DRAWN_CONFIGS,
+  SYNCS,
+  QUORUM_COMMIT,
+  BOUNDED_READS,
+  /** A topic that suffers more than it promises to survive. */
+  UNCLEAN_TOPIC,
+  TRANSACTIONS,
+  COMPACTED_TRANSACTIONS,
+  /** A compacted topic whose tombstones expire. */
+  TOMBSTONES,
+  SHARDS,
+  SEPARATE_CONTROLLERS,
+  /** Some brokers have two or three log directories. */
+  LOG_DIRS,
+  /** Every request passes its access rule, as a super user. */
+  AUTHORIZER,
+  CLIENT_QUOTAS,
+  THROTTLED_REPLICATION;
+
+  /** As in reports: lower case, with dashes. */
+  public String word() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}

@@ -1,0 +1,141 @@
+package dev.tidemark.sim;
+
+import dev.tidemark.config.AuthorizerConfigs;
+import dev.tidemark.virtual.SeededRandomness;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData;
+import org.apache.kafka.common.message.AlterClientQuotasResponseData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+
+/** Draws the features that need no workload of their own, and turns them on. */
+final class NodeFeatures {
+  private static final int PERCENT_LOG_DIRS = 40;
+  private static final int PERCENT_OTHERS = 25;
+  private static final int PERCENT_DRAWN_CONFIGS = 75;
+  private static final List<String> LOG_DIRS = List.of("data", "second", "third");
+
+  private final SimulatedCluster cluster;
+  private final SeededRandomness randomness;
+  private final Reach reach;
+  private final int recordsPerSecond;
+
+  NodeFeatures(SimulatedCluster cluster, Reach reach, Layout layout) {
+    this.cluster = cluster;
+    this.randomness = cluster.randomness("features");
+    this.reach = reach;
+    this.recordsPerSecond = layout.recordsPerSecond();
+    draw(Feature.DRAWN_CONFIGS, has(Feature.DEFAULTS) ? 0 : PERCENT_DRAWN_CONFIGS);
+    draw(Feature.LOG_DIRS, PERCENT_LOG_DIRS);
+    draw(Feature.AUTHORIZER, PERCENT_OTHERS);
+    draw(Feature.CLIENT_QUOTAS, PERCENT_OTHERS);
+    draw(Feature.THROTTLED_REPLICATION, PERCENT_OTHERS);
+  }
+
+  private void draw(Feature feature, int percent) {
+    boolean unused = reach.note(feature, randomness.fork(feature.name()).chance(percent));
+  }
+
+  private boolean has(Feature feature) {
+    return reach.features().contains(feature);
+  }
+
+  /** One node's {@code server.properties}. */
+  Map<String, String> ofNode(int id, String roles, Map<String, String> common) {
+    SeededRandomness own = randomness.fork("node " + id);
+    Map<String, String> configs = new TreeMap<>(common);
+    if (has(Feature.DRAWN_CONFIGS)) {
+      DrawnConfigs.ofNode(own).forEach(configs::putIfAbsent);
+    }
+    if (has(Feature.LOG_DIRS) && roles.contains("broker")) {
+      configs.put(
+          "log.dirs", String.join(",", LOG_DIRS.subList(0, 1 + own.nextInt(LOG_DIRS.size()))));
+    }
+    if (has(Feature.AUTHORIZER)) {
+      configs.put("authorizer.class.name", AuthorizerConfigs.STANDARD_AUTHORIZER);
+      configs.put("super.users", "User:ANONYMOUS");
+    }
+    reach.noteNodeConfigs(configs.keySet());
+    return configs;
+  }
+
+  /** What a topic gets beside the configs that its workload needs. */
+  Map<String, String> ofTopic(String name) {
+    SeededRandomness own = randomness.fork("topic " + name);
+    Map<String, String> configs = new TreeMap<>();
+    if (has(Feature.DRAWN_CONFIGS)) {
+      configs.putAll(DrawnConfigs.ofTopic(own));
+    }
+    if (has(Feature.THROTTLED_REPLICATION)) {
+      configs.put("leader.replication.throttled.replicas", "*");
+      configs.put("follower.replication.throttled.replicas", "*");
+    }
+    return configs;
+  }
+
+  /** Sets the rates, on a running cluster. They delay bursts, and stay above the steady load. */
+  void setRates() {
+    int bytesPerSecond = Math.max(200, recordsPerSecond) * (100 + randomness.nextInt(400));
+    if (has(Feature.CLIENT_QUOTAS)) {
+      var entry = new AlterClientQuotasRequestData.EntryData();
+      entry
+          .entity()
+          .add(
+              new AlterClientQuotasRequestData.EntityData()
+                  .setEntityType(ClientQuotaEntity.CLIENT_ID)
+                  .setEntityName(null));
+      for (String key : List.of("producer_byte_rate", "consumer_byte_rate")) {
+        entry
+            .ops()
+            .add(new AlterClientQuotasRequestData.OpData().setKey(key).setValue(bytesPerSecond));
+      }
+      var request = new AlterClientQuotasRequestData().setEntries(List.of(entry));
+      require(
+          cluster
+              .call(1, ApiKeys.ALTER_CLIENT_QUOTAS, 1, request, AlterClientQuotasResponseData.class)
+              .entries()
+              .get(0)
+              .errorCode());
+    }
+    if (has(Feature.THROTTLED_REPLICATION)) {
+      var resource =
+          new IncrementalAlterConfigsRequestData.AlterConfigsResource()
+              .setResourceType(ConfigResource.Type.BROKER.id())
+              .setResourceName("");
+      for (String key :
+          List.of("leader.replication.throttled.rate", "follower.replication.throttled.rate")) {
+        resource
+            .configs()
+            .add(
+                new IncrementalAlterConfigsRequestData.AlterableConfig()
+                    .setName(key)
+                    .setValue(String.valueOf(4 * bytesPerSecond)));
+      }
+      var request = new IncrementalAlterConfigsRequestData();
+      request.resources().add(resource);
+      require(
+          cluster
+              .call(
+                  1,
+                  ApiKeys.INCREMENTAL_ALTER_CONFIGS,
+                  1,
+                  request,
+                  IncrementalAlterConfigsResponseData.class)
+              .responses()
+              .get(0)
+              .errorCode());
+    }
+  }
+
+  private static void require(short errorCode) {
+    if (errorCode != Errors.NONE.code()) {
+      throw new IllegalStateException("Setting a rate failed with " + Errors.forCode(errorCode));
+    }
+  }
+}

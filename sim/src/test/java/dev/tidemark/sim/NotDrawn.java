@@ -1,0 +1,75 @@
+package dev.tidemark.sim;
+
+import dev.tidemark.config.ConfigDefinition;
+import dev.tidemark.config.SupportedConfigs;
+import dev.tidemark.metadata.CommitConfig;
+import dev.tidemark.metadata.TopicSettings;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/** What no seed uses, and why. Anything else that the product has must be drawn. */
+final class NotDrawn {
+  private static final Map<String, String> REASONS =
+      Map.ofEntries(
+          Map.entry(
+              "ApiVersions SaslHandshake SaslAuthenticate AlterUserScramCredentials tidemark\\.(http|ssl|sasl)\\..*",
+              "The simulated network has no TLS, SASL or HTTP, and its clients know the versions"),
+          Map.entry(
+              "(Share|InitializeShare|ReadShare|WriteShare|DeleteShare|DescribeShare|AlterShare|Streams)\\w* \\w*DelegationToken \\w*Telemetry\\w* UnregisterController ControllerRegistration LeaderAndIsr StopReplica UpdateMetadata ControlledShutdown",
+              "Tidemark does not serve it, or only rejects it"),
+          Map.entry(
+              "Describe(Groups|Acls|Configs|ClientQuotas|UserScramCredentials|Quorum|Cluster|Producers|Transactions|TopicPartitions) ConsumerGroupDescribe List(Groups|PartitionReassignments|Transactions|ConfigResources)",
+              "It changes nothing, and no model predicts its response"),
+          Map.entry(
+              "JoinGroup SyncGroup Heartbeat LeaveGroup DeleteGroups OffsetDelete",
+              "The only group uses the consumer protocol, and its model assumes that offsets stay"),
+          Map.entry(
+              "OffsetForLeaderEpoch",
+              "Followers and simulated consumers use the diverging epoch of Fetch"),
+          Map.entry(
+              "AlterConfigs",
+              "It replaces all configs of a topic, also those that its workload needs"),
+          Map.entry("CreateAcls DeleteAcls", "All simulated peers are one principal"),
+          Map.entry(
+              "(Add|Remove|Update)RaftVoter UnregisterBroker",
+              "The checkers assume fixed nodes and voters"),
+          Map.entry("tidemark.leader.lease", "Off, it gives up a promise that is checked"),
+          Map.entry("tidemark.data.shards", "The simulator gives each process its shards itself"),
+          Map.entry(
+              "segment.bytes",
+              "internal.segment.bytes sets the same, without the minimum of 1 MiB"),
+          Map.entry(
+              "retention\\.(ms|bytes)",
+              "The consumers' model allows only records to vanish that they have read"),
+          Map.entry(
+              "compression\\..* max.decompressed.message.bytes",
+              "Faults find a record's bytes by their position in an uncompressed batch"),
+          Map.entry(
+              "max.message.bytes message.timestamp\\.(after|before).max.ms",
+              "The producers do not expect their batches to be rejected"));
+
+  private NotDrawn() {}
+
+  /** The APIs, topic configs and {@code tidemark.*} keys that are neither used nor excused. */
+  static List<String> withoutReason(Reach reach) {
+    Stream<String> apis =
+        Stream.of(ApiKeys.values()).filter(api -> !reach.apis().contains(api)).map(api -> api.name);
+    Stream<String> configs =
+        Stream.of(
+                TopicSettings.keys().stream(),
+                Stream.of(CommitConfig.SLACK),
+                SupportedConfigs.all().stream()
+                    .map(ConfigDefinition::name)
+                    .filter(name -> name.startsWith("tidemark.")))
+            .flatMap(keys -> keys)
+            .filter(key -> !reach.configs().contains(key));
+    return Stream.concat(apis, configs)
+        .filter(
+            name ->
+                REASONS.keySet().stream()
+                    .noneMatch(patterns -> name.matches(patterns.replace(' ', '|'))))
+        .toList();
+  }
+}
