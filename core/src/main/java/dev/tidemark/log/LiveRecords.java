@@ -2,6 +2,7 @@ package dev.tidemark.log;
 
 import static dev.tidemark.log.DigestScan.mix;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.protocol.BatchRecords;
@@ -11,7 +12,7 @@ import java.util.TreeMap;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.record.internal.Record;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sums what compaction must leave of a range: each key's last record below the horizon, unless it
@@ -57,13 +58,20 @@ final class LiveRecords {
       if (batch.isTransactional() && batch.lastOffset() < query.endOffset()) {
         openTransactions.putIfAbsent(batch.producerId(), batch.lastOffset());
       }
-      BatchRecords.forEachRecord(buffer, batch.position(), record -> add(record, epoch));
+      BatchRecords.forEachRecord(
+          buffer,
+          batch.position(),
+          (offset, timestampMs, key, value, headers) ->
+              add(
+                  offset,
+                  epoch,
+                  key,
+                  value == null ? null : contentHash(timestampMs, value, headers)));
     }
   }
 
-  private void add(Record record, int epoch) {
-    long offset = record.offset();
-    ByteBuffer key = record.key();
+  /** {@code contentHash} is null for a tombstone. */
+  private void add(long offset, int epoch, @Nullable ByteBuffer key, @Nullable Long contentHash) {
     if (offset < query.startOffset()) {
       return;
     }
@@ -72,8 +80,9 @@ final class LiveRecords {
     if (((keyHash >>> Integer.SIZE) & sliceMask) != query.keySlice()) {
       return;
     }
-    boolean isLive = record.hasValue() && offset < query.endOffset();
-    long recordHash = isLive ? mix(mix(mix(offset, epoch), keyHash), contentHash(record)) : 0;
+    boolean isLive = contentHash != null && offset < query.endOffset();
+    long recordHash =
+        isLive ? mix(mix(mix(offset, epoch), keyHash), requireNonNull(contentHash)) : 0;
     if (key != null) {
       put(keyHash, offset, recordHash);
     } else if (isLive && query.kind() == DigestQuery.Kind.LIVE_AND_KEYLESS_RECORDS) {
@@ -81,9 +90,9 @@ final class LiveRecords {
     }
   }
 
-  private long contentHash(Record record) {
-    long hash = mix(hash(record.value()), record.timestamp());
-    for (Header header : record.headers()) {
+  private long contentHash(long timestampMs, ByteBuffer content, Header[] headers) {
+    long hash = mix(hash(content), timestampMs);
+    for (Header header : headers) {
       byte[] value = header.value();
       hash =
           mix(

@@ -2,7 +2,7 @@ package dev.tidemark.protocol;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.function.Consumer;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
@@ -59,18 +59,32 @@ public final class BatchRecords {
 
   /** Visits the keys of the batch that begins at {@code position}; it must be whole and valid. */
   public static void forEachKey(ByteBuffer buffer, int position, KeyVisitor visitor) {
-    forEachRecord(buffer, position, record -> visitor.onKey(record.offset(), record.key()));
+    forEachRecord(
+        buffer, position, (offset, timestampMs, key, value, headers) -> visitor.onKey(offset, key));
+  }
+
+  /** Receives a record; key and value are null if it has none. */
+  @FunctionalInterface
+  public interface RecordVisitor {
+    void onRecord(
+        long offset,
+        long timestampMs,
+        @Nullable ByteBuffer key,
+        @Nullable ByteBuffer value,
+        Header[] headers);
   }
 
   /** As {@link #forEachKey}, with the whole records. */
-  public static void forEachRecord(ByteBuffer buffer, int position, Consumer<Record> visitor) {
+  public static void forEachRecord(ByteBuffer buffer, int position, RecordVisitor visitor) {
     BatchHeader header = new BatchHeader().wrap(buffer, position);
     ByteBuffer one =
         buffer.duplicate().limit(position + (int) header.sizeInBytes()).position(position).slice();
     MutableRecordBatch batch = MemoryRecords.readableRecords(one).batches().iterator().next();
     try (CloseableIterator<Record> records = batch.streamingIterator(Codecs.buffers())) {
       while (records.hasNext()) {
-        visitor.accept(records.next());
+        Record record = records.next();
+        visitor.onRecord(
+            record.offset(), record.timestamp(), record.key(), record.value(), record.headers());
       }
     }
   }
