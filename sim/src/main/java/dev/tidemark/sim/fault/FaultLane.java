@@ -75,6 +75,10 @@ final class FaultLane {
       // A step of a transaction is too short for a fault at a random time to hit it often.
       kinds.addAll(Collections.nCopies(kinds.size(), FaultKind.AMBUSH));
     }
+    if (mix.syncs() && kinds.contains(FaultKind.POWER_LOSS_ALL)) {
+      // Few runs sync, and this is the fault that they sync for.
+      kinds.addAll(Collections.nCopies(kinds.size() / 5, FaultKind.POWER_LOSS_ALL));
+    }
     if (kinds.contains(FaultKind.LATE_FRAMES)) {
       links.recordFirstFetches();
     }
