@@ -34,6 +34,7 @@ import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -211,6 +212,18 @@ class AmplificationTest {
             .setGroupInstanceId("x".repeat(Short.MAX_VALUE));
     join.protocols().add(new JoinGroupRequestData.JoinGroupRequestProtocol().setName("a"));
     assertThat(call(join, 5).errorCounts()).containsOnlyKeys(Errors.INVALID_REQUEST);
+  }
+
+  @Test
+  void aStaticMemberWithTheIdOfAPendingDynamicOneIsUnknown() {
+    startCoordinator(1);
+    var join =
+        new JoinGroupRequestData().setGroupId("g").setSessionTimeoutMs(10_000).setProtocolType("p");
+    join.protocols().add(new JoinGroupRequestData.JoinGroupRequestProtocol().setName("a"));
+    join.setMemberId(((JoinGroupResponseData) call(join, 5).data()).memberId());
+
+    assertThat(call(join.setGroupInstanceId("i"), 5).errorCounts())
+        .containsOnlyKeys(Errors.UNKNOWN_MEMBER_ID);
   }
 
   @Test

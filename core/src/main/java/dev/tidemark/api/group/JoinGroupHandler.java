@@ -4,15 +4,27 @@ import dev.tidemark.group.GroupCoordination;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
 import dev.tidemark.protocol.RequestText;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.UUID;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.JoinGroupResponse;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /** JoinGroup: a member of a classic group asks in; answered when the group is complete. */
 public final class JoinGroupHandler implements RequestHandler {
+  private static final int MAX_DYNAMIC_IDS = 1_000;
+  private static final int UUID_CHARS = 36;
+
   private final GroupCoordination groups;
+
+  /**
+   * The ends of the latest ids for dynamic members. The coordinator throws if a static one has one.
+   */
+  private final Set<String> dynamicIds = new LinkedHashSet<>();
 
   public JoinGroupHandler(GroupCoordination groups) {
     this.groups = groups;
@@ -32,12 +44,30 @@ public final class JoinGroupHandler implements RequestHandler {
                 request.context(),
                 request.data(JoinGroupRequestData.class),
                 BufferSupplier.NO_CACHING),
-        result -> new JoinGroupResponse(result, version).data());
+        result -> new JoinGroupResponse(noteDynamicId(result), version).data());
   }
 
-  /** The coordinator makes a member's id from one of these and a UUID. */
-  private static void checkMemberId(Request request) {
-    String instanceId = request.data(JoinGroupRequestData.class).groupInstanceId();
+  private JoinGroupResponseData noteDynamicId(JoinGroupResponseData result) {
+    if (result.errorCode() == Errors.MEMBER_ID_REQUIRED.code()) {
+      dynamicIds.add(end(result.memberId()));
+      if (dynamicIds.size() > MAX_DYNAMIC_IDS) {
+        dynamicIds.remove(dynamicIds.iterator().next());
+      }
+    }
+    return result;
+  }
+
+  private static String end(String memberId) {
+    return memberId.substring(Math.max(0, memberId.length() - UUID_CHARS));
+  }
+
+  private void checkMemberId(Request request) {
+    JoinGroupRequestData data = request.data(JoinGroupRequestData.class);
+    String instanceId = data.groupInstanceId();
+    if (instanceId != null && dynamicIds.contains(end(data.memberId()))) {
+      throw Errors.UNKNOWN_MEMBER_ID.exception();
+    }
+    // The coordinator makes a member's id from one of these and a UUID.
     String prefix = instanceId == null ? request.header().clientId() : instanceId;
     if (!RequestText.fits(prefix + "-" + new UUID(0, 0))) {
       throw new InvalidRequestException(

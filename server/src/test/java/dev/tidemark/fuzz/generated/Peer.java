@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Optional;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /** A client's end of a connection to a {@link VirtualNode}. */
 final class Peer implements Connection {
@@ -28,7 +29,11 @@ final class Peer implements Connection {
     this.node = node.acceptor(toController, number).onConnected(this);
   }
 
-  void write(ByteBuffer frame) {
+  void write(ByteBuffer bytes) {
+    // As in a server, records are not in the heap: a shard's batch header refers to the last ones.
+    boolean hasRecords = bytes.getShort(bytes.position()) == ApiKeys.PRODUCE.id;
+    ByteBuffer frame =
+        hasRecords ? ByteBuffer.allocateDirect(bytes.remaining()).put(bytes).flip() : bytes;
     framesInUse++;
     node.onFrame(
         this,
