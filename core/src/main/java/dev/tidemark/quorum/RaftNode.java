@@ -378,7 +378,10 @@ final class RaftNode {
 
   RaftRequestChecks requestChecks() {
     return new RaftRequestChecks(
-        settings.nodeId(), leaderAndEpoch(), id -> client.voterNode(id, listenerName).isPresent());
+        settings.nodeId(),
+        listenerName.value(),
+        leaderAndEpoch(),
+        id -> client.voterNode(id, listenerName).isPresent());
   }
 
   List<QuorumVoter> voters() {

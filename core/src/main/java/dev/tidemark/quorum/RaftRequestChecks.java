@@ -14,7 +14,8 @@ import org.apache.kafka.raft.LeaderAndEpoch;
  * Finds the requests for which Kafka's raft client throws. It cannot be used after an exception, so
  * each of them would cost a reopening of the log and an election.
  */
-record RaftRequestChecks(int nodeId, LeaderAndEpoch known, IntPredicate isKnownVoter) {
+record RaftRequestChecks(
+    int nodeId, String listenerName, LeaderAndEpoch known, IntPredicate isKnownVoter) {
   private static final int MAX_ENDPOINTS = 100;
 
   boolean isValid(ApiMessage request) {
@@ -23,7 +24,7 @@ record RaftRequestChecks(int nodeId, LeaderAndEpoch known, IntPredicate isKnownV
     } else if (request instanceof UpdateRaftVoterRequestData update) {
       return areValid(update.listeners().stream().map(one -> one.name()));
     } else if (request instanceof BeginQuorumEpochRequestData begin) {
-      return areValid(begin.leaderEndpoints().stream().map(one -> one.name()))
+      return areReachable(begin.leaderEndpoints().stream().map(one -> one.name()))
           && begin.topics().stream()
               .flatMap(topic -> topic.partitions().stream())
               .allMatch(
@@ -31,7 +32,7 @@ record RaftRequestChecks(int nodeId, LeaderAndEpoch known, IntPredicate isKnownV
                       mayLead(
                           one.leaderId(), one.leaderEpoch(), !begin.leaderEndpoints().isEmpty()));
     } else if (request instanceof EndQuorumEpochRequestData end) {
-      return areValid(end.leaderEndpoints().stream().map(one -> one.name()))
+      return areReachable(end.leaderEndpoints().stream().map(one -> one.name()))
           && end.topics().stream()
               .flatMap(topic -> topic.partitions().stream())
               .allMatch(
@@ -39,6 +40,13 @@ record RaftRequestChecks(int nodeId, LeaderAndEpoch known, IntPredicate isKnownV
                       mayLead(one.leaderId(), one.leaderEpoch(), !end.leaderEndpoints().isEmpty()));
     }
     return true;
+  }
+
+  /** Without endpoints, raft takes those of the voter set. */
+  private boolean areReachable(Stream<String> listenerNames) {
+    List<String> names = listenerNames.toList();
+    return areValid(names.stream())
+        && (names.isEmpty() || names.stream().anyMatch(listenerName::equalsIgnoreCase));
   }
 
   private static boolean areValid(Stream<String> listenerNames) {

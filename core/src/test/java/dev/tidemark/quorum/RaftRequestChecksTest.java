@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class RaftRequestChecksTest {
   private final RaftRequestChecks checks =
-      new RaftRequestChecks(1, new LeaderAndEpoch(OptionalInt.of(2), 5), id -> false);
+      new RaftRequestChecks(1, "C", new LeaderAndEpoch(OptionalInt.of(2), 5), id -> false);
 
   @ParameterizedTest
   @CsvSource({
@@ -19,6 +19,7 @@ class RaftRequestChecksTest {
     "3,6,C,true",
     "3,4,C,true",
     "3,5,C,false",
+    "3,6,D,false",
     "1,6,C,false",
     "-1,6,C,false",
     "2,5,'',false"

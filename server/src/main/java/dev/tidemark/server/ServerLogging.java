@@ -35,6 +35,7 @@ public final class ServerLogging {
       limit("org.apache.kafka.raft", Level.WARNING);
       // A stack trace for each join whose subscription it cannot parse, which clients choose.
       limit("org.apache.kafka.coordinator.group.classic.ClassicGroup", Level.SEVERE);
+      omitWarningTraces("org.apache.kafka.coordinator.group.GroupMetadataManager");
     }
   }
 
@@ -72,6 +73,18 @@ public final class ServerLogging {
   private static void limit(String name, Level level) {
     Logger logger = Logger.getLogger(name);
     logger.setLevel(level);
+    HELD.add(logger);
+  }
+
+  private static void omitWarningTraces(String name) {
+    Logger logger = Logger.getLogger(name);
+    logger.setFilter(
+        line -> {
+          if (!line.getLevel().equals(Level.SEVERE)) {
+            line.setThrown(null);
+          }
+          return true;
+        });
     HELD.add(logger);
   }
 

@@ -45,6 +45,13 @@ public final class TxnOffsetCommitHandler implements RequestHandler {
       request.answer(response.build().data());
       return;
     }
+    if (data.producerId() < 0 || data.producerEpoch() < 0) {
+      // No batch can have them, and the coordinator would take that for a failure of its log.
+      throw (data.producerId() < 0
+              ? Errors.INVALID_PRODUCER_ID_MAPPING
+              : Errors.INVALID_PRODUCER_EPOCH)
+          .exception();
+    }
     groups.checkOffsets(data.groupId(), known, topic -> topic.name(), topic -> topic.partitions());
     GroupResponder.whenDone(
         request,
