@@ -37,7 +37,7 @@ final class FileAccess {
         : Files.createDirectories(directory);
   }
 
-  private static boolean isPosix(Path path) {
+  static boolean isPosix(Path path) {
     return path.getFileSystem().supportedFileAttributeViews().contains("posix");
   }
 }

@@ -21,7 +21,7 @@ final class WindowsFiles {
   private WindowsFiles() {}
 
   static boolean isOnWindows(Path path) {
-    return !path.getFileSystem().supportedFileAttributeViews().contains("posix");
+    return !FileAccess.isPosix(path);
   }
 
   /** Where a file waits for its last user; outside any directory that may be deleted. */

@@ -1,6 +1,7 @@
 package dev.tidemark.testkit;
 
 import dev.tidemark.testkit.spi.Engine;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -9,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.CodeSource;
 import java.util.Enumeration;
+import java.util.Map;
 import java.util.jar.JarFile;
 import java.util.zip.ZipEntry;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +37,9 @@ final class EngineLoader extends ClassLoader {
 
   /** Null where the testkit is not a file by itself. Open as long as the JVM, as the test's own. */
   private final @Nullable JarFile jar;
+
+  /** Read when the first of them is needed. */
+  private @Nullable Map<String, byte[]> rare;
 
   private EngineLoader(ClassLoader ofTest) throws IOException {
     super("tidemark-engine", ClassLoader.getPlatformClassLoader());
@@ -118,7 +123,10 @@ final class EngineLoader extends ClassLoader {
   @Override
   protected Class<?> findClass(String name) throws ClassNotFoundException {
     String file = name.replace('.', '/') + ".class";
-    try (InputStream in = open(name.startsWith(TESTKIT) ? file : PREFIX + file)) {
+    try (InputStream in =
+        name.startsWith(RareClasses.PACKAGE)
+            ? openRare(name)
+            : open(name.startsWith(TESTKIT) ? file : PREFIX + file)) {
       if (in == null) {
         throw new ClassNotFoundException(name + " is not part of the engine");
       }
@@ -127,6 +135,15 @@ final class EngineLoader extends ClassLoader {
     } catch (IOException e) {
       throw new ClassNotFoundException(name + " cannot be read from the testkit's jar", e);
     }
+  }
+
+  private synchronized @Nullable InputStream openRare(String name) throws IOException {
+    if (rare == null) {
+      InputStream file = open(PREFIX + RareClasses.FILE);
+      rare = file == null ? Map.of() : RareClasses.read(file);
+    }
+    byte[] code = rare.get(name);
+    return code == null ? null : new ByteArrayInputStream(code);
   }
 
   /** Over the jar itself where that is possible: thousands of classes take half the time so. */

@@ -2,9 +2,16 @@ package dev.tidemark.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.lang.reflect.Method;
+import java.security.KeyPairGenerator;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import javax.crypto.Cipher;
+import javax.crypto.EncryptedPrivateKeyInfo;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
 import org.junit.jupiter.api.Test;
 
 /** What the build has changed in the engine's classes. */
@@ -26,6 +33,31 @@ class PackedEngineIT {
         assertThat(text(told)).isEqualTo(text(own));
       }
     }
+  }
+
+  /** As {@code openssl pkcs8 -topk8 -v1 PBE-SHA1-3DES} writes it. */
+  @Test
+  void theRareClassesDecryptAKey() throws Exception {
+    byte[] key = KeyPairGenerator.getInstance("EC").generateKeyPair().getPrivate().getEncoded();
+    String algorithm = "PBEWithSHA1AndDESede";
+    Cipher cipher = Cipher.getInstance(algorithm);
+    cipher.init(
+        Cipher.ENCRYPT_MODE,
+        SecretKeyFactory.getInstance(algorithm)
+            .generateSecret(new PBEKeySpec("pass".toCharArray())));
+    byte[] encrypted =
+        new EncryptedPrivateKeyInfo(cipher.getParameters(), cipher.doFinal(key)).getEncoded();
+    String pem =
+        "-----BEGIN %1$s-----\n%2$s\n-----END %1$s-----\n"
+            .formatted("ENCRYPTED PRIVATE KEY", Base64.getMimeEncoder().encodeToString(encrypted));
+
+    Method toPkcs8 =
+        engine
+            .loadClass("dev.tidemark.server.tls.OpenSslKeys")
+            .getDeclaredMethod("toPkcs8", String.class, String.class);
+    toPkcs8.setAccessible(true);
+
+    assertThat(toPkcs8.invoke(null, pem, "pass")).isEqualTo(key);
   }
 
   /** Tagged fields are printed with their identity, which a copy does not share. */

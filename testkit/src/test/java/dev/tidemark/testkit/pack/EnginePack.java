@@ -1,5 +1,6 @@
 package dev.tidemark.testkit.pack;
 
+import dev.tidemark.server.FileDirectory;
 import dev.tidemark.testkit.BareWrite;
 import dev.tidemark.testkit.TidemarkCluster;
 import java.io.DataOutputStream;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.logging.LogManager;
 import java.util.regex.Matcher;
@@ -28,6 +30,10 @@ final class EnginePack {
   private static final String FILE = "start.classes";
   private static final Pattern LOADED = Pattern.compile("\\] ([\\w.$]+) source: (jrt:/java)?");
 
+  /** Bouncy Castle's protocols, which reading a key does not touch. */
+  private static final Pattern UNUSED =
+      Pattern.compile("org/bouncycastle/(cades|cbor|cmc|cms|dvcs|eac|est|its|mime|oer|pkix|tsp)/");
+
   private EnginePack() {}
 
   /** The arguments are the folder of the testkit's classes and the log of this JVM. */
@@ -35,6 +41,7 @@ final class EnginePack {
     LogManager.getLogManager().reset(); // a build need not hear of the clusters
     Path classes = Path.of(args[0]);
     Path engine = classes.resolve(ENGINE);
+    gatherRare(engine);
     for (Path root : List.of(engine, classes.resolve("dev/tidemark/testkit"))) {
       for (Path file : classFiles(root)) {
         simplify(file, root.equals(engine));
@@ -68,6 +75,25 @@ final class EnginePack {
       String name = one.name.substring(one.name.lastIndexOf('/') + 1);
       write(file.resolveSibling(name + ".class"), one);
     }
+  }
+
+  /** See RareClasses, which reads it. A later build finds the directory gone and the file there. */
+  private static void gatherRare(Path engine) throws IOException {
+    Path library = engine.resolve("org/bouncycastle");
+    if (!Files.exists(library)) {
+      return;
+    }
+    Map<String, byte[]> classes = new TreeMap<>();
+    for (Path file : classFiles(library)) {
+      ClassReader reader = new ClassReader(Files.readAllBytes(file));
+      if (!UNUSED.matcher(reader.getClassName()).lookingAt()) {
+        ClassWriter writer = new ClassWriter(0);
+        reader.accept(writer, ClassReader.SKIP_DEBUG);
+        classes.put(reader.getClassName().replace('/', '.'), writer.toByteArray());
+      }
+    }
+    writeClasses(engine.resolve("rare.classes"), classes);
+    FileDirectory.deleteAll(library);
   }
 
   private static void gatherSchemas(Path engine) throws IOException {
@@ -109,9 +135,13 @@ final class EnginePack {
         }
       }
     }
-    try (var out = new DataOutputStream(Files.newOutputStream(engine.resolve(FILE)))) {
-      out.writeInt(loaded.size());
-      for (Map.Entry<String, byte[]> one : loaded.entrySet()) {
+    writeClasses(engine.resolve(FILE), loaded);
+  }
+
+  private static void writeClasses(Path file, Map<String, byte[]> classes) throws IOException {
+    try (var out = new DataOutputStream(Files.newOutputStream(file))) {
+      out.writeInt(classes.size());
+      for (Map.Entry<String, byte[]> one : classes.entrySet()) {
         out.writeUTF(one.getKey());
         out.writeInt(one.getValue().length);
         out.write(one.getValue());
