@@ -13,10 +13,12 @@ import dev.tidemark.server.config.ConfigEntry;
 import dev.tidemark.server.config.ConfigOrigins;
 import dev.tidemark.server.config.ConfigProviders;
 import dev.tidemark.server.config.Variables;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -56,6 +58,7 @@ public final class NodeConfigs {
     this.apache = new ApacheVariables(variables, root, warnings);
     this.bitnami = new BitnamiVariables(variables, root);
     all.putAll(SettingsFile.entries(file, warnings::add));
+    ConfigEntry logDirsOfFile = logDirs();
     override(bitnami.clientAuth());
     override(EnvironmentConfig.entries(variables.rest()));
     Map<String, ConfigEntry> options = new TreeMap<>();
@@ -68,6 +71,32 @@ public final class NodeConfigs {
     } catch (InvalidConfigException e) {
       throw new InvalidConfigException(explain(String.valueOf(e.getMessage())));
     }
+    requireNoDataLeftIn(logDirsOfFile);
+  }
+
+  private @Nullable ConfigEntry logDirs() {
+    return all.getOrDefault("log.dirs", all.get("log.dir"));
+  }
+
+  /**
+   * Release 0.1.0 ignored these variables, so an upgraded node would start empty beside its data.
+   */
+  private void requireNoDataLeftIn(@Nullable ConfigEntry ofFile) {
+    ConfigEntry chosen = logDirs();
+    if (ofFile != null
+        && chosen != null
+        && chosen.origin().matches("KAFKA_LOG_DIR|KAFKA_CFG_LOG_DIRS?")
+        && hasData(ofFile)
+        && !hasData(chosen)) {
+      throw new InvalidConfigException(
+          "%s names %s, but this node's data are in %s (%s). Move them there, or remove the variable."
+              .formatted(chosen.origin(), chosen.value(), ofFile.value(), ofFile));
+    }
+  }
+
+  private static boolean hasData(ConfigEntry logDirs) {
+    return Arrays.stream(logDirs.value().split(",", -1))
+        .anyMatch(directory -> new File(directory.strip(), "meta.properties").exists());
   }
 
   private void override(Map<String, ConfigEntry> stronger) {

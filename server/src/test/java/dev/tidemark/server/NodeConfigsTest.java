@@ -19,6 +19,8 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeConfigsTest {
   private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule";
@@ -225,5 +227,19 @@ class NodeConfigsTest {
         .singleElement()
         .asString()
         .contains("KAFKA_NUM_PARTITION", "num.partitions");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"KAFKA_LOG_DIR", "KAFKA_CFG_LOG_DIRS"})
+  void aVariableThatEarlierReleasesIgnoredDoesNotLeaveTheDataBehind(String name) throws Exception {
+    write("data/meta.properties", "");
+    String variable = name + "=" + root + "/volume";
+
+    assertThatThrownBy(() -> load("", variable))
+        .hasMessageContainingAll(name, root + "/data", "Move");
+    assertThat(load("", "KAFKA_LOG_DIRS=" + root + "/volume").values())
+        .containsValue(root + "/volume");
+    write("volume/meta.properties", "");
+    assertThat(load("", variable).values()).containsValue(root + "/volume");
   }
 }
