@@ -85,7 +85,7 @@ final class LogState {
     if (batch.hasProducerId()) {
       AbortedTxn aborted = noteProducer(batch, buffer);
       if (aborted != null) {
-        if (active.txnIndex().isEmpty()) {
+        if (active.txnIndex().startsGrowing()) {
           TxnIndexChecksum.begin(folder, active.baseOffset());
         }
         active.txnIndex().append(aborted);

@@ -247,6 +247,7 @@ final class Segment {
     timeIndex().append(maxTimestampMs(), offsetOfMaxTimestamp());
     offsetIndex().entries.complete();
     timeIndex().entries.complete();
+    txnIndex().onSealed();
     sealed = true;
     dirty = true;
   }

@@ -22,6 +22,7 @@ final class TxnIndex {
   private final String name;
   private long count = -1; // until the file is looked at
   private @Nullable LogFile file;
+  private boolean growing;
 
   TxnIndex(Directory folder, long baseOffset) {
     this.folder = folder;
@@ -32,8 +33,15 @@ final class TxnIndex {
     return name;
   }
 
-  boolean isEmpty() throws IOException {
-    return count() == 0;
+  /** True once after the file was opened or its segment was sealed. */
+  boolean startsGrowing() {
+    boolean starts = !growing;
+    growing = true;
+    return starts;
+  }
+
+  void onSealed() {
+    growing = false;
   }
 
   private long count() throws IOException {

@@ -15,9 +15,9 @@ import org.slf4j.LoggerFactory;
  * A file beside a transaction index with its size and CRC. The index has neither, and one that
  * lacks an entry would pass aborted records as committed.
  *
- * <p>The file is created with a segment's first abort and filled when the segment stops growing. It
- * is never synced: if it is stale or torn, opening the log rebuilds the index from the segment,
- * which only costs time.
+ * <p>The file is empty while the index grows, and is filled when the segment is sealed. It is never
+ * synced: if it is stale or torn, opening the log rebuilds the index from the segment, which only
+ * costs time.
  */
 final class TxnIndexChecksum {
   private static final Logger LOG = LoggerFactory.getLogger(TxnIndexChecksum.class);
@@ -30,23 +30,30 @@ final class TxnIndexChecksum {
     return SegmentMarkers.name(PREFIX, baseOffset);
   }
 
-  /** The segment gets its first entry. */
+  /** The index grows. An earlier checksum would confirm it if it lost the new entries. */
   static void begin(Directory folder, long baseOffset) throws IOException {
-    SegmentMarkers.create(folder, PREFIX, baseOffset);
+    try (LogFile file = folder.open(name(baseOffset), Directory.OpenMode.READ_WRITE)) {
+      if (file.size() > 0) {
+        file.truncate(0);
+      }
+    }
   }
 
   static void delete(Directory folder, long baseOffset) throws IOException {
     folder.delete(name(baseOffset));
   }
 
-  /** Records the index as it is now, if the segment has one. */
-  static void update(Directory folder, long baseOffset) throws IOException {
-    if (!folder.exists(FileNames.of(baseOffset, FileNames.TXN_INDEX))) {
-      return;
-    }
-    ByteBuffer checksum = compute(folder, baseOffset);
-    try (LogFile file = folder.open(name(baseOffset), Directory.OpenMode.READ_WRITE)) {
-      file.write(checksum, 0);
+  /** Records the index as it is now, if the segment has one. The log goes on if that fails. */
+  static void update(Directory folder, long baseOffset) {
+    try {
+      if (folder.exists(FileNames.of(baseOffset, FileNames.TXN_INDEX))) {
+        ByteBuffer checksum = compute(folder, baseOffset);
+        try (LogFile file = folder.open(name(baseOffset), Directory.OpenMode.READ_WRITE)) {
+          file.write(checksum, 0);
+        }
+      }
+    } catch (IOException e) {
+      warn(folder, e);
     }
   }
 
@@ -82,11 +89,15 @@ final class TxnIndexChecksum {
         update(state.folder, baseOffset);
       }
     } catch (IOException e) {
-      LOG.warn(
-          "Damage to a transaction index of {} may go unnoticed at the next start: {}",
-          state.id,
-          e.getMessage());
+      warn(state.folder, e);
     }
+  }
+
+  private static void warn(Directory folder, IOException e) {
+    LOG.warn(
+        "Damage to a transaction index in {} may go unnoticed at the next start: {}",
+        folder.path(),
+        e.getMessage());
   }
 
   private static ByteBuffer compute(Directory folder, long baseOffset) throws IOException {

@@ -2,7 +2,12 @@ package dev.tidemark.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.env.Directory;
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -67,5 +72,66 @@ class DamagedTxnIndexTest {
     assertThat(
             fixture.open(new LogOpening(segment.equals("active"), 4, 0)).abortedTransactions(0, 5))
         .isEqualTo(expected);
+  }
+
+  private static void abort(PartitionLog log, int producer) throws Exception {
+    log.append(
+        Batches.keyed(producer, 0, 0, true, 1, "k" + producer, "v"), 1, AppendOrigin.COORDINATOR);
+    log.append(Batches.marker(producer, 0, false, 0, 1), 1, AppendOrigin.COORDINATOR);
+  }
+
+  @Test
+  void anIndexThatLostTheEntriesSinceTheLastStartIsNoticed() throws Exception {
+    PartitionLog log = fixture.open();
+    abort(log, 1);
+    log = fixture.openAfterCleanStop(log);
+    abort(log, 2);
+    log.flushAndWait();
+    LogSummary summary = log.summary();
+    fixture.disk.processKill();
+    fixture.cut(INDEX, 34);
+
+    assertThat(summary.isStillTrue(fixture.folder())).isFalse();
+  }
+
+  @Test
+  void aCleanShutdownAfterASyncLeavesNothingToRebuild() throws Exception {
+    PartitionLog log = fixture.open();
+    for (int producer = 1; producer <= 3; producer++) {
+      abort(log, producer);
+      log.flushAndWait();
+      log.close(true);
+      assertThat(log.summary().isStillTrue(fixture.folder())).as("start %d", producer).isTrue();
+      log = fixture.open(new LogOpening(true, log.logEndOffset(), 0));
+    }
+  }
+
+  @Test
+  void aChecksumThatCannotBeWrittenFailsNoRollOrCompaction() throws Exception {
+    fixture.settings = fixture.settings.withCompact(true);
+    boolean[] fails = {false};
+    InvocationHandler failing =
+        (proxy, method, args) -> {
+          if (fails[0]
+              && method.getName().equals("open")
+              && args[0].toString().startsWith("tidemark-txnindex")) {
+            throw new IOException("No space left on device");
+          }
+          return method.invoke(fixture.folder(), args);
+        };
+    var folder =
+        (Directory)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Directory.class}, failing);
+    PartitionLog log =
+        PartitionLog.open(
+            LogFixture.ID, folder, fixture.settings, LogOpening.unknown(), fixture.clock);
+    abort(log, 1);
+    fails[0] = true;
+
+    fixture.compact(log);
+
+    assertThat(log.failure()).isNull();
+    assertThat(log.abortedTransactions(0, 2)).hasSize(1);
   }
 }
