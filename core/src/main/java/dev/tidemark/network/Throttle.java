@@ -64,9 +64,14 @@ final class Throttle {
    */
   long holdMs(Request request) {
     Quota quota = byteQuota(request);
-    return quota != null && !closed && charged.add(quota.group().type())
-        ? Math.min(quotas.charge(quota, 0), quotas.maxHoldMs())
-        : 0;
+    if (quota == null || closed) {
+      return 0;
+    }
+    if (charged.add(quota.group().type())) {
+      return Math.min(quotas.charge(quota, 0), quotas.maxHoldMs());
+    }
+    quotas.offerTurn(quota);
+    return 0;
   }
 
   /**
@@ -76,7 +81,7 @@ final class Throttle {
   @Nullable String excessiveDebt(Request request) {
     Quota quota = byteQuota(request);
     int debtMs = quota == null ? 0 : quotas.charge(quota, 0);
-    return quota == null || debtMs <= quotas.maxHoldMs()
+    return quota == null || debtMs <= quotas.maxHoldMs() || quotas.takeTurn(quota)
         ? null
         : "earlier connections have exceeded its %s by %d ms, and a request waits at most %d ms; send less or raise the quota"
             .formatted(quota.group().type().key(), debtMs, quotas.maxHoldMs());

@@ -48,6 +48,7 @@ public final class ClientQuotas {
   private static final class Bucket {
     double tokens = Double.POSITIVE_INFINITY;
     long updatedNs;
+    boolean hasTurn;
   }
 
   /**
@@ -136,6 +137,31 @@ public final class ClientQuotas {
       waitSeconds = waitSeconds < MIN_REQUEST_WAIT_S ? 0 : Math.min(waitSeconds, windowSeconds);
     }
     return (int) Math.round(Math.min(waitSeconds * 1000, Integer.MAX_VALUE));
+  }
+
+  /**
+   * A connection has waited for its share of the debt, so one new connection may start however much
+   * is owed. Many connections always owe more than {@link #maxHoldMs}, and would keep new ones out.
+   */
+  public void offerTurn(Quota quota) {
+    synchronized (buckets) {
+      Bucket bucket = buckets.get(quota.group());
+      if (bucket != null) {
+        bucket.hasTurn = true;
+      }
+    }
+  }
+
+  /** True once after {@link #offerTurn}. */
+  public boolean takeTurn(Quota quota) {
+    synchronized (buckets) {
+      Bucket bucket = buckets.get(quota.group());
+      if (bucket == null || !bucket.hasTurn) {
+        return false;
+      }
+      bucket.hasTurn = false;
+      return true;
+    }
   }
 
   /** How long a request may be held before it is served, for the debt of earlier connections. */

@@ -223,6 +223,47 @@ class ThrottleTest {
     assertThat(shard.timers().size()).isZero();
   }
 
+  /** Each connection waits for its own requests, yet together they always owe more than a hold. */
+  @ParameterizedTest
+  @CsvSource({"true, 20", "false, 60"})
+  void aNewConnectionIsServedWhileOthersKeepTheQuotaBusy(boolean produces, int connections) {
+    limit(produces ? "producer_byte_rate" : "consumer_byte_rate", RATE);
+    AbstractRequest request = produces ? produce(1, RATE) : fetch(-1);
+    List<Client> others = Stream.generate(Client::new).limit(connections).toList();
+    for (Client other : others) {
+      other.send(request, "app");
+      shard.advance(1_000);
+    }
+    Client late = new Client();
+    for (int ms = 0; ms < 120_000 && late.peer.sent.isEmpty(); ms += 10) {
+      others.stream().filter(one -> !one.peer.paused).forEach(one -> one.send(request, "app"));
+      if (ms == 60_000) {
+        late.send(request, "app");
+      }
+      shard.advance(10);
+    }
+    assertThat(late.peer.closed).isFalse();
+    assertThat(late.peer.sent).hasSize(1);
+  }
+
+  @Test
+  void aConnectionThatStaysOpenLetsNoReconnectingClientEscapeTheQuota() {
+    limit("producer_byte_rate", RATE);
+    Client staying = new Client();
+    for (int round = 0; round < 60; round++) {
+      List<Client> clients = Stream.generate(Client::new).limit(5).toList();
+      clients.forEach(client -> client.send(produce(1, 25 * RATE), "app"));
+      for (int second = 0; second <= 10; second++) {
+        if (!staying.peer.paused && !staying.peer.closed) {
+          staying.send(produce(1, 10), "app");
+        }
+        shard.advance(1_000);
+      }
+      clients.forEach(client -> client.connection.onClosed(client.peer));
+    }
+    assertThat(used / RATE).isBetween(660L, 660L + 10 + 3 * 25);
+  }
+
   @Test
   void manyReconnectingClientsEscapeNoQuotaWithLargeRequests() {
     limit("producer_byte_rate", RATE);
