@@ -50,7 +50,9 @@ public final class RegexLimit {
     return steps;
   }
 
-  /** The group coordinator matches all topics in one event. */
+  /**
+   * The group coordinator matches all topics in one task, for which other groups' patterns wait.
+   */
   public void checkTopics(Collection<String> names) {
     require(
         cost.branches() * names.stream().mapToLong(String::length).sum() <= MAX_STEPS_FOR_TOPICS,

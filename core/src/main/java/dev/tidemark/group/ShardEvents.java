@@ -22,9 +22,22 @@ final class ShardEvents implements CoordinatorEventProcessor {
 
   @Override
   public void enqueueLast(CoordinatorEvent event) {
+    if (!shard.isCurrent()) { // the result of a task of ShardExecutor
+      shard.execute(() -> enqueueResult(event));
+      return;
+    }
     refuseWhenClosed();
     events.addLast(event);
     schedule();
+  }
+
+  private void enqueueResult(CoordinatorEvent event) {
+    if (closed) {
+      event.complete(new RejectedExecutionException("The group coordinator is stopped"));
+    } else {
+      events.addLast(event);
+      schedule();
+    }
   }
 
   @Override

@@ -6,10 +6,15 @@ import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/** Runs the coordinator's background tasks as events of their own on the shard. */
+/**
+ * Runs the coordinator's tasks in the background. They match regular expressions against all
+ * topics, which can take seconds, and Kafka has written them for another thread.
+ */
 final class ShardExecutor extends AbstractExecutorService {
+  private static final String QUEUE = "group coordinator";
+
   private final Shard shard;
-  private boolean shutdown;
+  private volatile boolean shutdown;
 
   ShardExecutor(Shard shard) {
     this.shard = shard;
@@ -20,7 +25,21 @@ final class ShardExecutor extends AbstractExecutorService {
     if (shutdown) {
       throw new RejectedExecutionException("The group coordinator is stopped");
     }
-    shard.execute(task);
+    shard
+        .background()
+        .run(
+            QUEUE,
+            () -> {
+              if (!shutdown) {
+                task.run();
+              }
+              return task;
+            },
+            (done, failure) -> {
+              if (failure != null) {
+                throw new IllegalStateException("A task of the group coordinator failed", failure);
+              }
+            });
   }
 
   @Override
@@ -46,6 +65,6 @@ final class ShardExecutor extends AbstractExecutorService {
 
   @Override
   public boolean awaitTermination(long timeout, TimeUnit unit) {
-    return true; // a task is an event of the shard that asks
+    return true; // a shard must not wait, and a late result is rejected
   }
 }
