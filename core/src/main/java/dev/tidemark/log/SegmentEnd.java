@@ -45,7 +45,10 @@ record SegmentEnd(long offset, boolean isTorn) {
     BatchScanner scanner = new BatchScanner(file, position, file.size(), BatchScanner.NEAR_BYTES);
     long offset = baseOffset;
     while (scanner.next()) {
-      offset = scanner.header().lastOffset() + 1;
+      // No CRC covers a base offset, and a power loss can leave just that one as zeros.
+      if (scanner.header().baseOffset() >= offset) {
+        offset = scanner.header().lastOffset() + 1;
+      }
     }
     return scanner.fault() == null || scanner.isTorn()
         ? new SegmentEnd(offset, scanner.isTorn())

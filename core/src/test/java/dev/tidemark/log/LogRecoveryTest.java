@@ -81,6 +81,20 @@ class LogRecoveryTest {
     assertThat(fixture.append(again, 2, "x").baseOffset()).isEqualTo(again.logEndOffset() - 1);
   }
 
+  /** A page boundary can lie between a batch's base offset and the rest, which the CRC covers. */
+  @Test
+  void anUnsyncedBatchThatLostOnlyItsBaseOffsetIsTruncated() throws Exception {
+    log.roll();
+    log.flushAndWait();
+    fixture.append(log, 1, "unsynced");
+    log.roll();
+    fixture.append(log, 1, "next");
+    fixture.disk.processKill();
+    fixture.overwrite(FileNames.of(20, FileNames.LOG), 0, new byte[Long.BYTES]);
+
+    assertThat(fixture.open(new LogOpening(false, 20, 0)).logEndOffset()).isEqualTo(20);
+  }
+
   @Test
   void indexesThatAreLostAreRebuilt() throws Exception {
     PartitionLog before = fixture.openAfterCleanStop(log);
