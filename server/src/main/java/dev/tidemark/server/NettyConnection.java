@@ -352,7 +352,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
   @Override
   public void channelActive(ChannelHandlerContext context) {
     if (owner.admit(this) && !encrypted) {
-      listener = owner.accepted(this);
+      accept();
     }
     armIdleTimer(network.settings().maxIdleMs());
   }
@@ -361,7 +361,15 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
   void onSecured(Optional<String> principal) {
     tlsPrincipal = principal;
     if (!closing && !network.shard().hasCrashed()) {
+      accept();
+    }
+  }
+
+  private void accept() {
+    try {
       listener = owner.accepted(this);
+    } catch (RuntimeException | StackOverflowError e) {
+      onListenerFailure(e);
     }
   }
 

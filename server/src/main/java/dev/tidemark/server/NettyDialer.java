@@ -135,6 +135,15 @@ public final class NettyDialer implements Dialer {
         .ifPresentOrElse(handshake -> handshake.serve(call), call::tryNext);
   }
 
+  /** Netty would only log what its callback throws, and the caller might wait for ever. */
+  private void tell(Runnable outcome) {
+    try {
+      outcome.run();
+    } catch (RuntimeException | StackOverflowError e) {
+      network.shard().onFailure(e);
+    }
+  }
+
   private long nowMs() {
     return network.shard().clock().monotonicMs();
   }
@@ -168,7 +177,7 @@ public final class NettyDialer implements Dialer {
     @SuppressWarnings("FutureReturnValueIgnored") // the listener hears of its end
     void tryNext() {
       if (closed) {
-        attempt.onUnreachable("this node stops");
+        tell(() -> attempt.onUnreachable("this node stops"));
         return;
       }
       NettyShard shard = network.shard();
@@ -246,11 +255,12 @@ public final class NettyDialer implements Dialer {
       if (!addresses.isEmpty()) {
         tryNext();
       } else if (unreachable != null) {
-        onFailed(host, port, unreachable);
-        attempt.onUnreachable(unreachable);
+        String why = unreachable;
+        onFailed(host, port, why);
+        tell(() -> attempt.onUnreachable(why));
       } else {
         onFailed(host, port, UnreachablePeers.REFUSED);
-        attempt.onRefused();
+        tell(attempt::onRefused);
       }
     }
 
@@ -373,7 +383,8 @@ public final class NettyDialer implements Dialer {
     private void report(String why) {
       if (!reported) {
         reported = true;
-        call.attempt.onUnreachable(why);
+        Attempt attempt = call.attempt;
+        tell(() -> attempt.onUnreachable(why));
       }
     }
 

@@ -134,6 +134,37 @@ class NettyDialerTest {
     }
 
     @Test
+    void whatACallerThrowsIsAFailureOfTheShard() throws Exception {
+      Dialer.Attempt throwing =
+          new Dialer.Attempt() {
+            @Override
+            public Connection.Listener onConnected(Connection opened) {
+              throw new IllegalStateException("connected");
+            }
+
+            @Override
+            public void onRefused() {
+              throw new IllegalStateException("refused");
+            }
+
+            @Override
+            public void onUnreachable(String why) {
+              throw new IllegalStateException(why);
+            }
+          };
+      own = new ShardNetwork(shard(), NetworkSettings.defaults());
+      dialer = new NettyDialer(own);
+      int port;
+      try (ServerSocket peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        port = peer.getLocalPort();
+        shard().execute(() -> dialer.connect(HOST, port, 5_000, throwing));
+        assertThat(events.poll(5, TimeUnit.SECONDS)).startsWith("failed").endsWith("connected");
+      }
+      shard().execute(() -> dialer.connect(HOST, port, 5_000, throwing));
+      assertThat(events.poll(5, TimeUnit.SECONDS)).startsWith("failed").endsWith("refused");
+    }
+
+    @Test
     void framesGoBothWays() throws Exception {
       listen(NetworkSettings.defaults(), new Echo());
       dial(HOST, port());
