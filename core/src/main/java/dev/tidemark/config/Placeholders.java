@@ -12,6 +12,10 @@ public final class Placeholders {
   public static final List<String> PEM_KEYS =
       List.of("ssl.keystore.key", "ssl.keystore.certificate.chain", "ssl.truststore.certificates");
 
+  /** A whole placeholder, one without its end, or one of Kafka's providers in wrong brackets. */
+  private static final Pattern LEFT =
+      Pattern.compile("\\$\\{[^}]+}|\\$\\{\\w+:|(\\$\\(?|\\{)(env|file|dir|directory):");
+
   private Placeholders() {}
 
   /** Whether the key belongs to the config providers. */
@@ -26,13 +30,12 @@ public final class Placeholders {
 
   /**
    * Throws {@link InvalidConfigException} for a provider's {@code ${NAME:KEY}} or a shell's {@code
-   * ${NAME}}. The message does not quote the value, which may be a password after all.
+   * ${NAME}}, also a mistyped one. The message does not quote the value, which may be a password
+   * after all.
    */
   public static void requireNone(String key, String value) {
     // A mapping rule's replacement can refer to a group as ${name}.
-    if (value.contains("${")
-        && !key.endsWith("mapping.rules")
-        && Pattern.compile("\\$\\{[^}]+}").matcher(value).find()) {
+    if (!key.endsWith(".rules") && LEFT.matcher(value).find()) {
       throw new InvalidConfigException(
           key
               + " has a placeholder ${...} that is not resolved. Write ${PROVIDER:KEY} or ${PROVIDER:PATH:KEY}, list the provider in config.providers, and set config.providers.PROVIDER.class.");

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +46,13 @@ record Protection(String key, Kind kind, Predicate<String> asks, List<String> al
 
   private static final List<Protection> ALL =
       List.of(
-          of("authorizer.class.name", Kind.NODE, SET, "authorizer", "authorizer.class"),
+          of(
+              "authorizer.class.name",
+              Kind.NODE,
+              SET,
+              "authorizer",
+              "authorizer.class",
+              "authorizer.name"),
           of("create.topic.policy.class.name", Kind.NODE, SET),
           of("alter.config.policy.class.name", Kind.NODE, SET),
           of("client.quota.callback.class", Kind.NODE, SET),
@@ -126,6 +133,29 @@ record Protection(String key, Kind kind, Predicate<String> asks, List<String> al
       }
     }
     return nearest;
+  }
+
+  /**
+   * The protections whose lines have become part of another key's value: after a line that ends in
+   * a backslash, or after a word such as {@code export}. Those that only restrict are left out,
+   * because a JAAS config has options of the same names.
+   */
+  static List<Protection> swallowedBy(String value) {
+    if (value.indexOf('=') < 0) {
+      return List.of();
+    }
+    String uncommented = value.split("\\s#", 2)[0];
+    return ALL.stream()
+        .filter(one -> !one.kind.onlyRestricts() && one.isAskedWithin(uncommented))
+        .toList();
+  }
+
+  private boolean isAskedWithin(String text) {
+    String variable = "KAFKA_\\w*" + key.toUpperCase(Locale.ROOT).replace('.', '_');
+    Matcher line =
+        Pattern.compile("(?:" + Pattern.quote(key) + "|" + variable + ")\\s*=[\\s\"']*([^\\s\"']*)")
+            .matcher(text);
+    return line.find() && isAskedBy(line.group(1));
   }
 
   boolean isAskedBy(String value) {

@@ -28,7 +28,7 @@ final class ProtectionCheck {
   /** The protocol map as it is written; other nodes may have its listeners. */
   private final Map<String, String> mapped;
 
-  private final boolean allClientsLogIn;
+  private final List<ListenerAddress> clients;
 
   /** The protocol of the HTTP listener, which can always check a login; null without one. */
   private final @Nullable String http;
@@ -46,9 +46,7 @@ final class ProtectionCheck {
     if (listeners.clients().isEmpty()) {
       known.putAll(mapped);
     }
-    this.allClientsLogIn =
-        listeners.clients().stream()
-            .allMatch(listener -> ListenerProtocols.usesSasl(listener.securityProtocol()));
+    this.clients = listeners.clients();
     own.putAll(listeners.protocols());
     known.putAll(own);
     boolean https = Boolean.TRUE.equals(values.value(SupportedConfigs.TIDEMARK_HTTP_SSL_ENABLE));
@@ -60,6 +58,7 @@ final class ProtectionCheck {
 
   /** Throws {@link InvalidConfigException}. */
   void check(String key, String value) {
+    checkSwallowedLines(key, value);
     String plain = SecurityConfigs.withoutListener(key);
     String listener = SecurityConfigs.listenerOf(key);
     String bare =
@@ -69,6 +68,10 @@ final class ProtectionCheck {
     Protection exact = Protection.named(bare);
     if (exact != null) {
       if (exact.isAskedBy(value) && (nodeMeets(exact.kind()) || isDemand(exact, listener))) {
+        if (listener != null && !bare.equals(plain) && exact.kind() != Kind.RESTRICTS_SASL) {
+          String prefix = exact.kind() == Kind.NODE ? "" : SecurityConfigs.prefixOf(listener);
+          throw unmet(key, "it cannot be set for one mechanism", "Set " + prefix + bare);
+        }
         checkReach(key, exact, listener);
       }
     } else if (key.equals("security.protocol")) {
@@ -76,6 +79,36 @@ final class ProtectionCheck {
     } else if (SupportedConfigs.find(bare) == null && BrokerKeys.find(bare) == null) {
       checkNearMiss(key, value);
     }
+  }
+
+  private void checkSwallowedLines(String key, String value) {
+    for (Protection swallowed : Protection.swallowedBy(value)) {
+      if (!swallowed.isAskedBy(properties.getOrDefault(swallowed.key(), ""))) {
+        throw new InvalidConfigException(
+            "The value of %s contains a line for %s, which would not be applied. Start that line with its key, and remove any backslash at the end of the line before it."
+                .formatted(key, swallowed.key()));
+      }
+    }
+  }
+
+  /** Whether a key for another node's listener leaves nothing open, were it meant for this one. */
+  private boolean coversAllClients(Protection protection) {
+    return clients.stream().allMatch(listener -> covers(protection, listener));
+  }
+
+  private boolean covers(Protection protection, ListenerAddress listener) {
+    if (listsLogins(protection)) {
+      return ListenerProtocols.usesSasl(listener.securityProtocol());
+    }
+    Kind kind = protection.kind();
+    if (!kind.isMetBy(listener.securityProtocol())) {
+      return kind.onlyRestricts();
+    }
+    String prefixed = SecurityConfigs.prefixOf(listener.name()) + protection.key();
+    boolean heedsGeneral =
+        kind != Kind.REQUIRES_TLS || !ListenerProtocols.usesSasl(listener.securityProtocol());
+    String general = heedsGeneral ? properties.getOrDefault(protection.key(), "") : "";
+    return protection.isAskedBy(properties.getOrDefault(prefixed, general));
   }
 
   /** Users that are listed for one listener ask for a login there. */
@@ -107,8 +140,8 @@ final class ProtectionCheck {
       throw unmet(key, "it cannot be set for one listener", "Set " + protection.key());
     }
     String protocol = known.get(listener);
-    if (protocol == null && allClientsLogIn && listsLogins(protection)) {
-      protocol = mapped.get(listener); // a shared file's other listener leaves nothing open here
+    if (protocol == null && coversAllClients(protection)) {
+      protocol = mapped.get(listener);
     }
     if (protocol == null && listener.equals(HTTP) && kind != Kind.LISTENER) {
       if (http != null && kind == Kind.REQUIRES_TLS && !kind.isMetBy(http)) {

@@ -51,6 +51,14 @@ class ProtectionsTest {
         "listener.name.http.sasl.enabled.mechanism=PLAIN",
         "listener.name.other.max.connections=5",
         "listener.name.client.max.connections.per.ip=5",
+        "listener.name.users.plain.ssl.client.auth=required",
+        "listener.name.users.plain.max.connections=5",
+        "listener.name.users.plain.sasl.enabled.mechanisms=SCRAM-SHA-512",
+        "listener.name.users.scram-sha-512.principal.builder.class=x",
+        "authorizer.name=x",
+        "super.users=User:adminauthorizer.class.name=x",
+        "export=KAFKA_AUTHORIZER_CLASS_NAME=x",
+        "-=listener.name.client.ssl.client.auth=required",
         "max.connection=5",
         "tidemark.http.ssl.enabled=true"
       })
@@ -86,7 +94,10 @@ class ProtectionsTest {
         "zookeeper.ssl.truststore.location=/ca.jks",
         "kafka.rest.ssl.client.auth=required",
         "confluent.metrics.reporter.security.protocol=SASL_SSL",
-        "num.partition=3"
+        "num.partition=3",
+        "export=KAFKA_SSL_CLIENT_AUTH=none",
+        "note=x # authorizer.class.name=x",
+        "sasl.jaas.config=M required ssl.truststore.location=ca;"
       })
   void aKeyThatAsksForNoProtectionOnlyWarns(String line) {
     assertThat(parse(Map.of(), line).warnings()).singleElement().asString().contains(key(line));
@@ -116,6 +127,39 @@ class ProtectionsTest {
             parse(Map.of("listeners", "A://:1", map, "A:SASL_SSL,PEERS:SASL_SSL"), line).warnings())
         .hasSize(1);
     assertStops(Map.of("listeners", "A://:1", map, "A:PLAINTEXT,PEERS:SASL_SSL"), line);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"ssl.client.auth=required", "ssl.truststore.location=/ca", "max.connections=9"})
+  void aBrokerMayHaveAnotherListenersProtectionIfAllItsOwnHaveIt(String own) {
+    Map<String, String> broker =
+        new HashMap<>(
+            Map.of("listeners", "A://:1", "listener.security.protocol.map", "A:SSL,PEERS:SSL"));
+    assertStops(broker, "listener.name.peers." + own);
+
+    broker.put("listener.name.a." + key(own), own.substring(own.indexOf('=') + 1));
+
+    assertThat(parse(broker, "listener.name.peers." + own).nodeId()).isEqualTo(1);
+    assertStops(broker, "listener.name.pears." + own);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"${env:ANN", "${vault:a:b)", "$(env:ANN)", "$env:ANN", "{file:/a:b}"})
+  void aMistypedPlaceholderDoesNotBecomeAPassword(String typed) {
+    assertStops(
+        SECURED, "listener.name.users.plain.sasl.jaas.config=M required user_a=\"" + typed + "\";");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "ssl.key.password=a$b{c:d}${e",
+        "sasl.oauthbearer.jwks.endpoint.url=file:/keys",
+        "sasl.kerberos.principal.to.local.rules=RULE:[1:$1](.*)s/(?<a>.*)/${a}/"
+      })
+  void otherTextWithDollarsAndBracesIsKept(String line) {
+    assertThat(parse(SECURED, line).warnings()).isEmpty();
   }
 
   @Test

@@ -102,10 +102,28 @@ public final class NodeConfigs {
   private void override(Map<String, ConfigEntry> stronger) {
     for (List<String> names : SYNONYMS) {
       if (names.stream().anyMatch(name -> isChosen(name, stronger.get(name)))) {
+        warnOfFinerUnit(names, stronger);
         all.keySet().removeAll(names);
       }
     }
+    for (String key : stronger.keySet()) {
+      if (key.startsWith("listener.name.")) {
+        all.keySet().removeIf(key::equalsIgnoreCase);
+      }
+    }
     all.putAll(stronger);
+  }
+
+  /** In Kafka the finer unit wins wherever it is set, so records may be deleted sooner here. */
+  private void warnOfFinerUnit(List<String> names, Map<String, ConfigEntry> stronger) {
+    String finest = names.stream().filter(stronger::containsKey).findFirst().orElseThrow();
+    for (String name : names.subList(0, names.indexOf(finest))) {
+      if (name.startsWith("log.retention.") && all.containsKey(name)) {
+        warnings.add(
+            "%s (from %s) replaces %s (from %s), which Kafka would use; remove one of them."
+                .formatted(finest, stronger.get(finest), name, all.get(name)));
+      }
+    }
   }
 
   /** A broker.id of -1 is Kafka's way to leave it unset. */
@@ -156,8 +174,10 @@ public final class NodeConfigs {
     if (listeners.protocols().values().stream().anyMatch(ListenerProtocols::usesTls)
         || all.containsKey(SupportedConfigs.TIDEMARK_HTTP_SSL_ENABLE.name())) {
       apache.tlsConfigs().forEach(this::setUnlessOverridden);
+    } else {
+      apache.warnThatTlsIsOff();
     }
-    bitnami.addDefaults(all, listeners);
+    bitnami.addDefaults(all, listeners, warnings);
   }
 
   private void setUnlessOverridden(String key, ConfigEntry entry) {

@@ -151,6 +151,42 @@ class NodeConfigsTest {
   }
 
   @Test
+  void aRetentionThatReplacesOneInAFinerUnitIsReported() throws IOException {
+    assertThat(load("log.retention.ms=-1", "KAFKA_LOG_RETENTION_HOURS=2").warnings())
+        .singleElement()
+        .asString()
+        .contains("KAFKA_LOG_RETENTION_HOURS", "log.retention.ms", "line 4");
+    assertThat(load("log.retention.hours=1", "KAFKA_LOG_RETENTION_MS=2").warnings()).isEmpty();
+  }
+
+  @Test
+  void anOverrideWinsHoweverItsListenerIsCapitalized() throws IOException {
+    Path file = write("file", "listeners=SSL://:1\nlistener.name.ssl.ssl.client.auth=none");
+    Map<String, String> override = Map.of("listener.name.SSL.ssl.client.auth", "required");
+
+    NodeConfigs configs = new NodeConfigs(file, Map.of(), override, root);
+
+    assertThat(BrokerConfig.parse(configs.values()).security().ofListener("SSL"))
+        .containsEntry("ssl.client.auth", "required");
+  }
+
+  @Test
+  void securityVariablesThatReachNoListenerAreReported() throws IOException {
+    assertThatThrownBy(() -> load("", "KAFKA_CLIENT_USER=ann", "KAFKA_CLIENT_PASSWORD=x"))
+        .hasMessageContainingAll("KAFKA_CLIENT_USER ", "no listener for clients uses SASL");
+    assertThat(
+            load(
+                    "",
+                    "KAFKA_CONTROLLER_USER=a",
+                    "KAFKA_CONTROLLER_PASSWORD=b",
+                    "KAFKA_SSL_KEYSTORE_FILENAME=node.jks")
+                .warnings())
+        .hasSize(2)
+        .anyMatch(line -> line.startsWith("KAFKA_CONTROLLER_USER is ignored"))
+        .anyMatch(line -> line.startsWith("KAFKA_SSL_KEYSTORE_FILENAME is ignored"));
+  }
+
+  @Test
   void aBrokerIdStandsForTheNodeIdInACluster() throws IOException {
     NodeConfigs configs =
         load(

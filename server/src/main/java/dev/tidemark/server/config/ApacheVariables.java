@@ -108,6 +108,13 @@ public final class ApacheVariables {
     return read;
   }
 
+  /** For a node that has no use for {@link #tlsConfigs}. */
+  public void warnThatTlsIsOff() {
+    for (ConfigEntry entry : configs.values()) {
+      warnings.add(entry.origin() + " is ignored: no listener of this node is SSL or SASL_SSL.");
+    }
+  }
+
   /** The security properties of {@code KAFKA_OPTS}. */
   public Map<String, String> systemProperties() {
     return Collections.unmodifiableMap(systemProperties);

@@ -21,12 +21,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BitnamiVariables {
   private static final String MECHANISMS = "sasl.enabled.mechanisms";
+  private static final String SINGULAR_USER = "KAFKA_CLIENT_USER";
   private static final String MODULES = "org.apache.kafka.common.security.";
   private static final List<String> CERTIFICATE_DIRECTORIES =
       List.of("bitnami/kafka/config/certs", "opt/bitnami/kafka/config/certs");
 
   private final Path root;
   private final boolean inUse;
+  private final boolean hasSingularUser;
   private final Users clients;
   private final Users brokers;
   private final Users controllers;
@@ -41,6 +43,7 @@ public final class BitnamiVariables {
   private static final class Users {
     final Map<String, String> passwords = new LinkedHashMap<>();
     final String variable;
+    boolean used;
 
     Users(Variables variables, String usersName, String passwordsName) {
       this.variable = usersName;
@@ -74,6 +77,7 @@ public final class BitnamiVariables {
   public BitnamiVariables(Variables variables, Path root) {
     this.root = root;
     this.clients = new Users(variables, "KAFKA_CLIENT_USERS", "KAFKA_CLIENT_PASSWORDS");
+    this.hasSingularUser = !variables.rest().getOrDefault(SINGULAR_USER, "").isBlank();
     this.brokers = new Users(variables, "KAFKA_INTER_BROKER_USER", "KAFKA_INTER_BROKER_PASSWORD");
     this.controllers = new Users(variables, "KAFKA_CONTROLLER_USER", "KAFKA_CONTROLLER_PASSWORD");
     this.storeType = variables.takeOrRead("KAFKA_TLS_TYPE");
@@ -106,7 +110,8 @@ public final class BitnamiVariables {
   }
 
   /** Adds the configs for TLS and SASL that {@code all} does not set itself. */
-  public void addDefaults(Map<String, ConfigEntry> all, ListenerConfig listeners) {
+  public void addDefaults(
+      Map<String, ConfigEntry> all, ListenerConfig listeners, List<String> warnings) {
     if (inUse && listeners.protocols().values().stream().anyMatch(ListenerProtocols::usesTls)) {
       addStores(all);
     }
@@ -118,13 +123,21 @@ public final class BitnamiVariables {
                 addLogins(all, name, listeners);
               }
             });
-    if (!clients.passwords.isEmpty()
+    for (Users node : List.of(brokers, controllers)) {
+      if (!node.passwords.isEmpty() && !node.used) {
+        warnings.add(node.variable + " is ignored: this node has no SASL listener for that login.");
+      }
+    }
+    if ((hasSingularUser || !clients.passwords.isEmpty())
         && !listeners.clients().isEmpty()
         && listeners.clients().stream()
             .map(ListenerAddress::securityProtocol)
             .noneMatch(ListenerProtocols::usesSasl)) {
       throw new InvalidConfigException(
-          "KAFKA_CLIENT_USERS asks for a login, but no listener for clients uses SASL. Make one SASL_SSL or SASL_PLAINTEXT in KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP, or remove the variable.");
+          (clients.passwords.isEmpty()
+                  ? SINGULAR_USER + " (for KAFKA_CLIENT_USERS)"
+                  : clients.variable)
+              + " asks for a login, but no listener for clients uses SASL. Make one SASL_SSL or SASL_PLAINTEXT in KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP, or remove the variable.");
     }
   }
 
@@ -174,6 +187,7 @@ public final class BitnamiVariables {
     boolean forClients = listeners.clients().stream().anyMatch(one -> one.name().equals(name));
     Users node = forClients ? brokers : controllers;
     boolean isCalled = !forClients || name.equals(listeners.interBrokerName());
+    node.used |= isCalled;
     Map<String, String> own = isCalled ? node.passwords : Map.of();
     Map<String, String> users = new LinkedHashMap<>(forClients ? clients.passwords : Map.of());
     users.putAll(own);
