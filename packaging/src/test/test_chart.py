@@ -64,6 +64,21 @@ class ChartTest(unittest.TestCase):
             ({"plaintext": True}, "would ignore"),
             ({"tls": {"secretname": "tls"}}, "secretname"),
             ({"config": {"authorizer.class.name": ""}}, "sets authorizer.class.name"),
+            ({"config": {"log.dir": "/x"}}, "sets log.dir"),
+            ({"config": {"listener.name.NODES.ssl.client.auth": "none"}}, "sets"),
+            ({"config": {"num.partitions=3": ""}}, "num.partitions=3"),
+            ({"config": {"log.retention.ms": 2**63 - 1}}, "in quotes"),
+            ({"config": {"ssl.client.auth": "required"}}, "probes"),
+            ({"env": [{"name": "KAFKA_SUPER_USERS", "value": "x"}]}, "in config"),
+            ({"env": [{"name": "A", "value": 1}]}, "want string"),
+            ({"env": ["A=1"]}, "want object"),
+            ({"podAnnotations": {"scrape": True}}, "want string"),
+            ({"image": {"pullPolicy": "always"}}, "Always"),
+            ({"image": {"pullSecrets": ["name"]}}, "want object"),
+            ({"storage": {"size": "10GB"}}, "10GB"),
+            ({"tls": {"secretName": "a", "subject": "/CN=a"}}, "RFC2253"),
+            ({"tls": {"secretName": "a", "subject": "CN=a, O=b"}}, "RFC2253"),
+            ({"scram": {"secretName": "a", "superUsers": ["User:a"]}}, "without"),
         ):
             done = helm("template", **values)
             self.assertNotEqual(done.returncode, 0, values)
@@ -94,6 +109,22 @@ class ChartTest(unittest.TestCase):
                 "selector": release["StatefulSet"]["spec"]["selector"],
             },
         )
+
+    def test_configs_take_switches_line_ends_and_further_providers(self) -> None:
+        config = {
+            "tidemark.leader.lease": False,  # what YAML makes of off
+            "a": "x\ry\u2028z",
+            "config.providers": "env",
+            "broker.rack": "${env:KAFKA_ZONE}",
+        }
+        release = render(config=config, env=[{"name": "KAFKA_ZONE", "value": "a"}])
+        lines = release["ConfigMap"]["data"]["a-tidemark-0.properties"].splitlines()
+        for line in (
+            "tidemark.leader.lease=off",
+            r"a=x\ry\u2028z",
+            "config.providers=directory,env",
+        ):
+            self.assertIn(line, lines)
 
     def test_the_documented_commands_carry_a_record_with_tls_and_scram(self) -> None:
         work, state = scratch(), scratch()

@@ -29,15 +29,24 @@
   "authorizer.class.name" "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
   "super.users" (printf "User:%s" (join ";User:" (prepend .Values.scram.superUsers .Values.tls.subject)))) }}
 {{- end }}
+{{- $own := concat (keys $configs) (list "node.id" "broker.id" "log.dir" "process.roles" "listeners" "advertised.listeners") }}
 {{- range $key, $value := .Values.config }}
-{{- if or (hasKey $configs $key) (has $key (list "node.id" "process.roles" "listeners" "advertised.listeners")) }}
-{{- fail (printf "the chart sets %s itself; remove it from config" $key) }}
-{{- end }}
 {{- /* JSON, because Helm would print a large number as 1e+06. */}}
-{{- $configs = set $configs $key (ternary (toString $value) (toJson $value) (kindIs "string" $value)) }}
+{{- $text := ternary (toString $value) (toJson $value) (kindIs "string" $value) }}
+{{- if and (eq $key "config.providers") (hasKey $configs $key) }}
+{{- $text = printf "%s,%s" (get $configs $key) $text }}
+{{- else if has (lower $key) $own }}
+{{- fail (printf "the chart sets %s itself; remove it from config" $key) }}
+{{- else if and (kindIs "float64" $value) (ge (float64 $value) 9007199254740992.0) }}
+{{- fail (printf "Helm rounds a number as large as that of %s; put it in quotes" $key) }}
+{{- else if and (kindIs "bool" $value) (has $key (list "tidemark.leader.lease" "tidemark.fencing.fast")) }}
+{{- /* YAML reads on and off as booleans. */}}
+{{- $text = ternary "on" "off" $value }}
+{{- end }}
+{{- $configs = set $configs $key $text }}
 {{- end }}
 {{- range $key, $value := $configs }}
-{{ $key }}={{ $value | replace "\\" "\\\\" | replace "\n" "\\n" }}
+{{ $key }}={{ $value | replace "\\" "\\\\" | replace "\n" "\\n" | replace "\r" "\\r" | replace "\u0085" "\\u0085" | replace "\u2028" "\\u2028" | replace "\u2029" "\\u2029" }}
 {{- end }}
 {{- end }}
 

@@ -40,6 +40,22 @@ labels:
 {{- if not (or .Values.plaintext (and .Values.tls.secretName .Values.scram.secretName)) }}
 {{- fail "set tls.secretName and scram.secretName, or plaintext=true for a cluster that is open to all pods" }}
 {{- end }}
+{{- if or (not .Values.tls.subject) (regexMatch `^/|;|[^\\], | = ` .Values.tls.subject) }}
+{{- fail "write tls.subject like CN=tidemark,O=shop, as 'openssl x509 -noout -subject -nameopt RFC2253' prints it" }}
+{{- end }}
+{{- range .Values.scram.superUsers }}
+{{- if regexMatch "^$|^User:|[;,]" . }}
+{{- fail (printf "scram.superUsers has %q; list one name per item, without User:" .) }}
+{{- end }}
+{{- end }}
+{{- if and (eq (toString (get .Values.config "ssl.client.auth")) "required") (not (hasKey .Values.config "listener.name.http.ssl.client.auth")) }}
+{{- fail "ssl.client.auth=required would lock out the probes and not apply to clients; set listener.name.clients.ssl.client.auth" }}
+{{- end }}
+{{- range .Values.env }}
+{{- if and (hasPrefix "KAFKA_" .name) (not (contains (printf ":%s}" .name) (toJson $.Values.config))) }}
+{{- fail (printf "the pods would ignore %s; set configs in config, and JVM options in TIDEMARK_JVM_OPTS or TIDEMARK_HEAP_OPTS" .name) }}
+{{- end }}
+{{- end }}
 {{- end }}
 
 {{- define "tidemark.container" -}}
