@@ -123,6 +123,14 @@ class SaslConfigTest {
   }
 
   @Test
+  void aLineEndFromASecretsFileIsNamed() {
+    assertThatThrownBy(
+            () -> ScramArguments.parse(List.of("SCRAM-SHA-256=[name=a,password=s3cret\n]")))
+        .hasMessageContaining("line end")
+        .hasMessageNotContaining("s3cret");
+  }
+
+  @Test
   void formattingAgainSaysThatItAddsNoUser() throws Exception {
     String user = SaslNode.SCRAM_USERS.get(0);
 

@@ -39,6 +39,10 @@ public final class ScramArguments {
   }
 
   private static ApiMessageAndVersion parse(String argument) throws GeneralSecurityException {
+    if (argument.lines().count() > 1) {
+      throw new IllegalArgumentException(
+          "it has a line end. If a config provider reads a file, write that with printf, not echo");
+    }
     Matcher whole = ARGUMENT.matcher(argument);
     if (!whole.matches()) {
       throw new IllegalArgumentException("write " + FORM + ", or the same with SCRAM-SHA-512");

@@ -1,16 +1,23 @@
 package dev.tidemark.server.tls;
 
+import io.netty.util.NetUtil;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 import org.jspecify.annotations.Nullable;
 
 /** Finds what peers relied on in a listener's stores, and would miss in the renewed ones. */
 final class Renewal {
   private static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
+  private static final int DNS_NAME = 2;
+  private static final int IP_ADDRESS = 7;
+  private static final Pattern COMMON_NAME = Pattern.compile("(?:^|,)CN=([^,]+)");
 
   private Renewal() {}
 
@@ -38,11 +45,14 @@ final class Renewal {
       if (allowsServers(old) && !allowsServers(renewed)) {
         return "the new certificate's extended key usage lacks serverAuth. Issue it for a server";
       }
+      if (allowsSigning(old) && !allowsSigning(renewed)) {
+        return "the new certificate's key usage lacks digitalSignature. Issue it with that usage";
+      }
       if (names(old, host)
           && !names(renewed, host)
           && !Boolean.TRUE.equals(
               configs.get(BrokerSecurityConfigs.SSL_ALLOW_SAN_CHANGES_CONFIG))) {
-        return "the new certificate no longer names the advertised host %s. Add it as a subject alternative name, or set ssl.allow.san.changes=true"
+        return "the new certificate no longer names the advertised host %s. Add it as a subject alternative name (IP: for an address, else DNS:), or set ssl.allow.san.changes=true"
             .formatted(host);
       }
     } catch (CertificateParsingException e) {
@@ -60,13 +70,38 @@ final class Renewal {
     return usages == null || usages.contains(SERVER_AUTH);
   }
 
+  private static boolean allowsSigning(X509Certificate certificate) {
+    boolean[] usages = certificate.getKeyUsage();
+    return usages == null || usages[0];
+  }
+
+  /** As Java's clients check: an address needs an IP entry, and the CN counts without DNS names. */
   private static boolean names(X509Certificate certificate, String host)
       throws CertificateParsingException {
-    Collection<List<?>> names = certificate.getSubjectAlternativeNames();
+    byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
+    if (address != null) {
+      return alternativeNames(certificate, IP_ADDRESS).stream()
+          .map(NetUtil::createByteArrayFromIpAddressString)
+          .anyMatch(other -> Arrays.equals(address, other));
+    }
+    List<String> names = alternativeNames(certificate, DNS_NAME);
+    Matcher common = COMMON_NAME.matcher(TlsCredentials.subject(certificate));
+    if (names.isEmpty() && common.find()) {
+      names = List.of(common.group(1));
+    }
     String wildcard = host.replaceFirst("^[^.]+", "*");
-    return names != null
-        && names.stream()
+    return names.stream()
+        .anyMatch(name -> name.equalsIgnoreCase(host) || name.equalsIgnoreCase(wildcard));
+  }
+
+  private static List<String> alternativeNames(X509Certificate certificate, Integer type)
+      throws CertificateParsingException {
+    Collection<List<?>> names = certificate.getSubjectAlternativeNames();
+    return names == null
+        ? List.of()
+        : names.stream()
+            .filter(name -> type.equals(name.get(0)))
             .map(name -> String.valueOf(name.get(1)))
-            .anyMatch(name -> name.equalsIgnoreCase(host) || name.equalsIgnoreCase(wildcard));
+            .toList();
   }
 }

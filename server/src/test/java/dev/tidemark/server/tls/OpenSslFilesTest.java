@@ -44,6 +44,10 @@ class OpenSslFilesTest {
         for name in rsa ec ed; do issue $name $name node ca 9 $HOST; done
         issue elsewhere ec node ca 9 subjectAltName=DNS:elsewhere.test
         issue client ec node ca 9 "$HOST\\nextendedKeyUsage=clientAuth"
+        issue as-name ec node ca 9 subjectAltName=DNS:127.0.0.1
+        issue no-signing ec node ca 9 "$HOST\\nkeyUsage=keyEncipherment"
+        issue ipv6 ec node ca 9 subjectAltName=IP:::1
+        issue no-names ec node ca 9 basicConstraints=CA:false
         P='-passout pass:s3cret'
         openssl pkey -in rsa.key -aes256 $P -out aes.key
         openssl pkcs8 -topk8 -in rsa.key -v2 des3 $P -out des3.key
@@ -136,7 +140,9 @@ class OpenSslFilesTest {
     "node.pem, ec.key ec.crt old-ca.crt, CN=ca expired at",
     "node.pem, ec.key ec.crt, missing intermediate CA",
     "node.pem, ec.key elsewhere.crt ca.crt, advertised host 127.0.0.1",
+    "node.pem, ec.key as-name.crt ca.crt, advertised host 127.0.0.1",
     "node.pem, ec.key client.crt ca.crt, lacks serverAuth",
+    "node.pem, ec.key no-signing.crt ca.crt, lacks digitalSignature",
     "trust.pem, rsa.crt, new CA to the trust store",
     "trust.pem, ec.key, has no PEM certificate"
   })
@@ -150,6 +156,20 @@ class OpenSslFilesTest {
     try (LogLines log = new LogLines()) {
       tls.reloadIfChanged();
       assertThat(log.with("stay in use")).singleElement().asString().contains(expected);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"::1, ipv6.crt", "node, no-names.crt"})
+  void aHostIsMatchedAsClientsDo(String host, String certificate) throws Exception {
+    ListenerTls tls =
+        new ListenerTls(
+            "TLS", host, configs("ec.key ca.crt " + certificate), TlsCredentials.Use.SERVE);
+    join("node.pem", "ec.key elsewhere.crt ca.crt");
+
+    try (LogLines log = new LogLines()) {
+      tls.reloadIfChanged();
+      assertThat(log.with("stay in use")).singleElement().asString().contains("host " + host);
     }
   }
 
