@@ -12,9 +12,13 @@ public final class Placeholders {
   public static final List<String> PEM_KEYS =
       List.of("ssl.keystore.key", "ssl.keystore.certificate.chain", "ssl.truststore.certificates");
 
-  /** A whole placeholder, one without its end, or one of Kafka's providers in wrong brackets. */
+  /**
+   * A shell's placeholder as a whole word, since a password may contain one by chance; a provider's
+   * anywhere, also without its end or in wrong brackets.
+   */
   private static final Pattern LEFT =
-      Pattern.compile("\\$\\{[^}]+}|\\$\\{\\w+:|(\\$\\(?|\\{)(env|file|dir|directory):");
+      Pattern.compile(
+          "(^|[\\s=:\"'])\\$\\{[^}]+}($|[\\s;,\\]\"'])|\\$\\{[\\w.-]+:|(\\$\\(?|\\{)(env|file|dir|directory):");
 
   private Placeholders() {}
 

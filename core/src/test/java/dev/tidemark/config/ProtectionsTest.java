@@ -155,6 +155,7 @@ class ProtectionsTest {
   @ValueSource(
       strings = {
         "ssl.key.password=a$b{c:d}${e",
+        "ssl.key.password=a${b}c",
         "sasl.oauthbearer.jwks.endpoint.url=file:/keys",
         "sasl.kerberos.principal.to.local.rules=RULE:[1:$1](.*)s/(?<a>.*)/${a}/"
       })

@@ -1,5 +1,6 @@
 package dev.tidemark.cli;
 
+import dev.tidemark.cli.survey.HiddenTopics;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -64,6 +65,9 @@ final class GroupDescribeCommand extends AdminCommand {
     document.put("assignor", group.partitionAssignor());
     document.put("members", group.members().size());
     document.put("partitions", positions.stream().map(Position::document).toList());
+    if (Topics.areSomeHidden(bootstrap.calls())) {
+      System.err.println(HiddenTopics.CAUSE + "; offsets in those are left out.");
+    }
     output.print(document, () -> printText(group, positions));
   }
 

@@ -102,8 +102,7 @@ public final class NodeConfigs {
   private void override(Map<String, ConfigEntry> stronger) {
     for (List<String> names : SYNONYMS) {
       if (names.stream().anyMatch(name -> isChosen(name, stronger.get(name)))) {
-        warnOfFinerUnit(names, stronger);
-        all.keySet().removeAll(names);
+        all.keySet().removeAll(replaced(names, stronger));
       }
     }
     for (String key : stronger.keySet()) {
@@ -114,16 +113,22 @@ public final class NodeConfigs {
     all.putAll(stronger);
   }
 
-  /** In Kafka the finer unit wins wherever it is set, so records may be deleted sooner here. */
-  private void warnOfFinerUnit(List<String> names, Map<String, ConfigEntry> stronger) {
+  /**
+   * Retention in a finer unit stays, as in Kafka: replacing it could delete records on an upgrade.
+   */
+  private List<String> replaced(List<String> names, Map<String, ConfigEntry> stronger) {
     String finest = names.stream().filter(stronger::containsKey).findFirst().orElseThrow();
+    if (!finest.startsWith("log.retention.")) {
+      return names;
+    }
     for (String name : names.subList(0, names.indexOf(finest))) {
-      if (name.startsWith("log.retention.") && all.containsKey(name)) {
+      if (all.containsKey(name)) {
         warnings.add(
-            "%s (from %s) replaces %s (from %s), which Kafka would use; remove one of them."
+            "%s (from %s) has no effect beside %s (from %s); remove one of them."
                 .formatted(finest, stronger.get(finest), name, all.get(name)));
       }
     }
+    return names.subList(names.indexOf(finest), names.size());
   }
 
   /** A broker.id of -1 is Kafka's way to leave it unset. */

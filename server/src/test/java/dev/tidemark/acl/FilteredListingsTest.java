@@ -85,6 +85,10 @@ class FilteredListingsTest {
     Await.until("the move", () -> nodes.run(node, "admin", "topic moves").out().isEmpty());
     assertThat(alice("doctor").exitCode()).isZero();
     assertThat(alice("broker drain 2 --dry-run").out()).contains("secret-0");
+    nodes
+        .run(node, "admin", "group reset-offsets readers --topic secret --to earliest")
+        .requireSuccess();
+    nodes.allow(node, "alice", "--group readers --operation describe");
     nodes.allow(node, "alice", "--topic secret --operation all --deny");
 
     for (String command :
@@ -99,7 +103,8 @@ class FilteredListingsTest {
       assertThat(result.out() + result.err()).as(command).contains("ACLs hide");
       assertThat(result.exitCode()).as(command).isEqualTo(1);
     }
-    for (String command : List.of("broker list", "contract", "catch-up --sample 100ms")) {
+    for (String command :
+        List.of("broker list", "group describe readers", "contract", "catch-up --sample 100ms")) {
       CommandUnderTest result = alice(command);
       assertThat(result.out() + result.err()).as(command).contains("ACLs hide");
       assertThat(result.exitCode()).as(command).isZero();

@@ -141,7 +141,7 @@ class NodeConfigsTest {
   void aVariableOverridesTheFileUnderEitherName() throws IOException {
     assertThat(
             load(
-                    "log.retention.ms=1",
+                    "log.retention.hours=1",
                     "KAFKA_LOG_DIR=/mnt/volume",
                     "KAFKA_BROKER_ID=7",
                     "KAFKA_LOG_RETENTION_HOURS=2")
@@ -151,11 +151,13 @@ class NodeConfigsTest {
   }
 
   @Test
-  void aRetentionThatReplacesOneInAFinerUnitIsReported() throws IOException {
+  void theFinerUnitOfRetentionWinsAsInKafkaWithAWarning() throws IOException {
     assertThat(load("log.retention.ms=-1", "KAFKA_LOG_RETENTION_HOURS=2").warnings())
         .singleElement()
         .asString()
         .contains("KAFKA_LOG_RETENTION_HOURS", "log.retention.ms", "line 4");
+    assertThat(load("log.retention.ms=-1", "KAFKA_LOG_RETENTION_HOURS=2").values())
+        .containsEntry("log.retention.ms", "-1");
     assertThat(load("log.retention.hours=1", "KAFKA_LOG_RETENTION_MS=2").warnings()).isEmpty();
   }
 
