@@ -59,7 +59,8 @@ final class LogComparison {
                 reports::get,
                 Comparator.nullsFirst(
                     Comparator.comparingInt(ReplicaReport::lastEpoch)
-                        .thenComparingLong(ReplicaReport::logEndOffset)));
+                        .thenComparingLong(ReplicaReport::logEndOffset)
+                        .thenComparing(ReplicaReport::isHealthy)));
     return replicas.stream().sorted(worstFirst.reversed()).toList();
   }
 

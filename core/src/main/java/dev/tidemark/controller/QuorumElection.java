@@ -152,10 +152,10 @@ final class QuorumElection {
         .filter(partition::isActive)
         .filter(id -> isHighest.test(log(id)) && log(id).logEndOffset() >= minEndOffset)
         // Of equal logs the one that has seen the last deletion, so that it is not undone.
-        // Then one that can write: a failed one would withdraw and be elected again without end.
+        // Then a healthy one: another would withdraw and be elected again without end.
         .max(
             Comparator.<Integer>comparingLong(id -> log(id).logStartOffset())
-                .thenComparing(id -> log(id).status() != ReplicaReport.Status.READ_ONLY))
+                .thenComparing(id -> log(id).isHealthy()))
         .map(id -> new LeaderChoice(id, true))
         .orElse(LeaderChoice.NOBODY);
   }

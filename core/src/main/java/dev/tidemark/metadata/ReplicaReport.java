@@ -36,7 +36,10 @@ public record ReplicaReport(
      * records. The offsets are not final.
      */
     DRAINED,
-    /** The log is open, but takes no appends since its disk failed. */
+    /**
+     * The log is open, but its disk failed or it differs from other replicas: a last choice as
+     * leader.
+     */
     READ_ONLY
   }
 
@@ -51,6 +54,10 @@ public record ReplicaReport(
 
   public boolean isOnline() {
     return status == Status.ONLINE || status == Status.DRAINED || status == Status.READ_ONLY;
+  }
+
+  public boolean isHealthy() {
+    return isOnline() && status != Status.READ_ONLY;
   }
 
   /** The leader epoch of the last batch; -1 without one. */

@@ -95,7 +95,7 @@ public final class HostedLogs implements MetadataListener {
     this.replication = replication;
     this.roles = new ReplicaRoles(nodeId, view, topicConfigs, replication.followers());
     this.newLogs = new NewLogs(shard, this.folders, partitions, corrections, new Creation());
-    this.withdrawals = new ReplicaWithdrawals(nodeId, shard.timers(), roles, epochs);
+    this.withdrawals = new ReplicaWithdrawals(shard.timers(), roles, epochs);
     this.damaged = new DamagedReplicas(shard.timers(), this, partitions, withdrawals);
     this.replicaDeletion = new ReplicaDeletion(shard, this, partitions, view, withdrawals, damaged);
     this.updates =

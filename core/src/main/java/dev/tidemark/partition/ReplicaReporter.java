@@ -92,7 +92,8 @@ public final class ReplicaReporter implements MetadataListener {
   }
 
   private ReplicaReport report(LogId id) {
-    int leaderEpoch = requireNonNull(logs.roles().state(id)).leaderEpoch;
+    PartitionRegistration state = requireNonNull(logs.roles().state(id));
+    int leaderEpoch = state.leaderEpoch;
     PartitionReplica replica = partitions.role(id.topicId(), id.partition());
     if (replica == null) {
       ReplicaReport.Status status =
@@ -105,12 +106,16 @@ public final class ReplicaReporter implements MetadataListener {
       return new ReplicaReport(
           id.topicId(), id.partition(), leaderEpoch, status, 0, 0, highWatermark, List.of());
     }
+    boolean differs = replica.marks().differs();
     boolean isDrained = replica instanceof PartitionLeader leader && leader.isReadyForIsrRule();
     ReplicaReport.Status open =
-        replica.log().failure() == null
+        replica.log().failure() == null && !differs
             ? ReplicaReport.Status.ONLINE
             : ReplicaReport.Status.READ_ONLY;
-    long endOffset = replica.log().logEndOffset();
+    // Once nobody counts on a replica that differs, its uncommitted tail must not win it an
+    // election.
+    boolean isWithdrawn = differs && !logs.roles().isElectable(state);
+    long endOffset = isWithdrawn ? replica.highWatermark() : replica.log().logEndOffset();
     return new ReplicaReport(
         id.topicId(),
         id.partition(),

@@ -132,4 +132,9 @@ public final class ReplicaRoles {
   private List<Integer> list(int[] brokers) {
     return brokers.length == 1 && brokers[0] == nodeId ? itself : Replicas.toList(brokers);
   }
+
+  /** Whether this broker is in ISR or ELR. */
+  boolean isElectable(PartitionRegistration state) {
+    return Replicas.contains(state.isr, nodeId) || Replicas.contains(state.elr, nodeId);
+  }
 }

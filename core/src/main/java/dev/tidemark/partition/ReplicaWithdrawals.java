@@ -13,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.metadata.PartitionRegistration;
-import org.apache.kafka.metadata.Replicas;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +27,6 @@ final class ReplicaWithdrawals {
   /** After this long a failed leader gives up its vote, so that an operator can elect another. */
   private static final long MAX_REOPEN_MS = 300_000;
 
-  private final int nodeId;
   private final Timers timers;
   private final ReplicaRoles roles;
   private final LedPartitionCalls calls;
@@ -53,8 +51,8 @@ final class ReplicaWithdrawals {
     boolean mayBeIntact;
   }
 
-  ReplicaWithdrawals(int nodeId, Timers timers, ReplicaRoles roles, LedPartitionCalls calls) {
-    this.nodeId = nodeId;
+  ReplicaWithdrawals(Timers timers, ReplicaRoles roles, LedPartitionCalls calls) {
+
     this.timers = timers;
     this.roles = roles;
     this.calls = calls;
@@ -146,14 +144,10 @@ final class ReplicaWithdrawals {
     PartitionRegistration state = roles.state(id);
     Withdrawal withdrawal = pending.get(id);
     return state != null
-        && !isElectable(state)
+        && !roles.isElectable(state)
         && (withdrawal == null
             || !state.hasLeader()
             || state.leaderEpoch > withdrawal.fetchedEpoch);
-  }
-
-  private boolean isElectable(PartitionRegistration state) {
-    return Replicas.contains(state.isr, nodeId) || Replicas.contains(state.elr, nodeId);
   }
 
   /** A request holds for one partition epoch only, so it may have to be repeated. */
@@ -201,7 +195,9 @@ final class ReplicaWithdrawals {
     if (state == null || state.replicas.length == 1 || isWithdrawn(id)) {
       return false;
     }
-    return withdrawal.isOffline || !isElectable(state) || state.isr.length + state.elr.length > 1;
+    return withdrawal.isOffline
+        || !roles.isElectable(state)
+        || state.isr.length + state.elr.length > 1;
   }
 
   private void onResponse(List<LogId> irreplaceable) {

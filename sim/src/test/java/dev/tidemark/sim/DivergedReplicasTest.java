@@ -179,6 +179,31 @@ class DivergedReplicasTest {
     write(1);
   }
 
+  /** With it gone, too few members are left to elect one, so all logs are compared. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anOutvotedLeaderIsNotElectedAgainForHavingTheLongestLog(boolean isWritten)
+      throws IOException {
+    start(THREE, "tidemark.commit.slack", "1", "flush.messages", "2");
+    write(41);
+    cluster.broker(3).powerLoss(); // so that it leaves the ELR
+
+    ByteBuffer intact = log(2);
+    cluster.await(() -> cluster.role(2, TOPIC).marks().verifiedOffset() >= 40);
+    forge(1, 9);
+    cluster.broker(3).start();
+
+    for (int i = 0; i < 1_000; i++) {
+      if (isWritten) {
+        var unused = cluster.produce(1, TOPIC, 1, 1_000, "value");
+      }
+      cluster.runForMs(20);
+    }
+
+    assertThat(cluster.isr(TOPIC)).hasSize(3);
+    assertThat(log(1).limit(intact.limit())).isEqualTo(intact);
+  }
+
   @Test
   void aReturningReplicaThatDiffersDoesNotJoinBeforeItIsRepaired() throws IOException {
     start(THREE);
