@@ -15,9 +15,11 @@ import dev.tidemark.replica.HostedReplica;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +45,9 @@ final class NewLogs {
 
   /** Those whose name a deleted one has that still moves, or is being opened. */
   private final List<AssignedLog> delayed = new ArrayList<>(0);
+
+  /** Directory names that are being freed. */
+  private final Set<String> leftovers = new HashSet<>();
 
   private List<Made> made = new ArrayList<>(0);
   private final Map<Runnable, Timers.Timer> waiting = new LinkedHashMap<>();
@@ -143,15 +148,18 @@ final class NewLogs {
   /** Makes one; null if it has to wait or cannot be made. */
   @Nullable HostedReplica make(AssignedLog assigned) {
     LogId id = assigned.id();
-    if (port.isOccupied(id)) {
+    if (port.isOccupied(id) || leftovers.contains(id.folderName())) {
       delayed.add(assigned);
+      return null;
+    }
+    LogDirectory holder = folders.holding(id);
+    if (holder != null) {
+      setAsideLeftover(holder, assigned);
       return null;
     }
     try {
       LogDirectory folder = folders.locate(id, assigned.directoryId());
-      if (folder.holds(id)) {
-        throw new IOException("a directory has its name already; it is checked in a moment");
-      }
+
       folder.added(id);
       Directory target = folder.directory().directory(id.folderName());
       PartitionLog log =
@@ -172,6 +180,30 @@ final class NewLogs {
       port.wentOffline(id, e);
       return null;
     }
+  }
+
+  /** A new log inherits no records, and its name must lead to one log directory only. */
+  private void setAsideLeftover(LogDirectory holder, AssignedLog assigned) {
+    LogId id = assigned.id();
+    delayed.add(assigned);
+    leftovers.add(id.folderName());
+    port.work(holder)
+        .run(
+            LogDirWork.NAMES,
+            () -> {
+              holder.setAsideLeftover(id);
+              return id;
+            },
+            (done, failure) -> {
+              leftovers.remove(id.folderName());
+              if (failure != null
+                  && delayed.remove(assigned)
+                  && port.isOpen()
+                  && port.isAssigned(id)) {
+                port.wentOffline(id, new IOException(failure.getMessage(), failure));
+              }
+              retryDelayed();
+            });
   }
 
   /** Queues the directories of the logs made so far; whatever renames one must come after this. */
