@@ -140,7 +140,13 @@ final class Convergence {
   /** Compares a partition with its history, which notes what does not hold. */
   void verify(String topic, int partition, PartitionHistory history) throws IOException {
     String name = topic + "-" + partition;
-    if (!reached(() -> "equal logs of " + name, () -> isEqual(topic, partition))) {
+    boolean isLoose = topic.equals(ClusterChecks.LOOSE_TOPIC);
+    // Both at one instant: an election under quorum commit appends a marker at any time.
+    if (!reached(
+        () -> "equal logs of %s, read to their end".formatted(name),
+        () ->
+            (isLoose || load.reader().position(partition) >= checks.endOffset(topic, partition))
+                && isEqual(topic, partition))) {
       return;
     }
     long start = checks.startOffset(topic, partition);
@@ -155,11 +161,10 @@ final class Convergence {
     checks.compareProducers(topic, partition, id -> start == 0 || remaining.contains(id));
     List<StoredRecord> records =
         StoredRecord.of(log).stream().filter(record -> record.offset() >= start).toList();
-    long end = records.isEmpty() ? start : records.get(records.size() - 1).offset() + 1;
-    if (topic.equals(ClusterChecks.LOOSE_TOPIC)) {
+
+    if (isLoose) {
       var unused = history.verifyBeyondPromise(records, checks.lost(topic, partition));
-    } else if (reached(
-        () -> "the reader at the end of " + name, () -> load.reader().position(partition) >= end)) {
+    } else {
       var unused = history.verify(records, checks.lost(topic, partition));
     }
   }

@@ -348,6 +348,14 @@ public final class ClusterChecks implements NodeWatch, Committed {
         .orElse(0);
   }
 
+  /** The highest log end offset among the replicas of a partition. */
+  public long endOffset(String topic, int partition) {
+    return replicas(topic, partition)
+        .mapToLong(replica -> replica.log.logEndOffset())
+        .max()
+        .orElse(0);
+  }
+
   /** The lowest log start offset among the replicas of a partition. */
   public long lowestStartOffset(String topic, int partition) {
     return replicas(topic, partition)

@@ -98,10 +98,13 @@ final class RecoveredLogs {
     }
   }
 
-  /** A running node has closed a log. If that had failed, it may reopen without unsynced pages. */
+  /**
+   * A running node has closed a log: it moves, or it has failed and may reopen without unsynced
+   * pages.
+   */
   void onClosed(int nodeId, ReplicaTrack replica) {
-    if (replica.log.failure() != null && !replica.isMovedAway) {
-      remember(nodeId, replica, true);
+    if (!replica.isMovedAway) {
+      remember(nodeId, replica, replica.log.failure() != null);
     }
   }
 
