@@ -87,6 +87,14 @@ final class CheckpointFiles {
     }
   }
 
+  /** Adds one entry, also before any share was written in full. */
+  void add(LogDirCheckpoint.Entry entry) throws IOException {
+    lastRead = null;
+    LogDirCheckpoint known = readOrEmpty();
+    known.put(entry);
+    known.write(directory);
+  }
+
   /** Replaces the cleaner offsets of a share. */
   void writeCleaned(Share share, Map<LogId, Long> offsets, Map<LogId, Long> limits)
       throws IOException {

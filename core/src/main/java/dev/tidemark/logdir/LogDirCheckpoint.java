@@ -4,6 +4,8 @@ import dev.tidemark.env.Directory;
 import dev.tidemark.log.CorruptLog;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogSummary;
+import dev.tidemark.log.PartitionLog;
+import dev.tidemark.replica.HostedReplica;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -98,6 +100,19 @@ public final class LogDirCheckpoint {
     /** One whose next opening has to look at the files. */
     public Entry(LogId id, long recoveryPoint, long logStartOffset, long highWatermark) {
       this(id, recoveryPoint, logStartOffset, highWatermark, null);
+    }
+
+    /** What is known of a replica now; without {@code summary} its next opening reads the files. */
+    public static Entry of(HostedReplica replica, @Nullable LogSummary summary) {
+      PartitionLog log = replica.log();
+      return new Entry(
+          log.id(),
+          log.recoveryPoint(),
+          log.logStartOffset(),
+          replica.highWatermark(),
+          summary,
+          replica.marks().verifiedOffset(),
+          replica.marks().differenceOffset());
     }
 
     /** The same, but the next opening has to look at the files. */

@@ -68,6 +68,11 @@ public final class ShardCheckpoint {
     submit(limits -> files.writeChanges(gone, entries, limits), done);
   }
 
+  /** Adds a log that is about to arrive from another log directory. */
+  public void add(LogDirCheckpoint.Entry entry, Consumer<@Nullable Throwable> done) {
+    submit(limits -> files.add(entry), done);
+  }
+
   public void writeCleaned(Map<LogId, Long> offsets, Consumer<@Nullable Throwable> done) {
     submit(limits -> files.writeCleaned(share, offsets, limits), done);
   }

@@ -135,15 +135,7 @@ public final class Checkpoints {
 
   private LogDirCheckpoint.Entry entry(HostedReplica partition) {
     visits++;
-    PartitionLog log = partition.log();
-    return new LogDirCheckpoint.Entry(
-        log.id(),
-        log.recoveryPoint(),
-        log.logStartOffset(),
-        partition.highWatermark(),
-        log.summary(),
-        partition.marks().verifiedOffset(),
-        partition.marks().differenceOffset());
+    return LogDirCheckpoint.Entry.of(partition, partition.log().summary());
   }
 
   private void writeAll(LogDirectory folder, Round round) {

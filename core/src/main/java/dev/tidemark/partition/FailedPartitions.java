@@ -408,15 +408,7 @@ public final class FailedPartitions {
       old.add(log);
       replica.stop();
       if (log.hasDirectory()) {
-        folder.remember(
-            new LogDirCheckpoint.Entry(
-                id,
-                log.recoveryPoint(),
-                log.logStartOffset(),
-                replica.highWatermark(),
-                null,
-                replica.marks().verifiedOffset(),
-                replica.marks().differenceOffset()));
+        folder.remember(LogDirCheckpoint.Entry.of(replica, null));
       }
       partitions.takeOffline(id, log.failure() + "; it is being opened again");
       port.wentOffline(id);

@@ -6,6 +6,7 @@ import dev.tidemark.log.PartitionLog;
 import dev.tidemark.logdir.LogCloser;
 import dev.tidemark.logdir.LogDirWork;
 import dev.tidemark.logdir.LogDirectory;
+import dev.tidemark.logdir.ShardCheckpoint;
 import dev.tidemark.membership.LedPartitionCalls;
 import dev.tidemark.replica.HostedReplica;
 import java.util.List;
@@ -35,6 +36,11 @@ final class HostedMoves implements LogDirMoves.Port {
   @Override
   public LogDirWork work(LogDirectory folder) {
     return logs.failedIn(folder).work();
+  }
+
+  @Override
+  public ShardCheckpoint checkpoint(LogDirectory folder) {
+    return logs.checkpointIn(folder);
   }
 
   @Override

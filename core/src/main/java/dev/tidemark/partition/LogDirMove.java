@@ -393,21 +393,33 @@ final class LogDirMove {
     PartitionLog source = replica.log();
     replica.stop();
     from.remember(known());
+    to.remember(known());
     all.takeOffline(id, "it moves to " + to.directory().path());
-    port.work(from)
-        .run(PartitionReplica.SYNCS, () -> source, (log, none) -> replace(into, source, attempt));
+    // The log start offset is in no file of the log, so it has to be there before the copy counts.
+    port.checkpoint(to)
+        .add(
+            known(),
+            failure ->
+                port.work(from)
+                    .afterQueued(
+                        PartitionReplica.SYNCS, () -> replace(into, source, attempt, failure)));
   }
 
   private LogDirCheckpoint.Entry known() {
-    PartitionLog log = replica.log();
-    return new LogDirCheckpoint.Entry(
-        id, log.recoveryPoint(), log.logStartOffset(), replica.highWatermark());
+    return LogDirCheckpoint.Entry.of(replica, null);
   }
 
-  private void replace(FutureLog into, PartitionLog source, CopySource attempt) {
+  private void replace(
+      FutureLog into,
+      PartitionLog source,
+      CopySource attempt,
+      @Nullable Throwable checkpointFailure) {
     inBackground(
         () -> {
           try {
+            if (checkpointFailure != null) {
+              throw new IOException(checkpointFailure.getMessage(), checkpointFailure);
+            }
             into.complete(source, attempt);
           } finally {
             source.close(false);
@@ -496,6 +508,7 @@ final class LogDirMove {
     finish();
     if (deletion == null) {
       port.serve(log, replica.highWatermark());
+      to.forget(id);
       LOG.info("{} has moved to {}", id, to.directory().path());
     } else {
       LogCloser.closeUnneeded(log);
@@ -507,6 +520,7 @@ final class LogDirMove {
   private void interrupted(LogDirectory home, @Nullable Throwable cause) {
     finish();
     if (home.equals(from)) {
+      to.forget(id);
       restore();
     }
     if (deletion != null) {

@@ -7,6 +7,7 @@ import dev.tidemark.log.PartitionLog;
 import dev.tidemark.logdir.AssignedLog;
 import dev.tidemark.logdir.LogDirWork;
 import dev.tidemark.logdir.LogDirectory;
+import dev.tidemark.logdir.ShardCheckpoint;
 import dev.tidemark.membership.LedPartitionCalls;
 import dev.tidemark.partition.LogDirMoveAccess.FutureReplica;
 import dev.tidemark.replica.HostedReplica;
@@ -48,6 +49,8 @@ public final class LogDirMoves implements LogDirMoveAccess {
 
     /** The slow work on a folder. */
     LogDirWork work(LogDirectory folder);
+
+    ShardCheckpoint checkpoint(LogDirectory folder);
 
     LogSettings settings(String topic);
 
@@ -151,13 +154,10 @@ public final class LogDirMoves implements LogDirMoveAccess {
     return move != null && move.deferDeletion(delete);
   }
 
-  /** True while a deleted partition of that name may still change its folder. */
+  /** True while a deleted or unassigned replica of that name may still change its log directory. */
   boolean occupies(LogId newcomer) {
     for (LogDirMove move : moves.values()) {
-      LogId id = move.id();
-      if (move.isReplacing()
-          && id.folderName().equals(newcomer.folderName())
-          && !id.equals(newcomer)) {
+      if (move.isReplacing() && move.id().folderName().equals(newcomer.folderName())) {
         return true;
       }
     }

@@ -59,10 +59,16 @@ class InterruptedMovesTest {
 
   /** Lets {@code what} happen when the move has taken no step, one, two and so on to its end. */
   private void atEachStepOfAMove(Happening what, Happening then) throws IOException {
+    atEachStepOfAMove(() -> {}, what, then);
+  }
+
+  private void atEachStepOfAMove(Happening first, Happening what, Happening then)
+      throws IOException {
     boolean ended = false;
     int steps = 0;
     for (; !ended; steps++) {
       begin(steps);
+      first.run();
       client().beginMove(TOPIC, "/c");
       for (int i = 0; i < steps && !ended; i++) {
         ended = !broker.runNext();
@@ -231,6 +237,23 @@ class InterruptedMovesTest {
       }
       assertThat(crashes).isGreaterThan(20);
     }
+  }
+
+  @Test
+  void deletedRecordsStayDeletedAfterAKillAtAnyStep() throws Exception {
+    atEachStepOfAMove(
+        () -> {
+          // The copy starts with a whole batch, so its files do not tell where the log starts.
+          client().produce(TOPIC, 0, Batches.plain(clock.wallMs(), "deleted", "kept"));
+          client().deleteRecordsBelow(TOPIC, RECORDS + 1);
+        },
+        () -> disk.processKill(),
+        () -> {
+          broker = SimBroker.started(disk, clock, FOLDERS);
+          assertThat(client().earliest(TOPIC)).isEqualTo(RECORDS + 1);
+          broker = broker.killedAndStarted();
+          assertThat(client().earliest(TOPIC)).isEqualTo(RECORDS + 1);
+        });
   }
 
   @Test

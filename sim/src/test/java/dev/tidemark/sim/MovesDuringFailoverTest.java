@@ -9,12 +9,14 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDir;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -69,6 +71,28 @@ public class MovesDuringFailoverTest {
     assertThat(moves).isPositive();
   }
 
+  @Test
+  void aReplicaThatIsRemovedAndAddedWhileItsMovePausesItIsCopiedAgain() throws IOException {
+    randomness = new SeededRandomness(1);
+    driver = new ClusterDriver(1, BROKERS.size(), Map.of());
+    addLogDirectory(driver.broker(3));
+    driver.runForMs(20_000);
+    driver.create(TOPIC, BROKERS);
+    write(1, "first");
+    move(3, logDirectoryOf(3).equals("/data") ? "/other" : "/data");
+    driver.await(() -> driver.role(3, TOPIC) == null);
+    BooleanSupplier isDelayed = driver.delayNextAccess(3, TOPIC, 2_000);
+    driver.await(isDelayed);
+
+    driver.reassign(TOPIC, List.of(1, 2));
+    driver.awaitMetadata(3);
+    driver.reassign(TOPIC, BROKERS);
+    driver.runForMs(3_000);
+
+    assertThat(driver.isr(TOPIC)).hasSameElementsAs(BROKERS);
+    assertThat(driver.read(3, TOPIC)).isEqualTo(acknowledged);
+  }
+
   private void addLogDirectory(ClusterNode node) throws IOException {
     node.stop();
     driver.await(node::isStopped);
@@ -113,12 +137,7 @@ public class MovesDuringFailoverTest {
     driver.heal();
     driver.await(() -> driver.follows(id, TOPIC, driver.state(TOPIC).leader));
     driver.runForMs(randomness.nextInt(1_000));
-    AlterReplicaLogDir dir = new AlterReplicaLogDir().setPath(target);
-    dir.topics().add(new AlterReplicaLogDirTopic().setName(TOPIC).setPartitions(List.of(0)));
-    AlterReplicaLogDirsRequestData request = new AlterReplicaLogDirsRequestData();
-    request.dirs().add(dir);
-    var unused =
-        driver.send(id, ApiKeys.ALTER_REPLICA_LOG_DIRS, (short) 2, request, response -> response);
+    move(id, target);
     if (randomness.chance(25)) {
       driver.runForMs(randomness.nextInt(5_000));
       driver.broker(id).kill();
@@ -128,5 +147,14 @@ public class MovesDuringFailoverTest {
     driver.runForMs(20_000);
     driver.slowDown(id, 0);
     driver.runForMs(20_000);
+  }
+
+  private void move(int id, String target) {
+    AlterReplicaLogDir dir = new AlterReplicaLogDir().setPath(target);
+    dir.topics().add(new AlterReplicaLogDirTopic().setName(TOPIC).setPartitions(List.of(0)));
+    AlterReplicaLogDirsRequestData request = new AlterReplicaLogDirsRequestData();
+    request.dirs().add(dir);
+    var unused =
+        driver.send(id, ApiKeys.ALTER_REPLICA_LOG_DIRS, (short) 2, request, response -> response);
   }
 }
