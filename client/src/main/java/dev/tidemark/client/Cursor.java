@@ -9,13 +9,11 @@ import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 
 /** A consumer of one partition, used by one thread at a time. */
@@ -45,11 +43,9 @@ final class Cursor implements AutoCloseable {
   private final Metric fetchTotal;
   private final Deadline connecting;
 
-  Cursor(Key key, ClientConfig config) {
+  Cursor(Key key, Consumer<byte[], byte[]> consumer) {
     this.key = key;
-    consumer =
-        new KafkaConsumer<>(
-            config.consumer(key.route()), new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    this.consumer = consumer;
     consumer.assign(List.of(key.partition()));
     // poll() does not distinguish an empty response from none.
     fetchTotal =

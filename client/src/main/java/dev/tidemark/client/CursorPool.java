@@ -3,6 +3,7 @@ package dev.tidemark.client;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
@@ -12,16 +13,16 @@ import org.jspecify.annotations.Nullable;
 final class CursorPool implements AutoCloseable {
   private static final int MAX_IDLE = 64;
 
-  private final ClientConfig config;
+  private final Function<Cursor.Key, Cursor> newCursor;
   private final Deque<Cursor> idle = new ArrayDeque<>();
   private boolean closed;
 
-  CursorPool(ClientConfig config) {
-    this.config = config;
+  CursorPool(Function<Cursor.Key, Cursor> newCursor) {
+    this.newCursor = newCursor;
   }
 
   @Nullable Page with(Cursor.Key key, Function<Cursor, @Nullable Page> reads) {
-    Cursor cursor = Objects.requireNonNullElseGet(take(key), () -> new Cursor(key, config));
+    Cursor cursor = Objects.requireNonNullElseGet(take(key), () -> newCursor.apply(key));
     try {
       return reads.apply(cursor);
     } finally {
@@ -71,7 +72,8 @@ final class CursorPool implements AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
-    idle.forEach(Cursor::close);
+    List<Cursor> cursors = List.copyOf(idle);
     idle.clear();
+    Closing.all(cursors, Cursor::close);
   }
 }

@@ -4,6 +4,7 @@ import dev.tidemark.client.ClientConfig.Route;
 import dev.tidemark.client.PositionException.Reason;
 import java.util.function.Function;
 import org.apache.kafka.clients.consumer.LogTruncationException;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -70,15 +71,26 @@ final class LeaderLog {
     return point;
   }
 
-  long startOffset() {
+  private long startOffset() {
     return points.logStartOffset(partition, deadline);
   }
 
+  /** Reads from {@code offset}, which may be {@link TidemarkClient#EARLIEST}. */
   Page read(long offset) {
-    return present(
-        cursors.with(
-            Cursor.Key.of(partition, point, Route.LEADER),
-            cursor -> cursor.read(offset, point.highWatermark(), Cursor.RESPONSE_WAIT, deadline)));
+    boolean earliest = offset == TidemarkClient.EARLIEST;
+    long from = earliest ? startOffset() : offset;
+    try {
+      return present(
+          cursors.with(
+              Cursor.Key.of(partition, point, Route.LEADER),
+              cursor -> cursor.read(from, point.highWatermark(), Cursor.RESPONSE_WAIT, deadline)));
+    } catch (OffsetOutOfRangeException e) {
+      if (earliest) {
+        throw new Outdated();
+      }
+      requireSameEpoch();
+      throw e;
+    }
   }
 
   /** Returns the first batch at or after {@code offset}, or null if none is committed. */

@@ -94,8 +94,7 @@ final class PartitionReader {
         read.deadline(),
         log -> {
           read.tokens().forEach(log::verify);
-          Page page = log.read(read.offset() < 0 ? log.startOffset() : read.offset());
-          return result(read, page, log.point(), Route.LEADER);
+          return result(read, log.read(read.offset()), log.point(), Route.LEADER);
         });
   }
 

@@ -38,14 +38,15 @@ public final class TidemarkClient implements AutoCloseable {
   private final TokenWriter writer;
   private volatile boolean closed;
 
-  private TidemarkClient(ClientConfig config) {
+  TidemarkClient(ClientConfig config, ClientFactory clients) {
     this.config = config;
-    admin = Admin.create(config.admin());
+    admin = clients.admin(config.admin());
     topics = new TopicCache(admin);
     points = new ReadPoints(admin, topics);
-    cursors = new CursorPool(config);
+    cursors =
+        new CursorPool(key -> new Cursor(key, clients.consumer(config.consumer(key.route()))));
     reader = new PartitionReader(config, topics, points, cursors);
-    writer = new TokenWriter(config, topics, points, cursors);
+    writer = new TokenWriter(config, clients, topics, points, cursors);
   }
 
   /** Creates a client that writes with {@code acks=all} and reads from leaders. */
@@ -61,7 +62,7 @@ public final class TidemarkClient implements AutoCloseable {
    * @throws ConfigException for {@code acks=0}, or a config that would break a consistency level
    */
   public static TidemarkClient connect(Map<String, ?> configs) {
-    return new TidemarkClient(new ClientConfig(configs));
+    return new TidemarkClient(new ClientConfig(configs), ClientFactory.KAFKA);
   }
 
   /**

@@ -1,6 +1,7 @@
 package dev.tidemark.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.client.PositionException.Reason;
 import java.util.ArrayList;
@@ -9,21 +10,33 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.header.Header;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns one partition's acknowledgements into tokens. A Produce response has no leader epoch. If
  * read points from before the send and after the acknowledgement have the same epoch, that is the
  * batch's. Otherwise the record is read back and recognized by its id header.
+ *
+ * <p>A leader without a lease acknowledges {@code acks=1} writes after it is deposed. So after an
+ * election these are read back until one shows that the producer has reached the new leader.
  */
 final class TokenResolver {
   static final String ID_HEADER = "tidemark.write.id";
 
-  record Acknowledged(String id, long offset, ReadPoint before, CompletableFuture<Token> token) {}
+  /** A write that has to be read back waits for its commit until {@code deadline}. */
+  record Acknowledged(
+      String id,
+      long offset,
+      ReadPoint before,
+      Deadline deadline,
+      CompletableFuture<Token> token) {}
 
   private final TopicPartition partition;
   private final ClientConfig config;
@@ -32,6 +45,9 @@ final class TokenResolver {
   private final Executor executor;
   private List<Acknowledged> queued = new ArrayList<>();
   private boolean running;
+
+  /** In the latest epoch whose leader the producer has reached. Only {@link #drain} uses it. */
+  private @Nullable ReadPoint reachedByProducer;
 
   TokenResolver(
       TopicPartition partition,
@@ -46,44 +62,75 @@ final class TokenResolver {
     this.executor = executor;
   }
 
-  synchronized void add(Acknowledged write) {
-    queued.add(write);
-    if (!running) {
-      running = true;
-      executor.execute(this::drain);
-    }
-  }
-
-  private synchronized List<Acknowledged> nextGroup() {
-    List<Acknowledged> group = queued;
-    queued = new ArrayList<>();
-    running = !group.isEmpty();
-    return group;
-  }
-
-  private void drain() {
-    for (List<Acknowledged> group = nextGroup(); !group.isEmpty(); group = nextGroup()) {
+  void add(Acknowledged write) {
+    if (enqueue(write)) {
       try {
-        resolve(group);
-      } catch (RuntimeException e) {
-        KafkaException failure =
-            new KafkaException(
-                "The write to "
-                    + partition
-                    + " was acknowledged, but its token is unknown. "
-                    + e.getMessage(),
-                e);
-        group.forEach(write -> write.token().completeExceptionally(failure));
+        executor.execute(this::drain);
+      } catch (RejectedExecutionException e) {
+        for (var group = nextGroup(false); group != null; group = nextGroup(false)) {
+          fail(group, new IllegalStateException("The client is closed.", e));
+        }
       }
     }
   }
 
-  private void resolve(List<Acknowledged> group) {
-    Deadline deadline = config.deadline();
-    ReadPoint after = points.request(partition, deadline);
+  /** Returns whether the caller has to start the drain. */
+  private synchronized boolean enqueue(Acknowledged write) {
+    queued.add(write);
+    boolean wasRunning = running;
+    running = true;
+    return !wasRunning;
+  }
+
+  /** Returns the writes since the last call, or null to end the drain. */
+  private synchronized @Nullable List<Acknowledged> nextGroup(boolean awaitsCommit) {
+    List<Acknowledged> group = queued;
+    queued = new ArrayList<>();
+    running = awaitsCommit || !group.isEmpty();
+    return running ? group : null;
+  }
+
+  /** A write that waits for its commit holds up no later one: a failover may have removed it. */
+  private void drain() {
+    List<Acknowledged> uncertain = new ArrayList<>();
+    for (var group = nextGroup(false); group != null; group = nextGroup(!uncertain.isEmpty())) {
+      try {
+        Deadline deadline = config.deadline();
+        if (group.isEmpty()) {
+          deadline.backOff("a commit in " + partition);
+        }
+        ReadPoint after = points.request(partition, deadline);
+        uncertain.addAll(resolveByEpoch(group, after));
+        resolveByReading(uncertain, after, deadline);
+      } catch (RuntimeException e) {
+        fail(group, e);
+        fail(uncertain, e);
+      }
+      uncertain.removeIf(write -> write.token().isDone());
+    }
+  }
+
+  private void fail(List<Acknowledged> writes, RuntimeException cause) {
+    KafkaException failure =
+        new KafkaException(
+            "The write to "
+                + partition
+                + " was acknowledged, but its token is unknown. "
+                + cause.getMessage(),
+            cause);
+    writes.forEach(write -> write.token().completeExceptionally(failure));
+  }
+
+  /** Returns the writes that have to be read back. */
+  private List<Acknowledged> resolveByEpoch(List<Acknowledged> group, ReadPoint after) {
     List<Acknowledged> uncertain = new ArrayList<>();
     for (Acknowledged write : group) {
-      if (write.before().sameEpoch(after)) {
+      if (reachedByProducer == null) {
+        reachedByProducer = write.before();
+      }
+      boolean mayBeFromDeposedLeader =
+          config.acks().equals("1") && !reachedByProducer.sameEpoch(after);
+      if (write.before().sameEpoch(after) && !mayBeFromDeposedLeader) {
         write
             .token()
             .complete(
@@ -93,18 +140,35 @@ final class TokenResolver {
         uncertain.add(write);
       }
     }
+    return uncertain;
+  }
+
+  /** Completes the writes whose offset is committed, and those that have waited long enough. */
+  private void resolveByReading(List<Acknowledged> uncertain, ReadPoint after, Deadline deadline) {
     Map<String, Token> batch = Map.of();
     for (Acknowledged write : uncertain) {
       try {
-        if (!batch.containsKey(write.id())) {
-          batch =
-              LeaderLog.query(partition, points, cursors, deadline, log -> readBack(log, write));
+        if (write.offset() < after.highWatermark()) {
+          if (!batch.containsKey(write.id())) {
+            batch = query(deadline, log -> readBack(log, write));
+          }
+          Token token = requireNonNull(batch.get(write.id()));
+          if (token.topicId().equals(after.topicId())
+              && token.leaderEpoch() == after.leaderEpoch()) {
+            reachedByProducer = after;
+          }
+          write.token().complete(token);
+        } else if (write.deadline().remainingMs() == 0) {
+          throw query(deadline, log -> log.failure(Reason.POSITION_PENDING, write.offset(), null));
         }
-        write.token().complete(batch.get(write.id()));
       } catch (PositionException e) {
         write.token().completeExceptionally(e);
       }
     }
+  }
+
+  private <T> T query(Deadline deadline, Function<LeaderLog, T> query) {
+    return LeaderLog.query(partition, points, cursors, deadline, query);
   }
 
   /** Returns the tokens of the write and of the rest of its batch, by id. */

@@ -14,18 +14,17 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InterruptException;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** Sends records and returns their tokens. Producers start on first use. */
 final class TokenWriter implements AutoCloseable {
   private final ClientConfig config;
+  private final ClientFactory clients;
   private final TopicCache topics;
   private final ReadPoints points;
   private final CursorPool cursors;
@@ -44,8 +43,14 @@ final class TokenWriter implements AutoCloseable {
             return thread;
           });
 
-  TokenWriter(ClientConfig config, TopicCache topics, ReadPoints points, CursorPool cursors) {
+  TokenWriter(
+      ClientConfig config,
+      ClientFactory clients,
+      TopicCache topics,
+      ReadPoints points,
+      CursorPool cursors) {
     this.config = config;
+    this.clients = clients;
     this.topics = topics;
     this.points = points;
     this.cursors = cursors;
@@ -89,7 +94,9 @@ final class TokenWriter implements AutoCloseable {
               if (error != null) {
                 token.completeExceptionally(error);
               } else if (metadata.hasOffset()) {
-                resolver.add(new TokenResolver.Acknowledged(id, metadata.offset(), before, token));
+                resolver.add(
+                    new TokenResolver.Acknowledged(
+                        id, metadata.offset(), before, config.deadline(), token));
               } else {
                 token.completeExceptionally(
                     new KafkaException(
@@ -118,11 +125,7 @@ final class TokenWriter implements AutoCloseable {
     if (closed) {
       throw new IllegalStateException("The client is closed.");
     }
-    return producersByAcks.computeIfAbsent(
-        acks,
-        key ->
-            new KafkaProducer<>(
-                config.producer(key), new ByteArraySerializer(), new ByteArraySerializer()));
+    return producersByAcks.computeIfAbsent(acks, key -> clients.producer(config.producer(key)));
   }
 
   @Override
@@ -134,7 +137,7 @@ final class TokenWriter implements AutoCloseable {
     }
     Deadline deadline = config.deadline();
     try {
-      producers.forEach(producer -> producer.close(Duration.ofMillis(deadline.remainingMs())));
+      Closing.all(producers, producer -> producer.close(Duration.ofMillis(deadline.remainingMs())));
       executor.shutdown();
       executor.awaitTermination(deadline.remainingMs(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
