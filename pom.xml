@@ -66,6 +66,7 @@
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <jimfs.version>1.3.2</jimfs.version>
     <jazzer.version>0.30.0</jazzer.version>
+    <lincheck.version>3.7</lincheck.version>
     <jmh.version>1.37</jmh.version>
     <commons-validator.version>1.10.1</commons-validator.version>
     <log4j.version>2.25.5</log4j.version>
@@ -103,6 +104,8 @@
     <spotless.check.skip>true</spotless.check.skip>
     <!-- Coverage slows the tests down; -Djacoco.skip=false writes the reports. -->
     <jacoco.skip>true</jacoco.skip>
+    <!-- The default build starts no JVM for the race tests, which are all slow or nightly. -->
+    <tidemark.races.phase>none</tidemark.races.phase>
     <tidemark.faults.runs>3</tidemark.faults.runs>
     <tidemark.faults.seconds>30</tidemark.faults.seconds>
     <tidemark.test.classArchive>false</tidemark.test.classArchive>
@@ -202,6 +205,7 @@
       <dependency><groupId>com.google.jimfs</groupId><artifactId>jimfs</artifactId><version>${jimfs.version}</version></dependency>
       <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><version>${jazzer.version}</version></dependency>
       <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-api</artifactId><version>${jazzer.version}</version></dependency>
+      <dependency><groupId>org.jetbrains.lincheck</groupId><artifactId>lincheck</artifactId><version>${lincheck.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></dependency>
     </dependencies>
@@ -479,6 +483,7 @@
       <properties>
         <tidemark.includedTags>slow</tidemark.includedTags>
         <tidemark.excludedTags>nightly</tidemark.excludedTags>
+        <tidemark.races.phase>test</tidemark.races.phase>
         <tidemark.test.classArchive>true</tidemark.test.classArchive>
       </properties>
     </profile>
@@ -494,6 +499,7 @@
         <tidemark.rounds>50</tidemark.rounds>
         <tidemark.fuzz.frames>10000000</tidemark.fuzz.frames>
         <tidemark.excludedTags/>
+        <tidemark.races.phase>test</tidemark.races.phase>
         <tidemark.faults.runs>20</tidemark.faults.runs>
         <tidemark.faults.seconds>60</tidemark.faults.seconds>
         <tidemark.test.classArchive>true</tidemark.test.classArchive>

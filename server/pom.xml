@@ -182,6 +182,12 @@
       <artifactId>jazzer-api</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Explores the interleavings of threads that share state. -->
+    <dependency>
+      <groupId>org.jetbrains.lincheck</groupId>
+      <artifactId>lincheck</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -197,6 +203,33 @@
       </resource>
     </resources>
     <plugins>
+      <!-- Lincheck rewrites the classes that its JVM has loaded, so the race tests get one of their own. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <configuration>
+              <excludes>
+                <exclude>**/*$*</exclude>
+                <exclude>**/*LincheckTest.java</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+          <execution>
+            <id>races</id>
+            <phase>${tidemark.races.phase}</phase>
+            <goals><goal>test</goal></goals>
+            <configuration>
+              <includes><include>**/*LincheckTest.java</include></includes>
+              <systemPropertyVariables>
+                <lincheck.logLevel>ERROR</lincheck.logLevel>
+              </systemPropertyVariables>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- An older client for the process tests; it is loaded apart from the current one. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -31,7 +31,7 @@ final class ReplicationQuota {
   }
 
   /** Sets the bound, 0 or more; what was counted before counts on. */
-  void bytesPerSecond(long bound) {
+  synchronized void bytesPerSecond(long bound) {
     bytesPerSecond = bound;
   }
 
