@@ -54,6 +54,7 @@ public final class DiskFaults {
   private int cacheMissPercent;
   private LongConsumer syncCost = bytes -> {};
   private Consumer<String> syncListener = path -> {};
+  private Runnable useListener = () -> {};
   private Runnable accessCost = () -> {};
   private Predicate<String> failingPaths = path -> false;
   private @Nullable String hangingPrefix;
@@ -85,6 +86,15 @@ public final class DiskFaults {
   /** Called with the path before each sync of a file or folder. */
   void onSync(Consumer<String> listener) {
     syncListener = listener;
+  }
+
+  /** Called before each use of a file, a slice or a folder. */
+  void onUse(Runnable listener) {
+    useListener = listener;
+  }
+
+  void beforeUse() {
+    useListener.run();
   }
 
   /** Called before each read and write of a file, so that time may pass for it. */
@@ -149,6 +159,7 @@ public final class DiskFaults {
 
   /** Called before each use of a file or folder. */
   void use(String path) throws IOException {
+    beforeUse();
     if (failingPaths.test(path)) {
       throw new IOException(path + ": input/output error (the disk is gone)");
     }

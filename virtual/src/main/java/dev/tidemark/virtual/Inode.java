@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The content of a virtual file: what the process sees, what the disk holds for good, and the
@@ -15,6 +16,7 @@ final class Inode {
   private final Image durable = new Image();
   private final List<Change> unsynced = new ArrayList<>();
 
+  private @Nullable LatentRot latentRot;
   private int generation;
   private long modifiedMs;
   private int writeBackErrors;
@@ -49,6 +51,9 @@ final class Inode {
   void write(ByteBuffer source, int position) {
     byte[] data = new byte[source.remaining()];
     source.get(data);
+    if (latentRot != null && !latentRot.survives(data, position)) {
+      latentRot = null;
+    }
     Change change = new Change(false, position, data);
     unsynced.add(change);
     change.applyTo(seen);
@@ -62,7 +67,31 @@ final class Inode {
     return length;
   }
 
+  /** As {@link #read}, with the latent rot. */
+  int readAsProcess(ByteBuffer target, long position) {
+    int length = read(target, position);
+    if (latentRot != null) {
+      latentRot.show(target, position, length);
+    }
+    return length;
+  }
+
+  void rotLatently(int position, int mask) {
+    latentRot = new LatentRot(position, seen.bytes[position], (byte) (seen.bytes[position] ^ mask));
+  }
+
+  boolean hasLatentRot() {
+    return latentRot != null && latentRot.position() < seen.size;
+  }
+
+  void healLatentRot() {
+    latentRot = null;
+  }
+
   void truncate(int newSize) {
+    if (latentRot != null && latentRot.position() >= newSize) {
+      latentRot = null;
+    }
     if (newSize < seen.size) {
       Change change = new Change(true, newSize, new byte[0]);
       unsynced.add(change);
@@ -117,10 +146,10 @@ final class Inode {
   }
 
   /** Flips bits at a place, as a disk does that rots. */
-  void rot(int position) {
-    seen.bytes[position] ^= 0x55;
+  void rot(int position, int mask) {
+    seen.bytes[position] ^= (byte) mask;
     if (position < durable.size) {
-      durable.bytes[position] ^= 0x55;
+      durable.bytes[position] ^= (byte) mask;
     }
   }
 

@@ -9,12 +9,14 @@ public final class NodeClock implements Clock {
 
   private final Scheduler scheduler;
   private final long startWallMs;
+  private final Runnable beforeRead;
   private int driftPpm;
   private long wallOffsetMs;
   private long stoppedAtNs = -1;
   private long missedNs;
 
-  NodeClock(Scheduler scheduler, long startWallMs, int driftPpm) {
+  NodeClock(Scheduler scheduler, long startWallMs, int driftPpm, Runnable beforeRead) {
+    this.beforeRead = beforeRead;
     this.scheduler = scheduler;
     this.startWallMs = startWallMs;
     this.driftPpm = driftPpm;
@@ -27,6 +29,7 @@ public final class NodeClock implements Clock {
 
   @Override
   public long monotonicNs() {
+    beforeRead.run();
     long trueNs = (stoppedAtNs < 0 ? scheduler.nowNs() : stoppedAtNs) - missedNs;
     return trueNs + trueNs / MILLION * driftPpm + trueNs % MILLION * driftPpm / MILLION;
   }

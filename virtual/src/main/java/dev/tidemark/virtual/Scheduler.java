@@ -13,11 +13,15 @@ public final class Scheduler {
 
   private static final int LEAST_SWEPT = 128;
 
+  /** Paused events share one stack. */
+  private static final int MAX_PAUSED = 6;
+
   private final PriorityQueue<Event> events = new PriorityQueue<>();
   private final Trace trace;
   private long eventNs;
   private long spentNs;
   private long scheduled;
+  private int paused;
   private int sweepAt = LEAST_SWEPT;
 
   public Scheduler(Trace trace) {
@@ -105,6 +109,27 @@ public final class Scheduler {
     return true;
   }
 
+  boolean canPause() {
+    return paused < MAX_PAUSED;
+  }
+
+  /**
+   * Runs other events from within the current one, for at least {@code ns}. It takes longer if one
+   * of them pauses too, because the last to pause is the first to go on.
+   */
+  void pause(long ns, String where) {
+    Event resume = after(ns, where, "work resumes", () -> {});
+    spentNs = 0;
+    paused++;
+    try {
+      while (resume.work != null) {
+        runNext();
+      }
+    } finally {
+      paused--;
+    }
+  }
+
   /** The next event that was not cancelled; null without one. */
   private @Nullable Event peek() {
     Event next = events.peek();
@@ -128,7 +153,7 @@ public final class Scheduler {
     while (!done.getAsBoolean()) {
       Event next = peek();
       if (next == null || next.dueNs > endNs) {
-        eventNs = endNs;
+        eventNs = Math.max(eventNs, endNs); // a paused event may have gone past the limit
         return false;
       }
       runNext();

@@ -2,7 +2,9 @@ package dev.tidemark.virtual;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +25,14 @@ public final class SimNode {
   private final List<SimShard> shards = new ArrayList<>();
   private @Nullable Incarnation process;
   private int runs;
+  private int thrownInRun;
   private boolean frozen;
   private boolean working;
+  private boolean showsRot;
+  private Consumer<PortCall> portCalls = SimNode::ignore;
+  private @Nullable ExceptionTrap trap;
+  private @Nullable BiConsumer<SimShard, RuntimeException> failureHandler;
+  private @Nullable SeededRandomness pauseDraws;
   private BooleanSupplier lease = () -> false;
 
   /** Whether it still runs: what a dead process had scheduled does nothing. */
@@ -47,10 +55,12 @@ public final class SimNode {
     this.network = network;
     this.scheduler = network.scheduler();
     this.randomness = new SeededRandomness(seed).fork(host);
-    this.clock = new NodeClock(scheduler, wallMs, driftPpm);
+    this.clock = new NodeClock(scheduler, wallMs, driftPpm, () -> onPortCall(PortCall.CLOCK));
     this.disk = new VirtualDisk(randomness.fork("disk").nextLong());
     disk.useClock(clock::wallMs);
     disk.faults().onSync(this::onSync);
+    disk.showLatentRotWhile(() -> showsRot);
+    disk.faults().onUse(() -> onPortCall(PortCall.FILE));
   }
 
   private void onSync(String path) {
@@ -135,9 +145,90 @@ public final class SimNode {
     disk.faults().failWhere(path -> working && paths.test(path));
   }
 
-  /** Code of its process begins to run, or ends. */
-  void setWorking(boolean now) {
-    working = now;
+  /** Code of its process begins to run; {@code observer} hears of each of its port calls. */
+  void enter(Consumer<PortCall> observer) {
+    working = true;
+    showsRot = true;
+    portCalls = observer;
+  }
+
+  /** That code ends or pauses. */
+  void leave() {
+    working = false;
+    showsRot = false;
+    portCalls = SimNode::ignore;
+  }
+
+  private static void ignore(PortCall call) {}
+
+  void onPortCall(PortCall call) {
+    portCalls.accept(call);
+  }
+
+  /** Runs the inside of a port, whose own calls are not the process's. */
+  void unobserved(Runnable port) {
+    Consumer<PortCall> observer = portCalls;
+    portCalls = SimNode::ignore;
+    showsRot = false;
+    port.run();
+    showsRot = working;
+    portCalls = observer;
+  }
+
+  /** Runs the transfer of file slices to another server, which gets latent rot with them. */
+  void transferToPeer(Runnable transfer) {
+    showsRot = true;
+    transfer.run();
+    showsRot = false;
+  }
+
+  /**
+   * Arms a trap in the current process. Until that process ends, what its events throw goes to
+   * {@code handler} instead of ending the run.
+   */
+  public void setTrap(ExceptionTrap newTrap, BiConsumer<SimShard, RuntimeException> handler) {
+    trap = newTrap;
+    failureHandler = handler;
+  }
+
+  public void removeTrap() {
+    trap = null;
+  }
+
+  void offerToTrap(SimShard shard, boolean inBackground, PortCall call) {
+    RuntimeException injected = trap == null ? null : trap.onCall(shard, inBackground, call);
+    if (injected != null) {
+      thrownInRun = runs;
+      throw injected;
+    }
+  }
+
+  /**
+   * Whether its latest process was made to throw, or the one before, whose responses may be late.
+   */
+  public boolean hasThrown() {
+    return thrownInRun > 0 && thrownInRun >= runs - 1;
+  }
+
+  boolean handlesFailures() {
+    return failureHandler != null;
+  }
+
+  void onEventFailed(SimShard shard, RuntimeException failure) {
+    if (failureHandler == null) {
+      throw failure;
+    }
+    failureHandler.accept(shard, failure);
+  }
+
+  /** Whether background tasks that start from now on pause, so that events fall inside them. */
+  public void pauseBackground(boolean pauses) {
+    pauseDraws = pauses ? randomness.fork("pauses at " + scheduler.nowNs()) : null;
+  }
+
+  /** For a background task that starts now; null if it runs in one instant. */
+  @Nullable BackgroundPauses drawPauses() {
+    return pauseDraws == null ? null : new BackgroundPauses(scheduler, pauseDraws);
   }
 
   /** What tells whether its process may answer as a leader. */
@@ -162,7 +253,9 @@ public final class SimNode {
       process = null;
     }
     shards.clear();
-    working = false;
+    leave();
+    trap = null;
+    failureHandler = null;
     frozen = false;
   }
 

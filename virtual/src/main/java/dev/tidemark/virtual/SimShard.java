@@ -6,8 +6,7 @@ import dev.tidemark.env.Randomness;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
 import java.util.ArrayDeque;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,9 +17,6 @@ public final class SimShard implements Shard, Timers, Background {
   /** An event takes from one to this many microseconds, drawn. */
   private static final int MAX_EVENT_US = 20;
 
-  /** A work in the background takes from one to this many microseconds, drawn. */
-  private static final int MAX_WORK_US = 2_000;
-
   private static final long NS_PER_US = 1_000;
 
   private final SimNode node;
@@ -30,7 +26,8 @@ public final class SimShard implements Shard, Timers, Background {
   private final SeededRandomness randomness;
   private final SeededRandomness durations;
   private final ArrayDeque<Runnable> ready = new ArrayDeque<>();
-  private final Map<String, ArrayDeque<Runnable>> queues = new HashMap<>();
+  private final SimBackground background;
+  private final Consumer<PortCall> portCalls;
   private Runnable afterEach = () -> {};
   private long busyUntilNs;
   private boolean turnScheduled;
@@ -49,6 +46,8 @@ public final class SimShard implements Shard, Timers, Background {
     this.where = node.host() + "/" + name;
     this.randomness = randomness;
     this.durations = randomness.fork("durations");
+    this.background = new SimBackground(this, where, durations);
+    this.portCalls = call -> node.offerToTrap(this, false, call);
   }
 
   @Override
@@ -88,13 +87,14 @@ public final class SimShard implements Shard, Timers, Background {
 
   @Override
   public void execute(Runnable event) {
+    node.onPortCall(PortCall.EXECUTE);
     long delayNs = 0;
     if (lateFrom != null && lateFrom.running) {
       long nowNs = node.scheduler().nowNs();
       lastLateNs = Math.max(lastLateNs, nowNs + lateNs);
       delayNs = lastLateNs - nowNs;
     }
-    after(delayNs, "event", event);
+    after(delayNs, "event", () -> start(event));
   }
 
   /** From now on what another shard hands over comes so much later, and still in its order. */
@@ -165,9 +165,7 @@ public final class SimShard implements Shard, Timers, Background {
     running = true;
     node.scheduler().spend(NS_PER_US * (1 + durations.nextInt(MAX_EVENT_US)));
     try {
-      node.setWorking(true);
-      event.run();
-      node.setWorking(false);
+      runEvent(event);
       if (process.isAlive()) {
         afterEach.run();
       }
@@ -176,6 +174,23 @@ public final class SimShard implements Shard, Timers, Background {
       running = false;
     }
     scheduleTurn();
+  }
+
+  private void runEvent(Runnable event) {
+    node.enter(portCalls);
+    try {
+      event.run();
+      node.leave();
+    } catch (RuntimeException e) {
+      node.leave();
+      node.onEventFailed(this, e);
+    }
+  }
+
+  /** Starts code of the process, as opposed to that of a port. */
+  private void start(Runnable event) {
+    node.onPortCall(PortCall.START);
+    event.run();
   }
 
   void freeze() {
@@ -199,7 +214,8 @@ public final class SimShard implements Shard, Timers, Background {
     if (delayMs < 0) {
       throw new IllegalArgumentException("A delay is 0 or more, it is " + delayMs);
     }
-    ShardTimer timer = new ShardTimer(task);
+    node.onPortCall(PortCall.TIMER);
+    ShardTimer timer = new ShardTimer(() -> start(task));
     timer.event = later(node.clock().trueNs(delayMs), "timer", timer::run);
     return timer;
   }
@@ -234,43 +250,8 @@ public final class SimShard implements Shard, Timers, Background {
 
   @Override
   public <T> void run(String queue, Work<T> work, Completion<T> completion) {
-    ArrayDeque<Runnable> waiting = queues.computeIfAbsent(queue, key -> new ArrayDeque<>());
-    waiting.add(() -> runWork(queue, work, completion));
-    if (waiting.size() == 1) {
-      startWork(queue);
-    }
-  }
-
-  private void startWork(String queue) {
-    ArrayDeque<Runnable> waiting = queues.get(queue);
-    Runnable first = waiting == null ? null : waiting.peek();
-    if (first != null) {
-      long tookNs = NS_PER_US * (1 + durations.nextInt(MAX_WORK_US));
-      var unused = node.scheduler().after(tookNs, where, "work", first);
-    }
-  }
-
-  private <T> void runWork(String queue, Work<T> work, Completion<T> completion) {
-    if (!process.isAlive()) {
-      return;
-    }
-    T result = null;
-    Exception failure = null;
-    node.setWorking(true);
-    try {
-      result = work.run();
-    } catch (Exception e) {
-      failure = e;
-    }
-    node.setWorking(false);
-    T done = result;
-    Exception failed = failure;
-    execute(() -> completion.onDone(done, failed));
-    ArrayDeque<Runnable> waiting = queues.get(queue);
-    if (waiting != null) {
-      waiting.remove();
-      startWork(queue);
-    }
+    node.onPortCall(PortCall.BACKGROUND);
+    background.run(queue, work, completion);
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.tidemark.virtual;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.env.Connection;
+import dev.tidemark.env.ContainedException;
 import dev.tidemark.env.OutboundFrame;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -10,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
@@ -70,8 +72,13 @@ final class VirtualConnection implements Connection {
   }
 
   /** The owner knows of the connection now and hears what has come. */
-  void open(Connection.Listener owner) {
-    listener = owner;
+  void open(Function<Connection, Connection.Listener> owner) {
+    try {
+      listener = owner.apply(this);
+    } catch (RuntimeException e) {
+      listener = Connection.Listener.DEAF;
+      throw onListenerFailure(e);
+    }
     deliver();
   }
 
@@ -119,6 +126,11 @@ final class VirtualConnection implements Connection {
 
   @Override
   public void send(OutboundFrame frame) {
+    shard.node().unobserved(() -> transmit(frame));
+    shard.node().onPortCall(PortCall.SEND);
+  }
+
+  private void transmit(OutboundFrame frame) {
     List<OutboundFrame.Part> parts = List.copyOf(frame.parts());
     ByteBuffer bytes = FrameBytes.take(frame);
     if (closed || closing) {
@@ -132,6 +144,10 @@ final class VirtualConnection implements Connection {
     scheduler.trace().addFrame(departure.atNs(), id, bytes);
     VirtualConnection other = requireNonNull(peer);
     SentFrame sent = new SentFrame(number, host(), peerHost, other.listenerName, bytes);
+    if (network.withholds(sent)) {
+      close();
+      return;
+    }
     network.leaving(sent);
     // Steps are for Fetch requests; the checks that brokers make of each other go on beside them.
     if (bytes.limit() >= LENGTH_BYTES + Short.BYTES && sent.asks(ApiKeys.DESCRIBE_LOG_DIRS)) {
@@ -158,7 +174,7 @@ final class VirtualConnection implements Connection {
               }
 
               if (!closed && network.hasListened(peerHost)) {
-                FrameBytes.readSlicesAgain(parts, bytes);
+                shard.node().transferToPeer(() -> FrameBytes.readSlicesAgain(parts, bytes));
               }
               other.onArrived(other.frameOf(bytes.position(LENGTH_BYTES), departure));
             });
@@ -212,8 +228,13 @@ final class VirtualConnection implements Connection {
         return;
       }
       network.delivering(frame.departure());
-      owner.onFrame(this, frame);
-      frame.afterDelivery(id);
+      try {
+        owner.onFrame(this, frame);
+      } catch (RuntimeException e) {
+        throw onListenerFailure(e);
+      } finally {
+        frame.afterDelivery(id);
+      }
     }
     if (peerClosed && arrived.isEmpty() && !closed) {
       end(owner);
@@ -257,7 +278,22 @@ final class VirtualConnection implements Connection {
     if (!closing) {
       tellPeer();
     }
-    owner.onClosed(this);
+    try {
+      owner.onClosed(this);
+    } catch (RuntimeException e) {
+      throw onListenerFailure(e);
+    }
+  }
+
+  /** As the server's port: an accepted connection concerns only its client. */
+  private RuntimeException onListenerFailure(RuntimeException cause) {
+    if (!shard.node().handlesFailures()) {
+      return cause;
+    }
+    arrived.clear();
+    paused = true;
+    close();
+    return isDialed() ? cause : new ContainedException("connection " + id + " is closed", cause);
   }
 
   /** The process of this end is gone: nobody hears of it here. */

@@ -3,11 +3,13 @@ package dev.tidemark.virtual;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.env.Directory;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,7 @@ public final class VirtualDisk {
   private final Set<String> evictedIn = new HashSet<>();
   private @Nullable String evictingPrefix;
   private LongSupplier wallMs = () -> 0;
+  private BooleanSupplier showsLatentRot = () -> true;
   private int life;
   private boolean ignoresCase;
   private int openFiles;
@@ -194,7 +197,41 @@ public final class VirtualDisk {
 
   /** Damages the byte at {@code position} of a file, given by its path from the root. */
   public void rot(String path, int position) {
-    file(path).rot(position);
+    rot(path, position, 0x55);
+  }
+
+  /** Flips the bits of {@code mask} in that byte. */
+  public void rot(String path, int position, int mask) {
+    file(path).rot(position, mask);
+  }
+
+  /** The same, but only the process and its peers see it, until it is overwritten. One per file. */
+  public void rotLatently(String path, int position, int mask) {
+    file(path).rotLatently(position, mask);
+  }
+
+  /** False also if there is no such file. */
+  public boolean hasLatentRot(String path) {
+    Inode file = fileIfAny(path);
+    return file != null && file.hasLatentRot();
+  }
+
+  public void healLatentRot(String path) {
+    Inode file = fileIfAny(path);
+    if (file != null) {
+      file.healLatentRot();
+    }
+  }
+
+  /** {@code isProcess} tells whether the code that runs now is to see latent rot. */
+  void showLatentRotWhile(BooleanSupplier isProcess) {
+    showsLatentRot = isProcess;
+  }
+
+  int read(Inode file, ByteBuffer target, long position) {
+    return showsLatentRot.getAsBoolean()
+        ? file.readAsProcess(target, position)
+        : file.read(target, position);
   }
 
   /** Whether the bytes of a file from one position up to another survive a loss of power. */
@@ -203,12 +240,20 @@ public final class VirtualDisk {
   }
 
   private Inode file(String path) {
+    Inode file = fileIfAny(path);
+    if (file == null) {
+      throw new IllegalArgumentException("There is no file " + path);
+    }
+    return file;
+  }
+
+  private @Nullable Inode fileIfAny(String path) {
     VirtualFolder folder = root;
     String[] names = path.split("/", -1);
-    for (int i = path.startsWith("/") ? 1 : 0; i < names.length - 1; i++) {
-      folder = folder.folder(names[i]);
+    for (int i = path.startsWith("/") ? 1 : 0; folder != null && i < names.length - 1; i++) {
+      folder = folder.folderIfAny(names[i]);
     }
-    return folder.file(names[names.length - 1]);
+    return folder == null ? null : folder.fileIfAny(names[names.length - 1]);
   }
 
   int life() {

@@ -76,7 +76,7 @@ final class VirtualFile implements LogFile {
   public int read(ByteBuffer target, long position) throws IOException {
     requireOpen();
     disk.faults().spendOnAccess();
-    return inode.read(target, position);
+    return disk.read(inode, target, position);
   }
 
   @Override
@@ -135,9 +135,10 @@ final class VirtualFile implements LogFile {
       implements FileSlice {
     @Override
     public int read(ByteBuffer target, int offset) {
+      disk.faults().beforeUse();
       int wanted = Math.max(0, Math.min(target.remaining(), length - offset));
       ByteBuffer part = target.slice(target.position(), wanted);
-      int read = inode.read(part, position + offset);
+      int read = disk.read(inode, part, position + offset);
       target.position(target.position() + read);
       return read;
     }

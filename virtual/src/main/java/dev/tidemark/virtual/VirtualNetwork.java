@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 
 /**
  * Connections between hosts, as TCP gives them: each direction keeps its order, and a cut link
@@ -48,6 +49,7 @@ public final class VirtualNetwork {
   private int opened;
   private Departure delivered = new Departure(0, false);
   private Consumer<SentFrame> taps = frame -> {};
+  private Predicate<SentFrame> withheld = frame -> false;
   private final HeldFrames heldFrames = new HeldFrames();
 
   /** What a cut link holds back: a frame, or that a connection begins, ends or has sent. */
@@ -166,9 +168,9 @@ public final class VirtualNetwork {
     far.pairWith(near);
     connections.add(near);
     connections.add(far);
-    shard.after(0, "accept", () -> far.open(socket.acceptors.apply(index).onConnected(far)));
+    shard.after(0, "accept", () -> far.open(socket.acceptors.apply(index)::onConnected));
     carryHandshake(
-        host, source, () -> from.after(0, "connected", () -> near.open(attempt.onConnected(near))));
+        host, source, () -> from.after(0, "connected", () -> near.open(attempt::onConnected)));
   }
 
   /** A new connection does not wait for the frames of others. */
@@ -316,6 +318,15 @@ public final class VirtualNetwork {
   /** From now on {@code tap} sees all frames as they leave. */
   public void tap(Consumer<SentFrame> tap) {
     taps = taps.andThen(tap);
+  }
+
+  /** From now on the sender of a frame that matches closes its connection, and sends nothing. */
+  public void closeInsteadOfSending(Predicate<SentFrame> frames) {
+    withheld = frames;
+  }
+
+  boolean withholds(SentFrame frame) {
+    return withheld.test(frame);
   }
 
   void leaving(SentFrame frame) {

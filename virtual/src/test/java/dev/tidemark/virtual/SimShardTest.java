@@ -13,12 +13,14 @@ import org.junit.jupiter.api.Test;
 
 class SimShardTest {
   private static final long MS = 1_000_000;
+  private static final int TASKS = 30;
 
   private final Scheduler scheduler = new Scheduler(new Trace(null));
   private final VirtualNetwork network = new VirtualNetwork(scheduler, 1);
   private final SimNode node = new SimNode("n", network, 1, 1_000, 0);
   private final SimShard shard = node.newShard("shard-0");
   private final List<Object> done = new ArrayList<>();
+  private boolean isInTask;
 
   @Test
   void eventsRunOneAfterTheOtherInTheirOrder() {
@@ -51,6 +53,88 @@ class SimShardTest {
     assertThatThrownBy(() -> scheduler.runForMs(10))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("n/shard-0 syncs /file");
+  }
+
+  @Test
+  void eventsFallInsideBackgroundTasksThatPause() {
+    runTasksBesideEvents(this::useFiles);
+
+    assertThat(done).contains("event inside a task");
+    assertThat(done).filteredOn("completed"::equals).hasSize(TASKS);
+  }
+
+  @Test
+  void aTaskDoesNotPauseWhileItHoldsAMonitor() {
+    runTasksBesideEvents(this::useFilesUnderMonitor);
+
+    assertThat(done).containsOnly("completed");
+  }
+
+  @Test
+  void aPausedTaskEndsWithItsProcess() {
+    shard.afterEach(
+        () -> {
+          if (isInTask) {
+            node.kill();
+            done.add("killed");
+          }
+        });
+    runTasksBesideEvents(this::useFiles);
+
+    assertThat(isInTask).as("the task has not run to its end").isTrue();
+    assertThat(done).endsWith("killed");
+  }
+
+  @Test
+  void whatAnEventThrowsDuringAPauseEndsTheRun() {
+    shard.afterEach(
+        () -> {
+          if (isInTask) {
+            throw new IllegalStateException("a bug");
+          }
+        });
+    assertThatThrownBy(() -> runTasksBesideEvents(this::useFiles)).hasMessage("a bug");
+  }
+
+  private void runTasksBesideEvents(Background.Work<String> task) {
+    node.pauseBackground(true);
+    for (int i = 0; i < TASKS; i++) {
+      shard.run("queue", task, (result, failure) -> done.add(result == null ? "failed" : result));
+    }
+    for (int ms = 0; ms < 1_000; ms++) {
+      var unused =
+          shard.schedule(
+              ms,
+              () -> {
+                if (isInTask) {
+                  done.add("event inside a task");
+                }
+              });
+    }
+    scheduler.runForMs(30_000);
+  }
+
+  private String useFiles() throws IOException {
+    isInTask = true;
+    node.disk().root().writeAtomically("file", new byte[1]);
+    isInTask = false;
+    return "completed";
+  }
+
+  private synchronized String useFilesUnderMonitor() throws IOException {
+    return useFiles();
+  }
+
+  @Test
+  void aTrapThrowsOnceAndTheShardGoesOn() {
+    node.setTrap(
+        new ExceptionTrap(PortCall.CLOCK, false, any -> true, 0), (where, e) -> done.add("thrown"));
+    for (int i = 0; i < 2; i++) {
+      shard.execute(() -> done.add(shard.clock().wallMs()));
+    }
+    scheduler.runForMs(1);
+
+    assertThat(done).containsExactly("thrown", 1_000L);
   }
 
   @Test

@@ -1,0 +1,116 @@
+package dev.tidemark.virtual;
+
+import dev.tidemark.env.Background;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The background queues of one {@link SimShard}. */
+final class SimBackground implements Background {
+  /** A task starts from one to this many microseconds after its turn has come, drawn. */
+  private static final int MAX_DELAY_US = 2_000;
+
+  private static final long NS_PER_US = 1_000;
+
+  private final SimShard shard;
+  private final SimNode node;
+  private final String where;
+  private final SeededRandomness durations;
+  private final Map<String, ArrayDeque<Runnable>> queues = new HashMap<>();
+
+  /** Unwinds a paused task that must not go on. An Error, so that the task does not handle it. */
+  private static final class Abandoned extends Error {
+    private static final long serialVersionUID = 1;
+
+    Abandoned(@Nullable RuntimeException ofAnotherEvent) {
+      super(null, ofAnotherEvent, false, false);
+    }
+  }
+
+  SimBackground(SimShard shard, String where, SeededRandomness durations) {
+    this.shard = shard;
+    this.node = shard.node();
+    this.where = where;
+    this.durations = durations;
+  }
+
+  @Override
+  public <T> void run(String queue, Work<T> work, Completion<T> completion) {
+    ArrayDeque<Runnable> waiting = queues.computeIfAbsent(queue, key -> new ArrayDeque<>());
+    waiting.add(
+        () -> {
+          if (shard.isAlive() && runTask(work, completion)) {
+            waiting.remove();
+            startFirst(waiting);
+          }
+        });
+    if (waiting.size() == 1) {
+      startFirst(waiting);
+    }
+  }
+
+  private void startFirst(ArrayDeque<Runnable> waiting) {
+    Runnable first = waiting.peek();
+    if (first != null) {
+      long delayNs = NS_PER_US * (1 + durations.nextInt(MAX_DELAY_US));
+      var unused = node.scheduler().after(delayNs, where, "work", first);
+    }
+  }
+
+  /** False if the process ended while the task paused. */
+  private <T> boolean runTask(Work<T> work, Completion<T> completion) {
+    BackgroundPauses pauses = node.drawPauses();
+    try {
+      Runnable outcome = outcomeOf(work, completion, pauses);
+      pauseAtTimes(pauses);
+      node.leave();
+      shard.execute(outcome);
+      return true;
+    } catch (Abandoned e) {
+      if (e.getCause() instanceof RuntimeException ofAnotherEvent) {
+        throw ofAnotherEvent;
+      }
+      return false;
+    }
+  }
+
+  private <T> Runnable outcomeOf(
+      Work<T> work, Completion<T> completion, @Nullable BackgroundPauses pauses) {
+    enter(pauses);
+    try {
+      node.onPortCall(PortCall.START);
+      T result = work.run();
+      return () -> completion.onDone(result, null);
+    } catch (Exception e) {
+      return () -> completion.onDone(null, e);
+    }
+  }
+
+  private void enter(@Nullable BackgroundPauses pauses) {
+    node.enter(
+        call -> {
+          node.offerToTrap(shard, true, call);
+          if (call == PortCall.FILE) {
+            pauseAtTimes(pauses);
+          }
+        });
+  }
+
+  private void pauseAtTimes(@Nullable BackgroundPauses pauses) {
+    long pauseNs = pauses == null ? 0 : pauses.drawPauseNs();
+    if (pauseNs == 0) {
+      return;
+    }
+    node.leave();
+    try {
+      node.scheduler().pause(pauseNs, where);
+    } catch (RuntimeException e) {
+      throw new Abandoned(e);
+    }
+    if (!shard.isAlive()) {
+      throw new Abandoned(null);
+    }
+    enter(pauses);
+  }
+}
