@@ -24,6 +24,7 @@ final class LogRecovery {
   private final LogState state;
   private final LogOpening opening;
   private final LogFolder files;
+  private final HeaderDamage headers;
 
   private boolean epochsContradictBatches;
 
@@ -31,6 +32,7 @@ final class LogRecovery {
     this.state = state;
     this.opening = opening;
     this.files = files;
+    this.headers = new HeaderDamage(state, opening);
   }
 
   static LogState open(
@@ -215,7 +217,13 @@ final class LogRecovery {
     String fault = null;
     while (fault == null && scanner.next()) {
       fault = faultOf(scanner, next);
+      if (fault == null && headers.isDisplaced(index, bytes, scanner, next)) {
+        fault =
+            "holds a batch at offset %d where %d is due"
+                .formatted(scanner.header().baseOffset(), next);
+      }
       if (fault == null) {
+        requireEpochInOrder(segment, scanner);
         noteEpoch(scanner.header());
         segment.added(scanner.header(), state.settings.indexIntervalBytes());
         next = scanner.header().lastOffset() + 1;
@@ -237,7 +245,8 @@ final class LogRecovery {
       requireUnsynced(segment, position, fault);
       throw damaged(segment, position, fault);
     }
-    if (opening.marksTruncation(isCompleteBatch)) {
+    if (opening.marksTruncation(
+        isCompleteBatch || headers.wasWrittenInFull(file, position, bytes))) {
       ExpectedEndMarker.raise(state.folder, ExpectedEndMarker.UNKNOWN);
     }
     Probe.RECOVERY_CUTS_A_TAIL.reached();
@@ -266,6 +275,16 @@ final class LogRecovery {
           + " or more is due";
     }
     return scanner.crcMatches() ? null : "holds a batch whose CRC does not match";
+  }
+
+  /** No interrupted write causes this, and it is not known which of the two batches is damaged. */
+  private void requireEpochInOrder(Segment segment, BatchScanner scanner) throws CorruptLog {
+    String fault = headers.checkEpoch(scanner.header());
+    if (fault != null) {
+      throw new CorruptLog(
+          "%s is damaged at or before position %d: it %s. %s stays offline unless another replica leads, from which it is copied again; else restore it from a copy."
+              .formatted(segment.path(), scanner.position(), fault, state.id));
+    }
   }
 
   private void requireUnsynced(Segment segment, long position, String fault) throws CorruptLog {

@@ -1,0 +1,102 @@
+package dev.tidemark.log;
+
+import dev.tidemark.env.LogFile;
+import dev.tidemark.protocol.BatchHeader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Recognizes damage to the header fields that no CRC covers, in a recovery. Without this, a raised
+ * base offset passes as a gap of compaction, a changed leader epoch rewrites the log's epochs, and
+ * a changed length or magic passes as an interrupted write.
+ */
+final class HeaderDamage {
+  private final LogState state;
+  private final LogOpening opening;
+  private int lastEpoch = LeaderEpochs.NONE;
+
+  HeaderDamage(LogState state, LogOpening opening) {
+    this.state = state;
+    this.opening = opening;
+  }
+
+  /** Where only a guess is possible, it is made only if another replica can supply the records. */
+  private boolean isReplicated() {
+    return opening.marking() != LogOpening.Marking.NONE;
+  }
+
+  /**
+   * Whether the gap before the scanner's batch is damage to its base offset.
+   *
+   * @param index of its segment
+   * @param size of that segment's file
+   */
+  boolean isDisplaced(int index, int size, BatchScanner scanner, long expectedOffset)
+      throws IOException {
+    BatchHeader batch = scanner.header();
+    if (batch.baseOffset() == expectedOffset) {
+      return false;
+    }
+    Segment segment = state.segments.get(index);
+    boolean isActive = index == state.segments.count() - 1;
+    long lastOffset = batch.lastOffset();
+    if (lastOffset < 0
+        || lastOffset - segment.baseOffset() > Integer.MAX_VALUE
+        || (!isActive && lastOffset >= state.segments.get(index + 1).baseOffset())) {
+      return true;
+    }
+    if (size - scanner.nextPosition() >= BatchHeader.SIZE) {
+      long following = baseOffsetAt(segment.file(), scanner.nextPosition());
+      return following > expectedOffset && following <= lastOffset;
+    }
+    // If its topic was compacted once, a follower may end on a real gap. It fetches the batch
+    // again.
+    return isActive
+        && isReplicated()
+        && !state.settings.compact()
+        && lastOffset >= opening.recoveryPoint();
+  }
+
+  /**
+   * Whether the batch at {@code position}, whose length or magic is invalid, was written in full:
+   * its CRC matches the bytes up to some end. A length of 0 is a page that a power loss has taken.
+   */
+  boolean wasWrittenInFull(LogFile file, long position, int size) throws IOException {
+    ByteBuffer bytes =
+        ByteBuffer.allocate((int) Math.min(size - position, state.settings.maxMessageBytes()));
+    int read = file.read(bytes, position);
+    if (read < BatchHeader.SIZE || bytes.getInt(Long.BYTES) == 0) {
+      return false;
+    }
+    int stored = new BatchHeader().wrap(bytes, 0).crc();
+    CRC32C crc = new CRC32C();
+    for (int at = BatchHeader.CRC_COVERS_FROM; at < read; at++) {
+      crc.update(bytes.get(at));
+      if ((int) crc.getValue() == stored) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static long baseOffsetAt(LogFile file, long position) throws IOException {
+    ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES);
+    file.read(bytes, position);
+    return bytes.getLong(0);
+  }
+
+  /**
+   * To be called with each valid batch, in offset order. Returns why its epoch or an earlier one is
+   * damaged, or null.
+   */
+  @Nullable String checkEpoch(BatchHeader batch) {
+    int epoch = batch.leaderEpoch();
+    if (isReplicated() && epoch != LeaderEpochs.NONE && epoch < lastEpoch) {
+      return "holds a batch of leader epoch %d after one of epoch %d".formatted(epoch, lastEpoch);
+    }
+    lastEpoch = Math.max(lastEpoch, epoch);
+    return null;
+  }
+}

@@ -1,0 +1,105 @@
+package dev.tidemark.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Recovery of a replica with damage in the fields of a batch that its CRC does not cover. */
+class DamagedHeaderTest {
+  private static final int PER_SEGMENT = 3;
+  private static final int EPOCH_AT = 12;
+
+  private final LogFixture fixture = new LogFixture();
+  private int batchBytes;
+
+  @BeforeEach
+  void writeTwoSegments() throws Exception {
+    PartitionLog log = fixture.open();
+    for (int offset = 0; offset < 2 * PER_SEGMENT; offset++) {
+      if (offset == PER_SEGMENT) {
+        log.roll();
+      }
+      fixture.append(log, 5, "x");
+    }
+    batchBytes = (int) log.sizeInBytes() / (2 * PER_SEGMENT);
+  }
+
+  private void overwrite(int offset, int field, byte... value) throws IOException {
+    String segment = FileNames.of(offset - offset % PER_SEGMENT, FileNames.LOG);
+    fixture.overwrite(segment, offset % PER_SEGMENT * batchBytes + field, value);
+  }
+
+  private PartitionLog recover(long recoveryPoint) throws IOException {
+    fixture.disk.processKill();
+    return fixture.open(new LogOpening(false, recoveryPoint, 0).markingDamage(true));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 1", "1, 2", "1, 99", "2, 3", "2, 99", "3, 99", "5, 6", "5, 1099511627781"})
+  void aBatchWithARaisedBaseOffsetIsTruncated(int offset, long raised) throws Exception {
+    overwrite(offset, 0, ByteBuffer.allocate(Long.BYTES).putLong(raised).array());
+
+    assertThat(recover(0).logEndOffset()).isEqualTo(offset);
+    assertThat(ExpectedEndMarker.read(fixture.folder())).isEqualTo(ExpectedEndMarker.UNKNOWN);
+  }
+
+  /** A replica of a topic that syncs stays eligible after a power loss, unless it is marked. */
+  @ParameterizedTest
+  @CsvSource({"4, 8, 4", "5, 10, 1", "4, 11, 1", "4, 16, 0", "1, 16, 3"})
+  void aDamagedLengthOrMagicIsNotTakenForAnInterruptedWrite(int offset, int field, byte value)
+      throws Exception {
+    overwrite(offset, field, value);
+
+    assertThat(recoverFromPowerLoss().logEndOffset()).isEqualTo(offset);
+    assertThat(ExpectedEndMarker.read(fixture.folder())).isEqualTo(ExpectedEndMarker.UNKNOWN);
+  }
+
+  @Test
+  void anInterruptedWriteLeavesNoMarker() throws Exception {
+    fixture.cut(FileNames.of(PER_SEGMENT, FileNames.LOG), PER_SEGMENT * batchBytes - 1);
+
+    assertThat(recoverFromPowerLoss().logEndOffset()).isEqualTo(5);
+    assertThat(ExpectedEndMarker.read(fixture.folder())).isZero();
+  }
+
+  private PartitionLog recoverFromPowerLoss() throws IOException {
+    fixture.disk.processKill();
+    return fixture.open(LogOpening.unknown().markingDamage(false));
+  }
+
+  @Test
+  void belowTheRecoveryPointItIsReported() throws Exception {
+    overwrite(5, 0, ByteBuffer.allocate(Long.BYTES).putLong(99).array());
+
+    assertThatThrownBy(() -> recover(6)).isInstanceOf(CorruptLog.class).hasMessageContaining("99");
+  }
+
+  @Test
+  void theGapsThatAFollowerHasCopiedStay() throws Exception {
+    PartitionLog log = recover(0);
+    log.appendReplicated(fixture.replicated(10, 5, "after a gap"));
+    log.appendReplicated(fixture.replicated(11, 5, "next"));
+    log = recover(0);
+    assertThat(log.logEndOffset()).isEqualTo(12);
+
+    fixture.settings = fixture.settings.withCompact(true);
+    log.appendReplicated(fixture.replicated(20, 5, "last"));
+    assertThat(recover(0).logEndOffset()).isEqualTo(21);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 4", "1, 6", "2, 69", "3, 4", "5, 4", "0, -2147483643"})
+  void leaderEpochsThatDecreaseAreReported(int offset, int epoch) throws Exception {
+    overwrite(offset, EPOCH_AT, ByteBuffer.allocate(Integer.BYTES).putInt(epoch).array());
+
+    assertThatThrownBy(() -> recover(0))
+        .isInstanceOf(CorruptLog.class)
+        .hasMessageContaining("leader epoch");
+  }
+}
