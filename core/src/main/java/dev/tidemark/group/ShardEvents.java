@@ -55,8 +55,8 @@ final class ShardEvents implements CoordinatorEventProcessor {
 
   private void schedule() {
     if (!scheduled) {
-      scheduled = true;
       shard.execute(this::runSome);
+      scheduled = true;
     }
   }
 

@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Whether a log is open, failed or closed, and what it still allows. Owned by the log's shard. */
 final class LogStatus {
+  private static final String INTERNAL_ERROR = " failed with an internal error, ";
+
   private final PartitionLog log;
   private PartitionLog.@Nullable FailureListener listener;
   private @Nullable String failure;
@@ -68,7 +70,7 @@ final class LogStatus {
     if (closed) {
       throw new RefusedAppend(Errors.NOT_LEADER_OR_FOLLOWER, "The log " + log.id() + " is closed.");
     }
-    if (Shortage.FILE_DESCRIPTORS.explains(failure)) {
+    if (Shortage.FILE_DESCRIPTORS.explains(failure) || hasFailedUnexpectedly()) {
       throw new RefusedAppend(
           Errors.KAFKA_STORAGE_ERROR,
           "The log %s is about to be reopened: %s.".formatted(log.id(), failure));
@@ -98,6 +100,17 @@ final class LogStatus {
   IOException failedHalfway(String operation, IOException cause) {
     inconsistent = true;
     return failed(operation, cause);
+  }
+
+  /** The reason leaves out the exception's message, which may quote users' data. */
+  RuntimeException failedUnexpectedly(String operation, RuntimeException cause) {
+    inconsistent = true;
+    fail(operation + INTERNAL_ERROR + cause.getClass().getSimpleName());
+    return cause;
+  }
+
+  boolean hasFailedUnexpectedly() {
+    return failure != null && failure.contains(INTERNAL_ERROR);
   }
 
   void fail(String reason) {

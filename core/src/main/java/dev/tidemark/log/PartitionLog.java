@@ -122,6 +122,8 @@ public final class PartitionLog implements AutoCloseable {
       return appender().append(records, leaderEpoch, origin);
     } catch (IOException e) {
       throw status.failed("append", e);
+    } catch (RuntimeException e) {
+      throw failUnexpectedly("append", e);
     }
   }
 
@@ -148,6 +150,8 @@ public final class PartitionLog implements AutoCloseable {
       return appender().append(checked, leaderEpoch);
     } catch (IOException e) {
       throw status.failed("append", e);
+    } catch (RuntimeException e) {
+      throw failUnexpectedly("append", e);
     }
   }
 
@@ -163,6 +167,8 @@ public final class PartitionLog implements AutoCloseable {
       return appender().appendReplicated(records);
     } catch (IOException e) {
       throw status.failed("append", e);
+    } catch (RuntimeException e) {
+      throw failUnexpectedly("append", e);
     }
   }
 
@@ -199,6 +205,22 @@ public final class PartitionLog implements AutoCloseable {
 
     /** A read failed, each time; the log goes on. As {@link #onFailed}. */
     void onReadFailed(PartitionLog log);
+  }
+
+  /**
+   * Fails the log after a bug has interrupted a change to it or to its replica, whose state may now
+   * be inconsistent. It is then reopened from its files. Returns {@code cause} for the caller to
+   * throw.
+   */
+  public RuntimeException failUnexpectedly(String operation, RuntimeException cause) {
+    return status.failedUnexpectedly(operation, cause);
+  }
+
+  /**
+   * Whether {@link #failure} is one of {@link #failUnexpectedly}, so that the disk is not at fault.
+   */
+  public boolean hasFailedUnexpectedly() {
+    return status.hasFailedUnexpectedly();
   }
 
   /** True when it failed because its files are not as it left them. */
@@ -378,6 +400,8 @@ public final class PartitionLog implements AutoCloseable {
       return new FlushTask(state.flushes, status, flush);
     } catch (IOException e) {
       throw status.failed("flush", e);
+    } catch (RuntimeException e) {
+      throw failUnexpectedly("flush", e);
     } finally {
       use.noteFiles();
     }
@@ -421,6 +445,8 @@ public final class PartitionLog implements AutoCloseable {
       return retention.deleteOld(highWatermark, status.failure() != null);
     } catch (IOException e) {
       throw status.failed("retention", e);
+    } catch (RuntimeException e) {
+      throw failUnexpectedly("retention", e);
     } finally {
       use.noteFiles();
     }
@@ -454,6 +480,8 @@ public final class PartitionLog implements AutoCloseable {
       retention.advanceStart(newStart, highWatermark);
     } catch (IOException e) {
       throw status.failed("moving the log start", e);
+    } catch (RuntimeException e) {
+      throw failUnexpectedly("moving the log start", e);
     }
   }
 
@@ -497,6 +525,8 @@ public final class PartitionLog implements AutoCloseable {
       cut.run();
     } catch (IOException e) {
       throw status.failedHalfway("truncation", e);
+    } catch (RuntimeException e) {
+      throw failUnexpectedly("truncation", e);
     }
   }
 
@@ -508,6 +538,8 @@ public final class PartitionLog implements AutoCloseable {
         state.roll(state.logEndOffset);
       } catch (IOException e) {
         throw status.failed("roll", e);
+      } catch (RuntimeException e) {
+        throw failUnexpectedly("roll", e);
       }
     }
   }

@@ -343,6 +343,8 @@ public final class LogCleaner {
     } catch (IOException e) {
       quarantine(log.id(), e);
       giveUp(cleaner, 0);
+    } catch (RuntimeException e) {
+      throw log.failUnexpectedly("compaction", e);
     }
     return false;
   }

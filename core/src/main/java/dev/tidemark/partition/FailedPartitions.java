@@ -152,7 +152,7 @@ public final class FailedPartitions {
 
   private void tell(PartitionLog log) {
     LogId id = log.id();
-    if (Shortage.FILE_DESCRIPTORS.explains(log.failure())) {
+    if (Shortage.FILE_DESCRIPTORS.explains(log.failure()) || log.hasFailedUnexpectedly()) {
       LOG.error("{} takes no writes until it is reopened: {}", id, log.failure());
     } else if (log.isDamaged()) {
       LOG.error(

@@ -104,8 +104,14 @@ public final class PartitionRouter {
     }
     var caller = shards.shard(shards.here());
     byOwner.forEach(
-        (owner, owned) ->
-            shards.run(owner, partitions -> partitions.appendFor(connectionId, owned, caller)));
+        (owner, owned) -> {
+          try {
+            shards.run(owner, partitions -> partitions.appendFor(connectionId, owned, caller));
+          } catch (RuntimeException e) { // the request keeps its frame until each has an outcome
+            owned.forEach(
+                one -> one.listener().onResult(RemoteAppends.failed(one.batch(), e), false));
+          }
+        });
   }
 
   /** Starts the verification of a transaction; empty if none is needed or this is no leader. */

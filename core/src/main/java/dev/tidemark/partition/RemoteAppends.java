@@ -39,6 +39,15 @@ final class RemoteAppends {
     lane.drain();
   }
 
+  /** Logs an unexpected exception, and returns the batch's result. */
+  static PartitionProduceResponse failed(ProduceBatch batch, RuntimeException cause) {
+    LOG.error("An append to {}-{} failed", batch.topic(), batch.partition(), cause);
+    return new PartitionProduceResponse()
+        .setIndex(batch.partition())
+        .setErrorCode(Errors.forException(cause).code())
+        .setBaseOffset(-1);
+  }
+
   /** The batches of one connection, in their order. */
   private final class Lane {
     private final String connectionId;
@@ -113,14 +122,7 @@ final class RemoteAppends {
       /** Only this partition fails, since the request's other batches may still use its frame. */
       @Override
       public void onFailure(RuntimeException cause) {
-        ProduceBatch batch = append.batch();
-        LOG.error("An append to {}-{} failed", batch.topic(), batch.partition(), cause);
-        onResult(
-            new PartitionProduceResponse()
-                .setIndex(batch.partition())
-                .setErrorCode(Errors.forException(cause).code())
-                .setBaseOffset(-1),
-            false);
+        onResult(failed(append.batch(), cause), false);
       }
 
       /** Dropping one batch would let the connection's next one overtake its retry. */

@@ -3,6 +3,7 @@ package dev.tidemark.quorum;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Shard;
+import dev.tidemark.shard.ShardCalls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -224,8 +225,11 @@ public final class RaftMetadataLog implements MetadataLog {
     public void onBatch(MetadataBatch batch, int sizeInBytes) {
       if (isNews(batch.lastOffset(), batch.epoch(), batch.appendTimeMs())) {
         snapshotDue.add(sizeInBytes, batch.appendTimeMs());
-        told().onCommit(batch);
-        pending.onCommitted(batch.lastOffset(), batch.epoch());
+        applyOrStop(
+            () -> {
+              told().onCommit(batch);
+              pending.onCommitted(batch.lastOffset(), batch.epoch());
+            });
       }
     }
 
@@ -238,7 +242,7 @@ public final class RaftMetadataLog implements MetadataLog {
     public void onSnapshot(MetadataBatch everything) {
       if (isNews(everything.lastOffset(), everything.epoch(), everything.appendTimeMs())) {
         snapshotDue.onTaken();
-        told().onSnapshot(everything);
+        applyOrStop(() -> told().onSnapshot(everything));
       }
     }
 
@@ -260,8 +264,24 @@ public final class RaftMetadataLog implements MetadataLog {
         LOG.info("Node {} is the active controller in epoch {}", now.leaderId(), now.epoch());
       }
       leadership = now;
-      pending.failAll(notActive());
-      told().onLeaderChange(now);
+      applyOrStop(
+          () -> {
+            pending.failAll(notActive());
+            told().onLeaderChange(now);
+          });
+    }
+
+    /**
+     * Throws from an event of its own too, which stops the node. The caller may be a peer's
+     * request, which would fail alone and leave the controller with a change half applied.
+     */
+    private void applyOrStop(Runnable change) {
+      try {
+        change.run();
+      } catch (RuntimeException e) {
+        shard.execute(() -> ShardCalls.rethrow(e));
+        throw e;
+      }
     }
 
     @Override

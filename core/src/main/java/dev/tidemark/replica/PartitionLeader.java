@@ -271,15 +271,19 @@ public final class PartitionLeader extends PartitionReplica {
   }
 
   private AppendResult appended(long endBefore, AppendResult result, int bytes) {
-    if (!result.duplicate()) {
-      inSync.onLeaderEnd(endBefore);
-      countAppended(result.lastOffset() - result.baseOffset() + 1, bytes);
-      meters.onAppended(endBefore, bytes);
+    try {
+      if (!result.duplicate()) {
+        inSync.onLeaderEnd(endBefore);
+        countAppended(result.lastOffset() - result.baseOffset() + 1, bytes);
+        meters.onAppended(endBefore, bytes);
+      }
+      syncIfDue();
+      advanceHighWatermark();
+      observers.onLogEnd(this);
+      return result;
+    } catch (RuntimeException e) {
+      throw log().failUnexpectedly("append", e);
     }
-    syncIfDue();
-    advanceHighWatermark();
-    observers.onLogEnd(this);
-    return result;
   }
 
   /**
@@ -290,7 +294,11 @@ public final class PartitionLeader extends PartitionReplica {
   public void deleteRecordsBelow(long newStartOffset) throws OffsetOutOfRange, IOException {
 
     log().advanceLogStartOffset(newStartOffset, highWatermark());
-    logStart.onDeleted(() -> observers.onLowWatermark(this));
+    try {
+      logStart.onDeleted(() -> observers.onLowWatermark(this));
+    } catch (RuntimeException e) {
+      throw log().failUnexpectedly("moving the log start", e);
+    }
   }
 
   /**
@@ -427,6 +435,8 @@ public final class PartitionLeader extends PartitionReplica {
       if (loss != null && fetch.fetchOffset() < log().logStartOffset()) {
         loss.onFetch(fetch.replicaId(), fetch.fetchOffset(), reads().divergingOutside(fetch));
       }
+    } catch (RuntimeException e) {
+      throw log().failUnexpectedly("a follower's Fetch", e);
     }
   }
 

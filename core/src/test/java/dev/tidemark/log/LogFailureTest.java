@@ -3,6 +3,7 @@ package dev.tidemark.log;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.tidemark.virtual.DiskFaults.Change;
 import java.io.IOException;
@@ -37,6 +38,38 @@ class LogFailureTest {
       PartitionLog again = own.openAfterKill(0);
       assertThat(again.logEndOffset()).isBetween(1L, 2L);
       assertThat(own.append(again, 1, "c").baseOffset()).isEqualTo(again.logEndOffset() - 1);
+    }
+  }
+
+  /** A clean shutdown would otherwise keep what the exception left half done. */
+  @Test
+  void anUnexpectedExceptionAtAnyStepOfAnAppendFailsTheLog() throws Exception {
+    for (int step = 0; ; step++) {
+      LogFixture own = new LogFixture();
+      own.settings = own.settings.withSegmentBytes(100);
+      PartitionLog log = own.open();
+      own.append(log, 1, "a");
+      int[] left = {step};
+      own.disk
+          .faults()
+          .failWhere(
+              path -> {
+                if (left[0]-- == 0) {
+                  throw new IllegalStateException("a bug");
+                }
+                return false;
+              });
+      Throwable thrown = catchThrowable(() -> own.append(log, 2, "rolls"));
+      if (thrown == null) {
+        assertThat(step).isGreaterThan(5);
+        return;
+      }
+      assertThat(thrown).hasMessage("a bug");
+      assertThatThrownBy(() -> own.append(log, 2, "c"))
+          .hasMessageContaining("about to be reopened: append failed with an internal error");
+      assertThatThrownBy(() -> log.close(true)).isInstanceOf(IOException.class);
+      PartitionLog again = own.openAfterKill(0);
+      assertThat(LogFixture.bases(again)).startsWith(0L).hasSize((int) again.logEndOffset());
     }
   }
 

@@ -3,6 +3,7 @@ package dev.tidemark.maintenance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.tidemark.env.ContainedException;
 import dev.tidemark.env.Directory;
 import dev.tidemark.log.Batches;
 import dev.tidemark.log.CorruptLog;
@@ -21,6 +22,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compaction in a whole broker. */
 class LogCleanerTest {
@@ -124,6 +127,35 @@ class LogCleanerTest {
     disk.rot("data/bad-0/00000000000000000000.log", 100); // flips the bits back
     broker.advanceMs(120_000);
     assertThat(size("bad")).isLessThan(full / 2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 5, 8, 11, 14})
+  void aLogIsReopenedIfAnExceptionInterruptsTheSwapOfItsSegments(int fileOperation) {
+    client().create("compacted", COMPACT);
+    write("compacted", 50);
+    int[] left = {fileOperation};
+    disk.faults()
+        .failWhere(
+            path -> {
+              if (isSwapping() && left[0]-- == 0) {
+                throw new IllegalStateException("a bug");
+              }
+              return false;
+            });
+
+    assertThatThrownBy(() -> broker.advanceMs(SOON_MS)).isInstanceOf(ContainedException.class);
+    assertThat(client().produce("compacted", 1)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
+    broker.advanceMs(SOON_MS);
+
+    assertThat(client().fetchError("compacted")).isEqualTo(Errors.NONE);
+    assertThat(client().latest("compacted")).isEqualTo(500);
+    assertThat(client().produce("compacted", 1)).isEqualTo(Errors.NONE);
+  }
+
+  private static boolean isSwapping() {
+    return StackWalker.getInstance()
+        .walk(frames -> frames.anyMatch(frame -> frame.getMethodName().equals("swapIn")));
   }
 
   @Test

@@ -111,6 +111,10 @@ final class ClusterDriver {
     client = cluster.newMachine("driver").newShard("client");
   }
 
+  List<String> heldFrames() {
+    return cluster.network.heldFrames().since(Long.MAX_VALUE);
+  }
+
   long traceHash() {
     return cluster.scheduler.trace().hash();
   }

@@ -1,0 +1,101 @@
+package dev.tidemark.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.tidemark.virtual.ExceptionTrap;
+import dev.tidemark.virtual.PortCall;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.HeartbeatResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Exceptions that a request catches, after they have passed through what other requests use. */
+class InjectedExceptionsTest {
+  private final List<RuntimeException> uncaught = new ArrayList<>();
+
+  private ExceptionTrap setTrap(ClusterNode node, String className, PortCall call) {
+    ExceptionTrap trap = ExceptionTrap.within(className, call);
+    node.machine().setTrap(trap, (shard, failure) -> uncaught.add(failure));
+    return trap;
+  }
+
+  @Test
+  void aLeaderWhoseSyncWasNotStartedIsReopened() throws IOException {
+    ClusterDriver cluster = new ClusterDriver(1, 1);
+    cluster.create("a", List.of(1), "flush.messages", "1");
+    setTrap(cluster.broker(1), "PartitionLeader", PortCall.BACKGROUND);
+
+    assertThat(cluster.produceAll(1, "a", "x")).isEqualTo(Errors.UNKNOWN_SERVER_ERROR);
+    cluster.runForMs(5_000);
+
+    assertThat(cluster.produceAll(1, "a", "y")).isEqualTo(Errors.NONE);
+    assertThat(cluster.read(1, "a")).containsExactly("x", "y");
+    assertThat(uncaught).isEmpty();
+  }
+
+  @Test
+  void anExceptionWhileAFollowersFetchCommitsMetadataIsNotSwallowed() throws IOException {
+    List<String> roles = List.of("broker,controller", "broker,controller", "broker,controller");
+    SimulatedCluster cluster =
+        new SimulatedCluster(1, null)
+            .formatted(roles, List.of(Map.of(), Map.of(), Map.of()))
+            .startAll();
+    ClusterNode active = cluster.node(cluster.controller(1));
+    ExceptionTrap trap = setTrap(active, "DecisionLoop", PortCall.EXECUTE);
+
+    cluster.node(active.id() % 3 + 1).stop();
+    cluster.scheduler.runForMs(1_000);
+
+    assertThat(trap.thrown()).isNotNull();
+    assertThat(uncaught).as("the server stops for these").contains(trap.thrown());
+  }
+
+  @Test
+  void theGroupCoordinatorGoesOnAfterAnEventWasNotScheduled() throws IOException {
+    ClusterDriver cluster =
+        new ClusterDriver(1, 1, Map.of("offsets.topic.replication.factor", "1"));
+    var find = new FindCoordinatorRequestData().setKey("g");
+    cluster.answer(cluster.send(1, ApiKeys.FIND_COORDINATOR, (short) 3, find, response -> ""));
+    cluster.runForMs(2_000);
+    ExceptionTrap trap = setTrap(cluster.broker(1), "ShardEvents", PortCall.EXECUTE);
+
+    heartbeat(cluster);
+
+    assertThat(trap.thrown()).isNotNull();
+    assertThat(heartbeat(cluster)).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
+  }
+
+  private static @Nullable Object heartbeat(ClusterDriver cluster) {
+    return cluster.answer(
+        cluster.send(
+            1,
+            ApiKeys.HEARTBEAT,
+            (short) 4,
+            new HeartbeatRequestData().setGroupId("g").setMemberId("m"),
+            response -> Errors.forCode(((HeartbeatResponseData) response).errorCode())));
+  }
+
+  @Test
+  void aProduceThatDidNotReachAnotherShardReleasesItsFrame() throws IOException {
+    ClusterDriver cluster = new ClusterDriver(1, 1);
+    ClusterNode broker = cluster.broker(1);
+    broker.kill();
+    broker.drawShards(() -> 4);
+    broker.start();
+    cluster.await(broker::isReady);
+    List<String> topics = List.of("a", "b", "c", "d");
+    topics.forEach(topic -> cluster.create(topic, List.of(1)));
+    setTrap(broker, "ProduceRun", PortCall.EXECUTE);
+
+    assertThat(topics.stream().map(topic -> cluster.produceAll(1, topic, "x")))
+        .containsOnlyOnce(Errors.UNKNOWN_SERVER_ERROR);
+    assertThat(cluster.heldFrames()).noneMatch(holder -> holder.contains("driver"));
+  }
+}
