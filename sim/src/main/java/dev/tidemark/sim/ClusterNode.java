@@ -317,7 +317,7 @@ public final class ClusterNode {
       failures.add(why);
       return;
     }
-    gaveUp++;
+    gaveUp += machine.hasThrown() ? 0 : 1;
     kill();
     int endedLife = life;
     var unused =
@@ -339,7 +339,7 @@ public final class ClusterNode {
     supervised = true;
   }
 
-  /** How often it gave up. */
+  /** How often it gave up, other than after an injected exception. */
   public int timesGivenUp() {
     return gaveUp;
   }

@@ -14,6 +14,8 @@ public enum FaultKind {
   KILL_IN_TURNS(Lane.MACHINES),
   /** A node is killed, frozen or without power the moment it comes through a rare branch. */
   AMBUSH(Lane.MACHINES),
+  /** An event or a background task throws, at its start or at one of its port calls. */
+  THROW(Lane.MACHINES),
   /** A node is stopped in order. */
   STOP(Lane.MACHINES),
   /** A machine loses power: what it had not synced may be gone. */
@@ -26,15 +28,15 @@ public enum FaultKind {
   RESTORED_DISK(Lane.MACHINES),
   /** All machines lose power, and one comes back with an empty, restored or incomplete disk. */
   OUTAGE_AND_DISK_LOSS(Lane.MACHINES),
-  /** Bits flip in an old segment of a running node, or in the newest one during a power loss. */
+  /** {@link #DAMAGED_FILE} for any byte of a committed batch, also while its node runs. */
   BIT_ROT(Lane.MACHINES),
   /** The folder of one replica is removed while its node is stopped. */
   LOST_REPLICA(Lane.MACHINES),
-  /** The newest segment of a replica is shortened after a clean shutdown or a kill. */
+  /** {@link #DAMAGED_FILE} that shortens the newest segment. */
   SHORTENED_REPLICA(Lane.MACHINES),
-  /** An old segment is removed or shortened after a clean shutdown, a kill or a power loss. */
+  /** {@link #DAMAGED_FILE} that removes or shortens an old segment. */
   LOST_SEGMENT(Lane.MACHINES),
-  /** Any other file of a replica is removed, shortened or changed while its node is down. */
+  /** Any file of a replica is removed, shortened or changed, also while another replica is down. */
   DAMAGED_FILE(Lane.MACHINES),
 
   /** A replica's files fail under a running broker, and come back without their unsynced pages. */
@@ -77,11 +79,13 @@ public enum FaultKind {
   REPEATED_REQUESTS(Lane.METADATA),
   /** One of a broker's several data shards stands still while the others go on. */
   STALL_SHARD(Lane.SHARDS),
+  /** Background tasks pause at their file operations, so that other events fall inside them. */
+  PAUSE_BACKGROUND(Lane.BACKGROUND),
   /** The wall clock of a node jumps forward or back. */
   CLOCK_JUMP(Lane.MACHINES),
   /**
-   * After all other faults a node, its replicas' files or a link stay away until the cluster works
-   * without them.
+   * After all other faults a node, its replicas' files, its metadata or links stay away until the
+   * cluster works without them. Another node may fail meanwhile, and return.
    */
   NEVER_RETURNS(Lane.LAST),
   /** Preferred leaders are elected. */
@@ -98,6 +102,11 @@ public enum FaultKind {
   /** Topics are created, deleted, and given more partitions. */
   TOPICS(Lane.REQUESTS),
 
+  /** A topic is deleted and created again while clients write and read it. */
+  RECREATE_TOPIC(Lane.REQUESTS),
+  /** A controller is removed from the voters, and added again. */
+  CHANGE_VOTERS(Lane.VOTERS),
+
   /** Replicas are moved between the log directories of their broker. */
   MOVE_LOG_DIR(Lane.MOVES);
 
@@ -109,7 +118,9 @@ public enum FaultKind {
     METADATA(3_001),
     LAST(4_001),
     SHARDS(5_001),
-    MOVES(6_001);
+    MOVES(6_001),
+    BACKGROUND(7_001),
+    VOTERS(8_001);
 
     /** Faults are numbered in the order in which they come, those of a lane from here on. */
     final int firstNumber;

@@ -36,6 +36,7 @@ final class FaultLane {
   private final MetadataFaults metadata;
   private final ReplicaDamage damage;
   private final Administration administration;
+  private final TopicRecreation recreation;
   private final Committed committed;
   private final ProcessFaults processes;
   private final LinkFaults links;
@@ -61,6 +62,7 @@ final class FaultLane {
     this.metadata = new MetadataFaults(stage, committed, this::pause);
     this.damage = new ReplicaDamage(stage, committed, this::pause);
     this.administration = new Administration(stage);
+    this.recreation = new TopicRecreation(stage);
     this.committed = committed;
     this.firstNumber = lane.firstNumber;
     this.processes = new ProcessFaults(stage, this::pause);
@@ -78,6 +80,9 @@ final class FaultLane {
     if (mix.syncs() && kinds.contains(FaultKind.POWER_LOSS_ALL)) {
       // Few runs sync, and this is the fault that they sync for.
       kinds.addAll(Collections.nCopies(kinds.size() / 5, FaultKind.POWER_LOSS_ALL));
+    }
+    if (kinds.contains(FaultKind.THROW)) {
+      stage.cluster.network.closeInsteadOfSending(new FailedRequests(stage.cluster));
     }
     if (kinds.contains(FaultKind.LATE_FRAMES)) {
       links.recordFirstFetches();
@@ -158,6 +163,7 @@ final class FaultLane {
       case KILL_IN_TURNS -> processes.killInTurns(committed, durationMs);
       case AMBUSH -> ambush(durationMs);
       case KILL_AT_START -> processes.killAtStart(one, durationMs);
+      case THROW -> new EventExceptions(stage, one, mix.details(), this::pause).begin(durationMs);
       case STOP -> processes.stop(one, durationMs);
       case POWER_LOSS -> processes.powerLoss(List.of(one), durationMs);
       case POWER_LOSS_ALL -> processes.powerLoss(nodes, durationMs);
@@ -165,11 +171,11 @@ final class FaultLane {
       case RESTORED_DISK -> losingDisk().restore(one, durationMs);
       case OUTAGE_AND_DISK_LOSS -> losingDisk().outage(one, mix.syncs(), durationMs);
       case REMOUNT -> damage.remount(one);
-      case SHORTENED_REPLICA -> damage.shorten(one, durationMs);
-      case LOST_SEGMENT -> damage.loseOldSegment(one, durationMs);
-      case DAMAGED_FILE -> damage.damageOtherFile(one, durationMs);
+      case DAMAGED_FILE -> damageFile(FileDamage.Scope.ANY, nodes, durationMs);
+      case BIT_ROT -> damageFile(FileDamage.Scope.BIT_ROT, nodes, durationMs);
+      case SHORTENED_REPLICA -> damageFile(FileDamage.Scope.SHORTENED_REPLICA, nodes, durationMs);
+      case LOST_SEGMENT -> damageFile(FileDamage.Scope.LOST_SEGMENT, nodes, durationMs);
       case NEVER_RETURNS -> throw new IllegalArgumentException(kind + " is not drawn in a lane");
-      case BIT_ROT -> damage.rot(one, durationMs);
       case LOST_REPLICA -> damage.remove(one, durationMs);
       case FREEZE -> processes.freeze(one, durationMs);
       case FREEZE_AND_KILL -> processes.freezeAndKill(one, other, durationMs);
@@ -186,6 +192,7 @@ final class FaultLane {
       case SLOW_LINK -> links.slow(one, other, durationMs);
       case LATE_FRAMES -> links.late(one, other);
       case STALL_SHARD -> stallShard(one.dataShards(), durationMs);
+      case PAUSE_BACKGROUND -> pauseBackground(nodes, durationMs);
       case STALE_METADATA -> metadata.stall(one, durationMs);
       case LATE_METADATA -> metadata.delay(one, durationMs);
       case REPEATED_METADATA -> metadata.repeatStates(one, durationMs);
@@ -196,8 +203,16 @@ final class FaultLane {
       case MOVE_LOG_DIR -> ask(() -> administration.moveLogDir(nodes));
       case MIN_ISR -> ask(administration::alterMinIsr);
       case COMMIT_RULE -> ask(administration::switchCommitRule);
+      case RECREATE_TOPIC -> recreation.run(durationMs, this::pause);
+      case CHANGE_VOTERS -> VoterChange.begin(stage, nodes, durationMs, this::pause);
       case TOPICS -> ask(administration::changeTopics);
     }
+  }
+
+  private void damageFile(FileDamage.Scope scope, List<ClusterNode> nodes, int durationMs) {
+    List<ClusterNode> brokers = nodes.stream().filter(ClusterNode::isBroker).toList();
+    new FileDamage(stage, committed, brokers.get(0), scope, mix.details(), this::pause)
+        .begin(brokers.get(1), durationMs);
   }
 
   private void stallShard(List<SimShard> shards, int durationMs) {
@@ -208,6 +223,17 @@ final class FaultLane {
         "the shard goes on",
         () -> {
           shard.stall(false);
+          pause();
+        });
+  }
+
+  private void pauseBackground(List<ClusterNode> nodes, int durationMs) {
+    nodes.forEach(node -> node.machine().pauseBackground(true));
+    stage.after(
+        durationMs,
+        "background tasks stop pausing",
+        () -> {
+          nodes.forEach(node -> node.machine().pauseBackground(false));
           pause();
         });
   }

@@ -8,13 +8,14 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Faults drawn from a seed, in six lanes beside each other: what befalls machines, what befalls
- * links, how metadata misbehave, which shards stall, which replicas move between log directories,
- * and what else administrators ask for. In each lane one comes after the other, lasts a while, is
- * undone, and the cluster has a moment before the next one.
+ * Faults drawn from a seed, in concurrent lanes: machines, links, metadata, shards, background
+ * tasks, voter changes, moves between log directories, and other admin requests. In each lane one
+ * comes after the other, lasts a while, is undone, and the cluster has a moment before the next
+ * one.
  *
  * <p>A topic that does not sync survives a loss of power by its replicas: the next machine loses
  * power, or its disk, only when all replicas are in sync again.
@@ -110,7 +111,7 @@ public final class FaultMix {
     }
     List<ClusterNode> brokers = stage.shuffled().stream().filter(ClusterNode::isBroker).toList();
     note(number, FaultKind.NEVER_RETURNS, brokers);
-    return LastingFault.begin(stage, brokers, syncs);
+    return LastingFault.begin(stage, brokers, syncs, details());
   }
 
   boolean syncs() {
@@ -133,8 +134,10 @@ public final class FaultMix {
           committed.isWhole()
               && isResting(FaultKind.Lane.LINKS)
               && isResting(FaultKind.Lane.METADATA)
-              && isResting(FaultKind.Lane.SHARDS);
+              && isResting(FaultKind.Lane.SHARDS)
+              && isResting(FaultKind.Lane.VOTERS);
       case AMBUSH -> !begins;
+      case PAUSE_BACKGROUND -> true;
       default ->
           !begins || kind.lane() == FaultKind.Lane.REQUESTS || kind == FaultKind.MOVE_LOG_DIR;
     };
@@ -148,10 +151,16 @@ public final class FaultMix {
   void note(int number, FaultKind kind, List<ClusterNode> nodes) {
     counts.merge(kind, 1, Integer::sum);
     String where =
-        kind.lane() == FaultKind.Lane.REQUESTS
+        kind.lane() == FaultKind.Lane.REQUESTS || kind == FaultKind.PAUSE_BACKGROUND
             ? ""
             : " of " + nodes.get(0).host() + " (and " + nodes.get(1).host() + ")";
     long nowMs = cluster.scheduler.nowNs() / NS_PER_MS;
     story.add("%,d ms: fault %d, %s%s".formatted(nowMs, number, kind.word(), where));
+  }
+
+  /** Appends to the line of the fault that was noted last, also after others have followed. */
+  Consumer<String> details() {
+    int line = story.size() - 1;
+    return detail -> story.set(line, story.get(line) + "; " + detail);
   }
 }

@@ -63,6 +63,15 @@ final class FaultStage {
     return leader == null ? otherwise : leader;
   }
 
+  <T> T pick(List<T> choices) {
+    return choices.get(randomness.nextInt(choices.size()));
+  }
+
+  /** The bits of a byte that damage flips: often a single one, which leaves a plausible value. */
+  int drawBitMask() {
+    return randomness.chance(70) ? 1 << randomness.nextInt(Byte.SIZE) : 1 + randomness.nextInt(255);
+  }
+
   List<ClusterNode> shuffled() {
     List<ClusterNode> nodes = new ArrayList<>(cluster.all());
     for (int i = nodes.size() - 1; i > 0; i--) {

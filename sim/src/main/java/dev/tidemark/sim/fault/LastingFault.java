@@ -1,9 +1,19 @@
 package dev.tidemark.sim.fault;
 
+import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.virtual.VirtualNetwork;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.metadata.Replicas;
 
 /**
  * A fault that the cluster has to work around, because it stays until liveness has been judged.
@@ -13,14 +23,103 @@ import java.util.stream.IntStream;
  */
 public record LastingFault(String description, List<Integer> suspects, Runnable undo) {
   private static final int MAX_RESTART_MS = 1_000;
+  private static final int MIN_CALM_MS = 1_500;
+  private static final int MAX_SECOND_FAULT_MS = 3_000;
 
-  static LastingFault begin(FaultStage stage, List<ClusterNode> brokers, boolean syncs) {
+  static LastingFault begin(
+      FaultStage stage, List<ClusterNode> brokers, boolean syncs, Consumer<String> story) {
     ClusterNode victim = brokers.get(0);
-    return switch (stage.randomness.nextInt(3)) {
-      case 0 -> deadNode(stage, victim, syncs);
-      case 1 -> unreadableReplicas(stage, victim);
-      default -> cutLinks(stage, victim, brokers.subList(1, victim.isVoter() ? 2 : brokers.size()));
-    };
+    LastingFault fault =
+        switch (stage.randomness.nextInt(5)) {
+          case 0 -> deadNode(stage, victim, syncs);
+          case 1 -> unreadableReplicas(stage, victim);
+          case 2 -> stalledMetadata(victim);
+          case 3 -> cutOffTwo(stage, brokers);
+          default -> cutLinks(stage, brokers);
+        };
+    story.accept(fault.description);
+    if (stage.randomness.chance(60)) {
+      stage.after(
+          MIN_CALM_MS + stage.randomness.nextInt(MAX_SECOND_FAULT_MS),
+          "a second fault",
+          () -> story.accept(secondFault(stage, brokers.get(1), syncs)));
+    }
+    return fault;
+  }
+
+  /** One that loses nothing, and passes before liveness is judged. Returns what it is. */
+  private static String secondFault(FaultStage stage, ClusterNode node, boolean syncs) {
+    int durationMs = 1 + stage.randomness.nextInt(MAX_SECOND_FAULT_MS);
+    List<FaultKind> kinds =
+        new ArrayList<>(List.of(FaultKind.KILL, FaultKind.FREEZE, FaultKind.ELECT));
+    if (syncs) {
+      kinds.add(FaultKind.POWER_LOSS);
+    }
+    if (node.logDirectories().size() > 1) {
+      kinds.add(FaultKind.MOVE_LOG_DIR);
+    }
+    ProcessFaults processes = new ProcessFaults(stage, () -> {});
+    FaultKind kind = stage.pick(kinds);
+    switch (kind) {
+      case KILL -> processes.kill(List.of(node), durationMs);
+      case FREEZE -> processes.freeze(node, durationMs);
+      case POWER_LOSS -> processes.powerLoss(List.of(node), durationMs);
+      case MOVE_LOG_DIR -> new Administration(stage).moveLogDir(List.of(node));
+      default -> new Administration(stage).elect();
+    }
+    return "then %s of %s".formatted(kind.word(), node.host());
+  }
+
+  private static LastingFault stalledMetadata(ClusterNode victim) {
+    victim.stallMetadata(true);
+    return new LastingFault(
+        victim.host() + " applies no metadata",
+        List.of(victim.id()),
+        () -> victim.stallMetadata(false));
+  }
+
+  /** Two nodes reach only each other. Falls back on fewer cuts if the rest could not go on. */
+  private static LastingFault cutOffTwo(FaultStage stage, List<ClusterNode> brokers) {
+    for (ClusterNode second : stage.shuffled()) {
+      List<ClusterNode> two = List.of(brokers.get(0), second);
+      List<ClusterNode> rest =
+          stage.cluster.all().stream().filter(one -> !two.contains(one)).toList();
+      if (second != brokers.get(0) && canGoOnWithout(stage, two, rest)) {
+        VirtualNetwork network = stage.cluster.network;
+        two.forEach(one -> rest.forEach(other -> network.cut(one.host(), other.host())));
+        return new LastingFault(
+            two.stream().map(ClusterNode::host).toList() + " are cut from the rest",
+            two.stream().map(ClusterNode::id).toList(),
+            network::heal);
+      }
+    }
+    return cutLinks(stage, brokers);
+  }
+
+  /** The rest needs most voters, and of each partition enough replicas to elect and to commit. */
+  private static boolean canGoOnWithout(
+      FaultStage stage, List<ClusterNode> two, List<ClusterNode> rest) {
+    if (rest.stream().filter(ClusterNode::isVoter).count()
+        <= two.stream().filter(ClusterNode::isVoter).count()) {
+      return false;
+    }
+    if (!two.stream().allMatch(ClusterNode::isBroker)) {
+      return true;
+    }
+    MetadataImage image = requireNonNull(rest.get(0).insight()).committed();
+    Map<String, String> configs =
+        image
+            .configs()
+            .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, stage.topic));
+    int needed =
+        Math.max(
+            Integer.parseInt(configs.getOrDefault(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, "2")),
+            Integer.parseInt(configs.getOrDefault(CommitConfig.SLACK, "0")) + 1);
+    return image.topics().getTopic(stage.topic).partitions().values().stream()
+        .allMatch(
+            state ->
+                rest.stream().filter(one -> Replicas.contains(state.replicas, one.id())).count()
+                    >= needed);
   }
 
   /** Where topics sync, it dies in an outage that leaves the files of the others intact. */
@@ -59,8 +158,9 @@ public record LastingFault(String description, List<Integer> suspects, Runnable 
     stage.after(stage.randomness.nextInt(MAX_RESTART_MS), "start again", node::start);
   }
 
-  private static LastingFault cutLinks(
-      FaultStage stage, ClusterNode victim, List<ClusterNode> peers) {
+  private static LastingFault cutLinks(FaultStage stage, List<ClusterNode> brokers) {
+    ClusterNode victim = brokers.get(0);
+    List<ClusterNode> peers = brokers.subList(1, victim.isVoter() ? 2 : brokers.size());
     VirtualNetwork network = stage.cluster.network;
     List<String> hosts = peers.stream().map(ClusterNode::host).toList();
     hosts.forEach(peer -> network.cut(victim.host(), peer));

@@ -13,6 +13,7 @@ import dev.tidemark.sim.SimulatedCluster;
 import dev.tidemark.sim.check.PartitionHistory;
 import dev.tidemark.sim.check.ReadChecks;
 import dev.tidemark.sim.check.StoredRecord;
+import dev.tidemark.sim.fault.EventExceptions;
 import dev.tidemark.virtual.SeededRandomness;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -175,7 +176,8 @@ public final class SessionClient {
     } else if (result instanceof TokenRejected rejected) {
       checks.onRejected(host, arrival, Objects.requireNonNull(read.token()), rejected, history);
     } else if (result instanceof RecordResult.Rejected rejected
-        && rejected.error() == Errors.UNKNOWN_SERVER_ERROR) {
+        && rejected.error() == Errors.UNKNOWN_SERVER_ERROR
+        && !EventExceptions.haveOccurred(client.nodes())) {
       history.violation("%s failed on %s".formatted(read, host));
     }
   }

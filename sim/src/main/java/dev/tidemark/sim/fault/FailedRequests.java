@@ -1,0 +1,51 @@
+package dev.tidemark.sim.fault;
+
+import dev.tidemark.sim.ClusterNode;
+import dev.tidemark.sim.SimulatedCluster;
+import dev.tidemark.virtual.SentFrame;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.RequestHeader;
+
+/**
+ * Picks the responses to clients that report an internal error after an injected exception. The
+ * network closes their connections instead. A client then knows that the outcome is unknown, and
+ * can go on treating every internal error that it sees as a violation. Nodes get such errors
+ * unchanged.
+ */
+final class FailedRequests implements Predicate<SentFrame> {
+  private final SimulatedCluster cluster;
+  private final Set<String> hosts;
+  private final Map<Integer, ArrayDeque<SentFrame>> requestsByConnection = new HashMap<>();
+
+  FailedRequests(SimulatedCluster cluster) {
+    this.cluster = cluster;
+    this.hosts = cluster.all().stream().map(ClusterNode::host).collect(Collectors.toSet());
+  }
+
+  @Override
+  public boolean test(SentFrame frame) {
+    if (!hosts.contains(frame.from())) {
+      requestsByConnection.computeIfAbsent(frame.connection(), c -> new ArrayDeque<>()).add(frame);
+      return false;
+    }
+    ArrayDeque<SentFrame> requests = requestsByConnection.get(frame.connection());
+    // Responses keep their order, but a Produce with acks=0 has none.
+    while (requests != null && !requests.isEmpty()) {
+      RequestHeader header = RequestHeader.parse(requests.remove().payload());
+      if (frame.answers(header)) {
+        return EventExceptions.haveOccurred(cluster.all())
+            && AbstractResponse.parseResponse(frame.payload(), header)
+                .errorCounts()
+                .containsKey(Errors.UNKNOWN_SERVER_ERROR);
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,166 @@
+package dev.tidemark.sim.fault;
+
+import dev.tidemark.log.LogId;
+import dev.tidemark.log.PartitionLog;
+import dev.tidemark.node.NodeInsight;
+import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.replica.HostedReplica;
+import dev.tidemark.replica.PartitionReplica;
+import dev.tidemark.scrub.CheckField;
+import dev.tidemark.scrub.CheckQuery;
+import dev.tidemark.sim.ClusterNode;
+import java.util.List;
+import java.util.function.Consumer;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One changed byte in a committed batch. The broker and its peers see it; clients and checkers do
+ * not. Unless a recovery finds it, the scrubber is pointed at it as {@code tidemark verify} does.
+ * Damage that is never repaired keeps the fault from ending, which is a violation.
+ */
+final class SegmentRot {
+  private static final int LOOK_MS = 1_000;
+  private static final int PERCENT_LAST_BATCH = 30;
+
+  private static final int EPOCH_AT = BatchHeader.MAGIC_AT - Integer.BYTES;
+
+  /** The base offset, length, leader epoch and magic, which no CRC covers. */
+  private static final int UNCOVERED_BYTES = BatchHeader.MAGIC_AT + 1;
+
+  /**
+   * A compacted replica may have to be copied again, which its partition may not be able to spare.
+   */
+  private static final int MAX_COMPACTED_MS = 20_000;
+
+  private final FaultStage stage;
+  private final ClusterNode node;
+  private final LogId id;
+  private final boolean isCompacted;
+  private final String path;
+  private final StoredBatch batch;
+  private @Nullable PartitionLog lastLog;
+
+  private SegmentRot(
+      FaultStage stage, ClusterNode node, HostedReplica replica, String file, StoredBatch batch) {
+    this.stage = stage;
+    this.node = node;
+    this.id = replica.log().id();
+    this.isCompacted = replica.log().settings().compact();
+    this.path = node.directoryOf(id.folderName()).path() + "/" + file;
+    this.batch = batch;
+  }
+
+  /** Returns null, and does nothing, if the segment has no committed batch. */
+  static @Nullable SegmentRot begin(
+      FaultStage stage,
+      ClusterNode node,
+      HostedReplica replica,
+      String file,
+      List<StoredBatch> batches,
+      Consumer<String> story) {
+    List<StoredBatch> committed =
+        batches.stream()
+            .filter(one -> one.lastOffset() >= replica.log().logStartOffset())
+            .filter(one -> one.lastOffset() < replica.highWatermark())
+            .toList();
+    if (committed.isEmpty()) {
+      return null;
+    }
+    StoredBatch batch =
+        stage.randomness.chance(PERCENT_LAST_BATCH)
+            ? committed.get(committed.size() - 1)
+            : stage.pick(committed);
+    int index =
+        stage.randomness.nextInt(stage.randomness.chance(60) ? UNCOVERED_BYTES : batch.bytes());
+    int mask = stage.drawBitMask();
+    if (looksValid(replica, batches, batch, index, mask, !node.isRunning())) {
+      index = UNCOVERED_BYTES;
+    }
+    SegmentRot rot = new SegmentRot(stage, node, replica, file, batch);
+    story.accept("%s: byte %d of %s is XORed with %d".formatted(rot.path, index, batch, mask));
+    if (!node.isRunning()) {
+      node.noteDamage(rot.id.folderName());
+    }
+    node.afterEvents(rot::watchForCopy);
+    node.machine().disk().rotLatently(rot.path, batch.position() + index, mask);
+    return rot;
+  }
+
+  /**
+   * Whether the damage leaves a log that a leader could have written. Only the comparison of
+   * replicas can find that, and {@link Forgery} is its fault.
+   */
+  private static boolean looksValid(
+      HostedReplica replica,
+      List<StoredBatch> batches,
+      StoredBatch batch,
+      int index,
+      int mask,
+      boolean isRecovered) {
+    int at = batches.indexOf(batch);
+    StoredBatch previous = at == 0 ? null : batches.get(at - 1);
+    StoredBatch next = at == batches.size() - 1 ? null : batches.get(at + 1);
+    if (index < Long.BYTES) {
+      long shift =
+          (batch.baseOffset() ^ ((long) mask << (Byte.SIZE * (Long.BYTES - 1 - index))))
+              - batch.baseOffset();
+      return replica.log().settings().compact()
+          && (previous == null || batch.baseOffset() + shift > previous.lastOffset())
+          && (next == null || batch.lastOffset() + shift < next.baseOffset());
+    }
+    if (index < EPOCH_AT || index >= BatchHeader.MAGIC_AT) {
+      return false;
+    }
+    int epoch = batch.leaderEpoch() ^ (mask << (Byte.SIZE * (BatchHeader.MAGIC_AT - 1 - index)));
+    return isRecovered
+        && epoch >= (previous == null ? -1 : previous.leaderEpoch())
+        && (next == null || epoch <= next.leaderEpoch());
+  }
+
+  void awaitRepair(Runnable over) {
+    look(0, over);
+  }
+
+  private void look(int waitedMs, Runnable over) {
+    if (isDeleted() || (isCompacted && waitedMs >= MAX_COMPACTED_MS)) {
+      node.machine().disk().healLatentRot(path);
+    }
+    if (!node.machine().disk().hasLatentRot(path)) {
+      node.afterEvents(() -> {});
+      over.run();
+      return;
+    }
+    CheckQuery query =
+        new CheckQuery(id.topic(), id.partition(), batch.baseOffset(), Long.MAX_VALUE, false);
+    var unused =
+        stage.cluster.send(
+            node.id(),
+            ClusterNode.PORT,
+            ApiKeys.DESCRIBE_LOG_DIRS,
+            CheckField.VERSION,
+            CheckField.request(query));
+    stage.after(LOOK_MS, "look", () -> look(waitedMs + LOOK_MS, over));
+  }
+
+  /** A running broker may give the damaged replica up, and the checkers must know why. */
+  private void watchForCopy() {
+    PartitionReplica replica = replica();
+    PartitionLog log = replica == null ? null : replica.log();
+    if (lastLog != null && log != lastLog && lastLog.isDamaged()) {
+      node.noteDamage(id.folderName());
+    }
+    lastLog = log;
+  }
+
+  private @Nullable PartitionReplica replica() {
+    NodeInsight insight = node.insight();
+    return insight == null ? null : insight.replica(id.topic(), id.partition());
+  }
+
+  /** Nothing repairs deleted records. */
+  private boolean isDeleted() {
+    PartitionReplica replica = replica();
+    return replica != null && batch.lastOffset() < replica.log().logStartOffset();
+  }
+}

@@ -1,0 +1,26 @@
+package dev.tidemark.sim.fault;
+
+import dev.tidemark.protocol.BatchHeader;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Where a batch lies in a segment file. */
+record StoredBatch(int position, int bytes, long baseOffset, long lastOffset, int leaderEpoch) {
+  /** The valid batches at the start of a file, which a power loss may have torn. */
+  static List<StoredBatch> allIn(byte[] segment) {
+    ByteBuffer buffer = ByteBuffer.wrap(segment);
+    BatchHeader header = new BatchHeader();
+    List<StoredBatch> batches = new ArrayList<>();
+    for (int at = 0; segment.length - at >= BatchHeader.SIZE; at += (int) header.sizeInBytes()) {
+      long size = header.wrap(buffer, at).sizeInBytes();
+      if (size < BatchHeader.SIZE || size > segment.length - at || !header.crcMatches()) {
+        break;
+      }
+      batches.add(
+          new StoredBatch(
+              at, (int) size, header.baseOffset(), header.lastOffset(), header.leaderEpoch()));
+    }
+    return batches;
+  }
+}

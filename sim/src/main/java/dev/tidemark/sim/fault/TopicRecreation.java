@@ -1,0 +1,161 @@
+package dev.tidemark.sim.fault;
+
+import dev.tidemark.sim.ClusterNode;
+import dev.tidemark.sim.SimulatedCluster.Sent;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.Records;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Deletes a topic and creates it again while requests for it reach every broker. The checks of
+ * leaders and logs apply to each of its incarnations. This class adds one: no record, each of which
+ * is sent once, may be read under two topic ids.
+ */
+final class TopicRecreation {
+  private static final String TOPIC = "reef";
+  private static final int ROUND_MS = 150;
+  private static final int WAIT_MS = 5_000;
+  private static final int MAX_BYTES = 1 << 16;
+  private static final int PERCENT_RECREATED = 12;
+  private static final int PRODUCE_BY_NAME = 9;
+  private static final int FETCH_BY_ID = 13;
+
+  private record Call(Sent sent, Consumer<@Nullable ApiMessage> then) {}
+
+  private final FaultStage stage;
+  private final List<Call> calls = new ArrayList<>();
+  private final Map<Long, Uuid> topicIdsByRecord = new HashMap<>();
+  private Uuid topicId = Uuid.ZERO_UUID;
+  private long records;
+  private boolean isRecreating;
+
+  TopicRecreation(FaultStage stage) {
+    this.stage = stage;
+  }
+
+  /** {@code over} waits for the last creation, which must not fall into the final checks. */
+  void run(int leftMs, Runnable over) {
+    List<Call> ended = calls.stream().filter(call -> !call.sent.isPending()).toList();
+    calls.removeAll(ended);
+    ended.forEach(call -> call.then.accept(call.sent.answer()));
+    if (leftMs <= 0 && !isRecreating) {
+      over.run();
+      return;
+    }
+    if (!isRecreating
+        && (topicId.equals(Uuid.ZERO_UUID) || stage.randomness.chance(PERCENT_RECREATED))) {
+      isRecreating = true;
+      var request = new DeleteTopicsRequestData().setTopicNames(List.of(TOPIC));
+      send(anyBroker(), ApiKeys.DELETE_TOPICS, 5, request.setTimeoutMs(WAIT_MS), r -> create());
+    }
+    for (ClusterNode broker : stage.cluster.brokers()) {
+      send(broker, ApiKeys.PRODUCE, PRODUCE_BY_NAME, produce(broker), response -> {});
+      send(broker, ApiKeys.FETCH, FETCH_BY_ID, fetch(), this::onFetched);
+    }
+    stage.after(ROUND_MS, "use the topic", () -> run(leftMs - ROUND_MS, over));
+  }
+
+  private ClusterNode anyBroker() {
+    return stage.pick(stage.cluster.brokers());
+  }
+
+  private void send(
+      ClusterNode broker,
+      ApiKeys api,
+      int version,
+      ApiMessage request,
+      Consumer<@Nullable ApiMessage> then) {
+    calls.add(
+        new Call(stage.cluster.send(broker.id(), ClusterNode.PORT, api, version, request), then));
+  }
+
+  private void create() {
+    var request = new CreateTopicsRequestData().setTimeoutMs(WAIT_MS);
+    request
+        .topics()
+        .add(
+            new CreateTopicsRequestData.CreatableTopic()
+                .setName(TOPIC)
+                .setNumPartitions(1)
+                .setReplicationFactor((short) 3));
+    send(anyBroker(), ApiKeys.CREATE_TOPICS, 7, request, this::onCreated);
+  }
+
+  private void onCreated(@Nullable ApiMessage response) {
+    isRecreating = false;
+    if (response instanceof CreateTopicsResponseData created
+        && created.topics().find(TOPIC).errorCode() == Errors.NONE.code()) {
+      topicId = created.topics().find(TOPIC).topicId();
+    }
+  }
+
+  private ProduceRequestData produce(ClusterNode broker) {
+    byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(records++).array();
+    SimpleRecord record = new SimpleRecord(broker.machine().clock().wallMs(), value);
+    var partition =
+        new ProduceRequestData.PartitionProduceData()
+            .setRecords(MemoryRecords.withRecords(Compression.NONE, record));
+    var request =
+        new ProduceRequestData()
+            .setAcks((short) (stage.randomness.chance(50) ? 1 : -1))
+            .setTimeoutMs(WAIT_MS);
+    request
+        .topicData()
+        .add(
+            new ProduceRequestData.TopicProduceData()
+                .setName(TOPIC)
+                .setPartitionData(List.of(partition)));
+    return request;
+  }
+
+  /** It waits for more than there is, so that deletions meet waiting requests. */
+  private FetchRequestData fetch() {
+    var partition = new FetchRequestData.FetchPartition().setPartitionMaxBytes(MAX_BYTES);
+    return new FetchRequestData()
+        .setMaxWaitMs(2 * ROUND_MS)
+        .setMinBytes(MAX_BYTES)
+        .setTopics(
+            List.of(
+                new FetchRequestData.FetchTopic()
+                    .setTopicId(topicId)
+                    .setPartitions(List.of(partition))));
+  }
+
+  private void onFetched(@Nullable ApiMessage response) {
+    if (response instanceof FetchResponseData fetched) {
+      for (var topic : fetched.responses()) {
+        if (topic.partitions().get(0).records() instanceof Records read) {
+          read.records().forEach(record -> onRead(topic.topicId(), record));
+        }
+      }
+    }
+  }
+
+  private void onRead(Uuid readIn, Record record) {
+    Uuid first = topicIdsByRecord.putIfAbsent(record.value().getLong(), readIn);
+    if (first != null && !first.equals(readIn)) {
+      throw new AssertionError(
+          "%s: the record at offset %d was read under the topic ids %s and %s"
+              .formatted(TOPIC, record.offset(), first, readIn));
+    }
+  }
+}

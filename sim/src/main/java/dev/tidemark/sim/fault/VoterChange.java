@@ -1,0 +1,105 @@
+package dev.tidemark.sim.fault;
+
+import dev.tidemark.logdir.LogDirIdentity;
+import dev.tidemark.sim.ClusterNode;
+import dev.tidemark.sim.SimulatedCluster.Sent;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.message.AddRaftVoterRequestData;
+import org.apache.kafka.common.message.AddRaftVoterResponseData;
+import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Removes a controller from the voters, which may be the active one, and adds it again (KIP-853).
+ * {@code over} is called when it votes again; if it never does, the run does not heal.
+ */
+final class VoterChange {
+  private static final int RETRY_MS = 1_000;
+  private static final int REQUEST_LIMIT_MS = 45_000;
+
+  private final FaultStage stage;
+  private final ClusterNode node;
+  private final LogDirIdentity identity;
+  private final Runnable over;
+
+  private VoterChange(FaultStage stage, ClusterNode node, LogDirIdentity identity, Runnable over) {
+    this.stage = stage;
+    this.node = node;
+    this.identity = identity;
+    this.over = over;
+  }
+
+  static void begin(FaultStage stage, List<ClusterNode> nodes, int durationMs, Runnable over) {
+    ClusterNode node = nodes.stream().filter(ClusterNode::isVoter).findFirst().orElseThrow();
+    try {
+      new VoterChange(stage, node, LogDirIdentity.read(node.folder()).orElseThrow(), over)
+          .remove(durationMs);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void remove(int durationMs) {
+    List<Sent> sent =
+        sendToControllers(
+            ApiKeys.REMOVE_RAFT_VOTER,
+            new RemoveRaftVoterRequestData()
+                .setClusterId(identity.clusterId())
+                .setVoterId(node.id())
+                .setVoterDirectoryId(identity.directoryId()));
+    // A removal that is still on its way could undo the addition.
+    stage.when(
+        () -> sent.stream().noneMatch(Sent::isPending),
+        REQUEST_LIMIT_MS,
+        () -> stage.after(durationMs, "add the voter", this::add));
+  }
+
+  private void add() {
+    AddRaftVoterRequestData request =
+        new AddRaftVoterRequestData()
+            .setClusterId(identity.clusterId())
+            .setTimeoutMs(RETRY_MS)
+            .setVoterId(node.id())
+            .setVoterDirectoryId(identity.directoryId());
+    request
+        .listeners()
+        .add(
+            new AddRaftVoterRequestData.Listener()
+                .setName("CONTROLLER")
+                .setHost(node.host())
+                .setPort(ClusterNode.CONTROLLER_PORT));
+    List<Sent> sent = sendToControllers(ApiKeys.ADD_RAFT_VOTER, request);
+    stage.after(
+        RETRY_MS,
+        "look",
+        () -> {
+          if (sent.stream().anyMatch(VoterChange::confirmsVoter)) {
+            over.run();
+          } else {
+            add();
+          }
+        });
+  }
+
+  private static boolean confirmsVoter(Sent sent) {
+    return sent.answer() instanceof AddRaftVoterResponseData response
+        && (response.errorCode() == Errors.NONE.code()
+            || response.errorCode() == Errors.DUPLICATE_VOTER.code());
+  }
+
+  /** Only the active one acts on it. */
+  private List<Sent> sendToControllers(ApiKeys api, ApiMessage request) {
+    List<Sent> sent = new ArrayList<>();
+    for (ClusterNode one : stage.cluster.all()) {
+      if (one.isVoter()) {
+        sent.add(stage.cluster.send(one.id(), ClusterNode.CONTROLLER_PORT, api, 0, request));
+      }
+    }
+    return sent;
+  }
+}
