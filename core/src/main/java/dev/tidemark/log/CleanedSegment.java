@@ -7,8 +7,14 @@ public final class CleanedSegment {
   private final List<CleaningPlan.Source> sources;
   private final SegmentSummary summary;
   private final int truncations;
+  private final TxnIndexChecksum.Sum txnIndexSum;
 
-  CleanedSegment(List<CleaningPlan.Source> sources, SegmentSummary summary, int truncations) {
+  CleanedSegment(
+      List<CleaningPlan.Source> sources,
+      SegmentSummary summary,
+      int truncations,
+      TxnIndexChecksum.Sum txnIndexSum) {
+    this.txnIndexSum = txnIndexSum;
     this.truncations = truncations;
     this.sources = List.copyOf(sources);
     this.summary = summary;
@@ -20,6 +26,10 @@ public final class CleanedSegment {
 
   SegmentSummary summary() {
     return summary;
+  }
+
+  TxnIndexChecksum.Sum txnIndexSum() {
+    return txnIndexSum;
   }
 
   int truncations() {

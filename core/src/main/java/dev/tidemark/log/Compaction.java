@@ -218,7 +218,7 @@ public final class Compaction {
         Segment.resumed(state.folder, cleaned.summary(), state.clock.wallMs()));
     state.forgetPositions();
     dropSnapshots(end);
-    TxnIndexChecksum.update(state.folder, base);
+    TxnIndexChecksum.update(state.folder, base, cleaned.txnIndexSum());
     return true;
   }
 

@@ -89,6 +89,9 @@ final class LogState {
           TxnIndexChecksum.begin(folder, active.baseOffset());
         }
         active.txnIndex().append(aborted);
+        if (active.txnIndex().count() % TxnIndexChecksum.MAX_LAG_ENTRIES == 0) {
+          TxnIndexChecksum.catchUp(folder, active.baseOffset());
+        }
       }
     }
   }

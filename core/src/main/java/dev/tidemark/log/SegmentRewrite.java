@@ -156,7 +156,9 @@ final class SegmentRewrite implements BatchFilter.Rules {
     target.closeNow();
     purge.persist(plan.folder(), plan.nowMs());
     plan.folder().sync();
-    return new CleanedSegment(sources, summary, plan.truncations());
+    var txnIndexSum =
+        TxnIndexChecksum.compute(new CleanedNames(plan.folder()), summary.baseOffset());
+    return new CleanedSegment(sources, summary, plan.truncations(), txnIndexSum);
   }
 
   /** Removes what was written. */

@@ -97,6 +97,7 @@ final class Truncation {
       throws IOException {
     if (active.txnIndex().truncate(offset)) {
       state.unsynced.noteWritten(active.txnIndex().name());
+      TxnIndexChecksum.onTruncated(state.folder, active.baseOffset());
     }
     LogFile file =
         active.file(); // its first use checks it against the size that is about to change

@@ -44,7 +44,7 @@ final class TxnIndex {
     growing = false;
   }
 
-  private long count() throws IOException {
+  long count() throws IOException {
     if (count < 0) {
       count = folder.exists(name) ? folder.size(name) / ENTRY_BYTES : 0;
     }

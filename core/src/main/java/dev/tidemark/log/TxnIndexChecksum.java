@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,14 +16,46 @@ import org.slf4j.LoggerFactory;
  * A file beside a transaction index with its size and CRC. The index has neither, and one that
  * lacks an entry would pass aborted records as committed.
  *
- * <p>The file is empty while the index grows, and is filled when the segment is sealed. It is never
- * synced: if it is stale or torn, opening the log rebuilds the index from the segment, which only
- * costs time.
+ * <p>While the index grows, the file is empty or has one more byte, so that it confirms nothing,
+ * and covers all but the newest entries. Sealing the segment thus reads only those. The file is
+ * never synced: if it is stale or torn, opening the log rebuilds the index from the segment, which
+ * only costs time.
  */
 final class TxnIndexChecksum {
   private static final Logger LOG = LoggerFactory.getLogger(TxnIndexChecksum.class);
   private static final String PREFIX = FileNames.TIDEMARKS + "txnindex-";
   private static final int READ_BYTES = 64 << 10;
+  private static final int SEALED_BYTES = Long.BYTES + Integer.BYTES;
+
+  /** The entries that the file may lag behind. They fit {@link #READ_BYTES}. */
+  static final int MAX_LAG_ENTRIES = 1_024;
+
+  /** Castagnoli's, with its bits reversed. */
+  private static final int POLYNOMIAL = 0x82f63b78;
+
+  /** The CRC-32C of an index's first bytes. */
+  record Sum(long bytes, int crc) {
+    static final Sum EMPTY = new Sum(0, 0);
+
+    /** {@link CRC32C} is faster, but cannot resume from a stored value. */
+    Sum plus(ByteBuffer more) {
+      int register = ~crc;
+      for (int i = more.position(); i < more.limit(); i++) {
+        register ^= more.get(i) & 0xff;
+        for (int bit = 0; bit < Byte.SIZE; bit++) {
+          register = (register >>> 1) ^ (-(register & 1) & POLYNOMIAL);
+        }
+      }
+      return new Sum(bytes + more.remaining(), ~register);
+    }
+
+    ByteBuffer encode(boolean growing) {
+      return ByteBuffer.allocate(SEALED_BYTES + (growing ? 1 : 0))
+          .putLong(bytes)
+          .putInt(crc)
+          .clear();
+    }
+  }
 
   private TxnIndexChecksum() {}
 
@@ -33,9 +66,29 @@ final class TxnIndexChecksum {
   /** The index grows. An earlier checksum would confirm it if it lost the new entries. */
   static void begin(Directory folder, long baseOffset) throws IOException {
     try (LogFile file = folder.open(name(baseOffset), Directory.OpenMode.READ_WRITE)) {
-      if (file.size() > 0) {
-        file.truncate(0);
+      if (file.size() == SEALED_BYTES) {
+        file.write(ByteBuffer.allocate(1), SEALED_BYTES);
       }
+    }
+  }
+
+  /** Covers the entries that a growing index has gained. */
+  static void catchUp(Directory folder, long baseOffset) {
+    record(folder, baseOffset, null, true);
+  }
+
+  /** The index has lost entries, and may grow to its old size with others. */
+  static void onTruncated(Directory folder, long baseOffset) {
+    try {
+      if (folder.exists(name(baseOffset))) {
+        try (LogFile file = folder.open(name(baseOffset), Directory.OpenMode.READ_WRITE)) {
+          if (stored(file).bytes() > folder.size(FileNames.of(baseOffset, FileNames.TXN_INDEX))) {
+            file.truncate(0);
+          }
+        }
+      }
+    } catch (IOException e) {
+      warn(folder, e);
     }
   }
 
@@ -45,11 +98,24 @@ final class TxnIndexChecksum {
 
   /** Records the index as it is now, if the segment has one. The log goes on if that fails. */
   static void update(Directory folder, long baseOffset) {
+    record(folder, baseOffset, null, false);
+  }
+
+  /** The same with a sum that was computed in the background. */
+  static void update(Directory folder, long baseOffset, Sum sum) {
+    record(folder, baseOffset, sum, false);
+  }
+
+  private static void record(
+      Directory folder, long baseOffset, @Nullable Sum known, boolean growing) {
     try {
       if (folder.exists(FileNames.of(baseOffset, FileNames.TXN_INDEX))) {
-        ByteBuffer checksum = compute(folder, baseOffset);
         try (LogFile file = folder.open(name(baseOffset), Directory.OpenMode.READ_WRITE)) {
-          file.write(checksum, 0);
+          Sum sum = known == null ? resume(folder, baseOffset, stored(file)) : known;
+          file.write(sum.encode(growing), 0);
+          if (!growing && file.size() > SEALED_BYTES) {
+            file.truncate(SEALED_BYTES);
+          }
         }
       }
     } catch (IOException e) {
@@ -57,10 +123,32 @@ final class TxnIndexChecksum {
     }
   }
 
+  private static Sum stored(LogFile file) throws IOException {
+    ByteBuffer bytes = ByteBuffer.allocate(SEALED_BYTES);
+    return file.read(bytes, 0) < SEALED_BYTES
+        ? Sum.EMPTY
+        : new Sum(bytes.getLong(0), bytes.getInt(Long.BYTES));
+  }
+
+  /** Reads the whole index only if {@code earlier} is of no use. */
+  private static Sum resume(Directory folder, long baseOffset, Sum earlier) throws IOException {
+    String index = FileNames.of(baseOffset, FileNames.TXN_INDEX);
+    long lag = folder.size(index) - earlier.bytes();
+    if (earlier.bytes() <= 0 || lag < 0 || lag > READ_BYTES) {
+      return compute(folder, baseOffset);
+    }
+    try (LogFile file = folder.open(index, Directory.OpenMode.READ)) {
+      ByteBuffer newest = ByteBuffer.allocate((int) lag);
+      file.read(newest, earlier.bytes());
+      return earlier.plus(newest.flip());
+    }
+  }
+
   /** False for an index without a checksum, which an earlier release has written. */
   static boolean contradicts(Directory folder, long baseOffset) throws IOException {
     return folder.exists(name(baseOffset))
-        && !ByteBuffer.wrap(folder.readAll(name(baseOffset))).equals(compute(folder, baseOffset));
+        && !ByteBuffer.wrap(folder.readAll(name(baseOffset)))
+            .equals(compute(folder, baseOffset).encode(false));
   }
 
   /** The segments among these files whose index has no checksum, or another one. */
@@ -100,7 +188,8 @@ final class TxnIndexChecksum {
         e.getMessage());
   }
 
-  private static ByteBuffer compute(Directory folder, long baseOffset) throws IOException {
+  /** Reads the whole index. */
+  static Sum compute(Directory folder, long baseOffset) throws IOException {
     String index = FileNames.of(baseOffset, FileNames.TXN_INDEX);
     CRC32C crc = new CRC32C();
     long bytes = 0;
@@ -113,9 +202,6 @@ final class TxnIndexChecksum {
         }
       }
     }
-    return ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
-        .putLong(bytes)
-        .putInt((int) crc.getValue())
-        .flip();
+    return new Sum(bytes, (int) crc.getValue());
   }
 }

@@ -3,6 +3,7 @@ package dev.tidemark.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.Directory;
+import dev.tidemark.env.LogFile;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -10,6 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A transaction index that was removed, shortened or changed while the log was closed is rebuilt.
@@ -104,6 +106,84 @@ class DamagedTxnIndexTest {
       assertThat(log.summary().isStillTrue(fixture.folder())).as("start %d", producer).isTrue();
       log = fixture.open(new LogOpening(true, log.logEndOffset(), 0));
     }
+  }
+
+  /** Counts the bytes that are read from the index. */
+  private Directory counting(long[] bytesRead) {
+    InvocationHandler folder =
+        (proxy, method, args) -> {
+          Object result = method.invoke(fixture.folder(), args);
+          if (!(result instanceof LogFile file) || !args[0].equals(INDEX)) {
+            return result;
+          }
+          return proxy(
+              LogFile.class,
+              (inner, call, arguments) -> {
+                Object returned = call.invoke(file, arguments);
+                bytesRead[0] += call.getName().equals("read") ? Math.max(0, (int) returned) : 0;
+                return returned;
+              });
+        };
+    return proxy(Directory.class, folder);
+  }
+
+  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"running", "restarted", "truncated"})
+  void aRollReadsOnlyTheEndOfTheIndex(String history) throws Exception {
+    long[] bytesRead = {0};
+    Directory folder = counting(bytesRead);
+    PartitionLog log =
+        PartitionLog.open(
+            LogFixture.ID, folder, fixture.settings, LogOpening.unknown(), fixture.clock);
+    for (int producer = 1; producer <= 5_000; producer++) {
+      abort(log, producer);
+      if (producer == 4_200 && history.equals("restarted")) {
+        log.close(true);
+        var opening = new LogOpening(true, log.logEndOffset(), 0);
+        log = PartitionLog.open(LogFixture.ID, folder, fixture.settings, opening, fixture.clock);
+      } else if (producer == 2_100 && history.equals("truncated")) {
+        log.truncateTo(4_000);
+        log.flushAndWait();
+      }
+    }
+    bytesRead[0] = 0;
+
+    log.roll();
+
+    assertThat(bytesRead[0]).isLessThan(40_000);
+    assertThat(TxnIndexChecksum.unconfirmed(folder, folder.list())).isEmpty();
+  }
+
+  @Test
+  void adoptingACompactedSegmentDoesNotReadItsIndex() throws Exception {
+    long[] bytesRead = {0};
+    Directory folder = counting(bytesRead);
+    PartitionLog log =
+        PartitionLog.open(
+            LogFixture.ID,
+            folder,
+            fixture.settings.withCompact(true),
+            LogOpening.unknown(),
+            fixture.clock);
+    abort(log, 1);
+    log.roll();
+    log.flushAndWait();
+    DirtySection section = log.compaction().dirtySection(-1, log.logEndOffset());
+    Cleaner cleaner = log.compaction().clean(section, new CleanerBounds(1 << 16, 0.9, 1 << 12));
+    for (int steps = 0; cleaner.step(1 << 20) != Cleaner.Progress.SEGMENT_READY; steps++) {
+      assertThat(steps).isLessThan(100);
+    }
+    bytesRead[0] = 0;
+
+    assertThat(log.compaction().adopt(cleaner.takeReady())).isTrue();
+
+    assertThat(bytesRead[0]).isZero();
+    assertThat(folder.exists(INDEX)).isTrue();
+    assertThat(TxnIndexChecksum.unconfirmed(folder, folder.list())).isEmpty();
   }
 
   @Test
