@@ -76,7 +76,7 @@ record Protection(String key, Kind kind, Predicate<String> asks, List<String> al
           of("ssl.enabled.protocols", Kind.RESTRICTS_TLS, SET),
           of("ssl.cipher.suites", Kind.RESTRICTS_TLS, SET),
           of("ssl.principal.mapping.rules", Kind.RESTRICTS_TLS, SET),
-          of("sasl.enabled.mechanisms", Kind.REQUIRES_SASL, ON),
+          of("sasl.enabled.mechanisms", Kind.REQUIRES_SASL, ON, "sasl.mechanisms"),
           of("sasl.jaas.config", Kind.RESTRICTS_SASL, SET),
           of("sasl.server.callback.handler.class", Kind.RESTRICTS_SASL, SET),
           of("sasl.oauthbearer.expected.issuer", Kind.RESTRICTS_SASL, SET),

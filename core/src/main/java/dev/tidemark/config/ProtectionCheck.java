@@ -65,7 +65,9 @@ final class ProtectionCheck {
         listener == null
             ? plain
             : plain.replaceFirst("^(plain|scram-sha-256|scram-sha-512|oauthbearer|gssapi)\\.", "");
-    Protection exact = Protection.named(bare);
+    // A client's key, which a file that is shared with clients may have if they can log in.
+    Protection exact =
+        Protection.named(bare.equals("sasl.mechanism") ? "sasl.enabled.mechanisms" : bare);
     if (exact != null) {
       if (exact.isAskedBy(value) && (nodeMeets(exact.kind()) || isDemand(exact, listener))) {
         if (listener != null && !bare.equals(plain) && exact.kind() != Kind.RESTRICTS_SASL) {

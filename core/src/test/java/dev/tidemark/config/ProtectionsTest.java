@@ -71,6 +71,9 @@ class ProtectionsTest {
       strings = {
         "ssl.client.auth=required",
         "sasl.enabled.mechanisms=PLAIN",
+        "sasl.mechanisms=PLAIN",
+        "sasl.mechanism=SCRAM-SHA-512",
+        "listener.name.plaintext.sasl.mechanisms=PLAIN",
         "listener=SASL_SSL://:9092",
         "listners=PLAINTEXT://127.0.0.1:9092",
         "security.protocol=SASL_SSL",
