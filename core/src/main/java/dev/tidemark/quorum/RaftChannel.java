@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -53,6 +54,7 @@ final class RaftChannel implements NetworkChannel {
   private Predicate<ApiMessage> isDropped = response -> false;
   private Supplier<List<QuorumVoter>> voters = List::of;
   private @Nullable LeaderSearch search;
+  private @Nullable LeaderSearch inquiry;
   private int correlationId;
 
   RaftChannel(
@@ -118,11 +120,32 @@ final class RaftChannel implements NetworkChannel {
         .send(call.api, RaftApis.sentVersion(call.api), request.data(), timeoutMs, call);
   }
 
+  /** Asks them for as long as a request may take, unless they are being asked already. */
+  void askBootstrapServers(FetchRequestData fetch, Consumer<ApiMessage> onResponse) {
+    if (inquiry == null) {
+      Supplier<List<PeerConnection>> all = () -> connect(settings.bootstrapServers().stream());
+      inquiry = new LeaderSearch(timers, fetch, 0, timeoutMs, all, onResponse);
+      var unused = timers.schedule(timeoutMs, this::endInquiry);
+    }
+  }
+
+  private void endInquiry() {
+    if (inquiry != null) {
+      inquiry.cancel();
+      inquiry = null;
+    }
+  }
+
   private List<PeerConnection> connectToAllBut(Node silent) {
-    return Stream.concat(settings.bootstrapServers().stream(), voterAddresses())
+    return connect(
+        Stream.concat(settings.bootstrapServers().stream(), voterAddresses())
+            .filter(address -> !address.equals(new QuorumAddress(silent.host(), silent.port()))));
+  }
+
+  private List<PeerConnection> connect(Stream<QuorumAddress> addresses) {
+    return addresses
         .distinct()
         .filter(address -> !address.equals(settings.address()))
-        .filter(address -> !address.equals(new QuorumAddress(silent.host(), silent.port())))
         .map(
             address -> new PeerConnection(dialer, timers, clientId, address.host(), address.port()))
         .toList();
@@ -230,6 +253,7 @@ final class RaftChannel implements NetworkChannel {
 
   @Override
   public void close() {
+    endInquiry();
     cancelSearch();
     peers.values().forEach(PeerConnection::close);
     peers.clear();

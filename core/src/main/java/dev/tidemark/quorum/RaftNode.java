@@ -273,9 +273,11 @@ final class RaftNode {
    */
   void handle(
       ListenerName listener, short version, ApiMessage request, Consumer<ApiMessage> answer) {
-    QuorumConflictException conflict = standalone.conflictIn(request);
-    if (conflict != null) {
-      fail(conflict);
+    if (standalone.isImpossible(request)) {
+      standalone.investigate(request, channel, this::fail);
+      ApiMessage refusal = RaftApis.refusal(request, Errors.INVALID_REQUEST);
+      standalone.sign(refusal, version);
+      answer.accept(refusal);
       return;
     }
     turnFollows = true;

@@ -3,13 +3,21 @@ package dev.tidemark.quorum;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.BeginQuorumEpochRequestData;
+import org.apache.kafka.common.message.EndQuorumEpochRequestData;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.VoteRequestData;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.raft.KafkaRaftClient;
+import org.apache.kafka.raft.RaftUtil;
 import org.apache.kafka.raft.SeededRaftClient;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,9 +37,12 @@ final class StandaloneVoterGuard {
 
   private static final int BYTES = Integer.BYTES + 2 * Long.BYTES;
 
+  private static final int MAX_EPOCHS_AHEAD = 1_000;
+
   private final KafkaRaftClient<?> client;
   private final QuorumSettings settings;
   private final Set<Integer> logged = new HashSet<>();
+  private boolean warned;
 
   StandaloneVoterGuard(KafkaRaftClient<?> client, QuorumSettings settings) {
     this.client = client;
@@ -79,23 +90,91 @@ final class StandaloneVoterGuard {
     return reformatted;
   }
 
-  /** The reason to stop, if the request shows that this node is the reformatted voter. */
-  @Nullable QuorumConflictException conflictIn(ApiMessage request) {
-    if (!(request instanceof BeginQuorumEpochRequestData begin)
-        || !SeededRaftClient.isOnlyVoter(client)
-        || !settings.clusterId().equals(begin.clusterId())
-        || begin.voterId() != settings.nodeId()) {
+  /**
+   * True for a request about an election that a sole voter would have had to take part in. Raft
+   * would give up its leadership for it, or use up the last epoch.
+   */
+  boolean isImpossible(ApiMessage request) {
+    if (!SeededRaftClient.isOnlyVoter(client)) {
+      return false;
+    }
+    int epoch = client.leaderAndEpoch().epoch();
+    if (request instanceof BeginQuorumEpochRequestData begin) {
+      return foreignClaim(begin) != null
+          || begin.topics().stream()
+              .flatMap(topic -> topic.partitions().stream())
+              .anyMatch(partition -> partition.leaderEpoch() > epoch);
+    }
+    if (request instanceof EndQuorumEpochRequestData end) {
+      return end.topics().stream()
+          .flatMap(topic -> topic.partitions().stream())
+          .anyMatch(partition -> partition.leaderEpoch() > epoch);
+    }
+    // A voter that was just removed may still stand for election, and needs a later epoch then.
+    return request instanceof VoteRequestData vote
+        && vote.topics().stream()
+            .flatMap(topic -> topic.partitions().stream())
+            .anyMatch(partition -> partition.replicaEpoch() - (long) epoch > MAX_EPOCHS_AHEAD);
+  }
+
+  /** What a leader says that knows this node by another directory; null for all else. */
+  private BeginQuorumEpochRequestData.@Nullable PartitionData foreignClaim(
+      BeginQuorumEpochRequestData begin) {
+    if (!settings.clusterId().equals(begin.clusterId()) || begin.voterId() != settings.nodeId()) {
       return null;
     }
     return begin.topics().stream()
         .flatMap(topic -> topic.partitions().stream())
         .filter(partition -> !partition.voterDirectoryId().equals(settings.directoryId()))
-        .map(
-            partition ->
-                new QuorumConflictException(
-                    "node %d was formatted with --standalone, but its cluster already has a quorum, led by controller %d. Empty this node's log directories and format it with --no-initial-controllers"
-                        .formatted(settings.nodeId(), partition.leaderId())))
         .findFirst()
         .orElse(null);
+  }
+
+  /**
+   * If an impossible request suggests that this node is the reformatted voter, asks the controllers
+   * of its own configuration, since any peer could have sent it. {@code stop} is called if one of
+   * them does lead in that epoch.
+   */
+  void investigate(
+      ApiMessage request, RaftChannel channel, Consumer<QuorumConflictException> stop) {
+    var claim = request instanceof BeginQuorumEpochRequestData begin ? foreignClaim(begin) : null;
+    if (claim == null) {
+      return;
+    }
+    String conflict =
+        "node %d was formatted with --standalone, but its cluster already has a quorum, led by controller %d. Empty this node's log directories and format it with --no-initial-controllers"
+            .formatted(settings.nodeId(), claim.leaderId());
+    if (!warned) {
+      warned = true;
+      LOG.warn(
+          "A peer claims that {}. This node stops if one of controller.quorum.bootstrap.servers confirms that.",
+          conflict);
+    }
+    FetchRequestData fetch =
+        RaftUtil.singletonFetchRequest(
+                Topic.CLUSTER_METADATA_TOPIC_PARTITION,
+                Uuid.METADATA_TOPIC_ID,
+                partition ->
+                    partition.setCurrentLeaderEpoch(claim.leaderEpoch()).setLastFetchedEpoch(0))
+            .setClusterId(settings.clusterId())
+            .setMaxBytes(1);
+    channel.askBootstrapServers(
+        fetch,
+        response -> {
+          if (isFromAnotherLeader(response)) {
+            stop.accept(new QuorumConflictException(conflict));
+          }
+        });
+  }
+
+  /** Only a leader serves a fetch. This node may be among the servers under another name. */
+  private boolean isFromAnotherLeader(ApiMessage response) {
+    return response instanceof FetchResponseData fetched
+        && fetched.responses().stream()
+            .flatMap(topic -> topic.partitions().stream())
+            .anyMatch(
+                partition ->
+                    partition.errorCode() == Errors.NONE.code()
+                        && partition.currentLeader().leaderId() != settings.nodeId());
   }
 }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Voters and observers in virtual time, over a virtual network and virtual disks. */
 final class QuorumCluster {
   private static final long WALL_MS = 1_700_000_000_000L;
-  private static final String CLUSTER = "cluster";
+  static final String CLUSTER = "cluster";
 
   final Scheduler scheduler;
   final VirtualNetwork network;

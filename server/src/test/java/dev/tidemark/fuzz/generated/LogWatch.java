@@ -9,10 +9,6 @@ import java.util.logging.Logger;
 
 /** Takes the place of the process's log: no request may cause an error or a stack trace there. */
 final class LogWatch extends Handler {
-
-  /** Without ACLs, a request may fence or unregister the broker, and then these are right. */
-  private final Logger alarms;
-
   private LogRecord first;
 
   LogWatch() {
@@ -20,8 +16,6 @@ final class LogWatch extends Handler {
     Logger root = Logger.getLogger("");
     Arrays.stream(root.getHandlers()).forEach(root::removeHandler);
     root.addHandler(this);
-    alarms = Logger.getLogger("dev.tidemark.controller.ElectionAlarms");
-    alarms.setLevel(Level.OFF);
   }
 
   /** Throws for the first such line since the last call. */
