@@ -3,6 +3,7 @@ package dev.tidemark.acl;
 import dev.tidemark.env.Clock;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.apache.kafka.common.utils.internals.SecurityUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +30,7 @@ final class AuditLog {
 
   void decided(Check check, String request, boolean allowed) {
     if (!allowed) {
-      logOnce(line(check, request, "Denied"));
+      logOnce(() -> line(check, request, "Denied"));
     } else if (LOG.isDebugEnabled()) {
       LOG.debug("{}", line(check, request, "Allowed"));
     }
@@ -37,11 +38,13 @@ final class AuditLog {
 
   void notLoaded(Check check, String request) {
     logOnce(
-        line(check, request, "Denied")
-            + " because the ACLs are not loaded yet. If this is a node of the cluster, add its principal to super.users.");
+        () ->
+            line(check, request, "Denied")
+                + " because the ACLs are not loaded yet. If this is a node of the cluster, add its principal to super.users.");
   }
 
-  private void logOnce(String line) {
+  /** One request may be denied thousands of times, so a line is made only if there is room. */
+  private void logOnce(Supplier<String> text) {
     long nowMs = clock.monotonicMs();
     if (logged.isEmpty() || nowMs - windowStartMs >= WINDOW_MS) {
       windowStartMs = nowMs;
@@ -49,6 +52,7 @@ final class AuditLog {
       overflowed = false;
     }
     if (logged.size() < MAX_LINES_PER_WINDOW) {
+      String line = text.get();
       if (logged.add(line)) {
         LOG.info("{}", line);
       }

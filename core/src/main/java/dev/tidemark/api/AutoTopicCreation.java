@@ -30,7 +30,7 @@ public final class AutoTopicCreation {
   private static final Logger LOG = LoggerFactory.getLogger(AutoTopicCreation.class);
 
   /** Topics that one request may create in passing. */
-  private static final int MAX_TOPICS = 1000;
+  public static final int MAX_TOPICS = 1000;
 
   private final TopicCreator creator;
   private final SpaceForPartitions room;

@@ -41,6 +41,13 @@ public final class CurrentLeaders {
     this.nodeId = nodeId;
   }
 
+  /** The partitions of the whole cluster. Visits every topic. */
+  public int partitionCount() {
+    return view.image().topics().topicsById().values().stream()
+        .mapToInt(topic -> topic.partitions().size())
+        .sum();
+  }
+
   /** Completes an answer to Produce. */
   public void tell(Request request, ProduceResponseData answer) {
     if (request.version() < FIRST_PRODUCE_VERSION) {

@@ -8,20 +8,21 @@ import dev.tidemark.env.Probe;
 import dev.tidemark.env.Shard;
 import dev.tidemark.metrics.RequestMetrics;
 import dev.tidemark.protocol.ErrorText;
+import dev.tidemark.protocol.LargeRequests;
 import dev.tidemark.protocol.ReceivedRequest;
+import dev.tidemark.protocol.RequestLimitException;
 import dev.tidemark.quota.ClientQuotas;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
-import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +70,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   private boolean draining;
   private boolean startScheduled;
   private boolean takingLonger;
+  private boolean reading; // a large frame, in the background
   private Runnable whenEnded = () -> {};
 
   /** {@code saslListener} is required if the connection's protocol has SASL. */
@@ -168,7 +170,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   }
 
   private boolean mayStart(InboundFrame frame) {
-    if (takingLonger || isMuted()) {
+    if (reading || takingLonger || isMuted()) {
       return false;
     }
     if (started.isEmpty()) {
@@ -183,11 +185,63 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   }
 
   private void start(InboundFrame frame) {
+    long startedNs = metrics.nowNs();
+    ReceivedRequest received;
+    try {
+      ReceivedRequest token = sasl == null ? null : sasl.admit(frame.buffer());
+      if (token == null && LargeRequests.isLarge(frame.buffer())) {
+        readInBackground(frame);
+        return;
+      }
+      received = token == null ? ReceivedRequest.parse(frame.buffer()) : token;
+    } catch (RuntimeException | StackOverflowError e) {
+      frame.release();
+      reject(e);
+      return;
+    }
+    start(frame, received, startedNs);
+  }
+
+  private void readInBackground(InboundFrame frame) {
+    ByteBuffer bytes = frame.buffer().duplicate();
+    reading = true;
+    shard
+        .background()
+        .run(
+            LargeRequests.QUEUE,
+            () -> LargeRequests.read(bytes),
+            (received, failure) -> {
+              reading = false;
+              if (received != null && !closed && (!peerClosed || outlivesPeer(frame))) {
+                start(frame, received, metrics.nowNs());
+              } else {
+                frame.release();
+                if (failure != null) {
+                  reject(failure);
+                }
+              }
+              drainOnce(true);
+            });
+  }
+
+  /** For a frame that has not become a request. */
+  private void reject(Throwable cause) {
+    OutboundFrame response = cause instanceof RequestLimitException limit ? limit.response() : null;
+    if (response != null && started.isEmpty() && isAuthenticated() && !closed && !peerClosed) {
+      mistakes.logFailure("A request from " + client.connectionId(), cause);
+      connection.send(response);
+    } else if (cause instanceof InvalidRequestException
+        || cause instanceof UnsupportedVersionException) {
+      closeFor(String.valueOf(cause.getMessage()));
+    } else {
+      mistakes.logFailure("A request from " + client.connectionId(), cause);
+      closeFor("its request could not be started");
+    }
+  }
+
+  private void start(InboundFrame frame, ReceivedRequest received, long startedNs) {
     boolean kept = false;
     try {
-      long startedNs = metrics.nowNs();
-      ReceivedRequest received =
-          sasl == null ? ReceivedRequest.parse(frame.buffer()) : sasl.parse(frame.buffer());
       Request request = new Request(received, this, startedNs);
       started.add(request);
       if (request.api() != ApiKeys.PRODUCE) {
@@ -206,11 +260,8 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
       }
       kept = request.keep(frame);
       takingLonger |= request.isTakingLonger();
-    } catch (InvalidRequestException | UnsupportedVersionException e) {
-      closeFor(String.valueOf(e.getMessage()));
     } catch (RuntimeException | StackOverflowError e) {
-      mistakes.logFailure("A request from " + client.connectionId(), e);
-      closeFor("its request could not be started");
+      reject(e);
     } finally {
       if (!kept) {
         frame.release();
@@ -245,12 +296,12 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   }
 
   private void afterHold(Throttle quota, Request request, Runnable handling) {
-    // A producer with acks=0 would not notice that its records were dropped.
-    String debt = hasNoAcks(request.body()) ? null : quota.excessiveDebt(request);
+    String debt = quota.excessiveDebt(request);
     if (debt == null) {
       handling.run();
     } else {
-      closeFor(debt); // every client retries after that, unlike after an error
+      closeFor(
+          debt); // every client that expects a response retries after that, unlike after an error
       request.answerNothing();
     }
   }
@@ -293,7 +344,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
               "this broker does not answer version %d of %s"
                   .formatted(request.version(), request.api().name)));
     } else if (sasl == null || !sasl.handle(request)) {
-      handler.handle(request);
+      handlers.pass(request, handler, shard);
     }
   }
 
@@ -360,7 +411,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   private void drain(boolean startQueued) {
     while (!closed) {
       Request oldest = started.peek();
-      if (oldest != null && peerClosed && (oldest.isAnswered() || !hasNoAcks(oldest.body()))) {
+      if (oldest != null && peerClosed && (oldest.isAnswered() || !oldest.hasNoAcks())) {
         removeOldest().abandon();
       } else if (oldest != null && oldest.isAnswered()) {
         sendOldest();
@@ -373,7 +424,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     if (closed) {
       started.forEach(Request::abandon);
       started.clear();
-    } else if (peerClosed && started.isEmpty() && queued.isEmpty()) {
+    } else if (peerClosed && !reading && started.isEmpty() && queued.isEmpty()) {
       release();
     } else {
       updateReading();
@@ -451,7 +502,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     }
     for (Iterator<InboundFrame> frames = queued.iterator(); frames.hasNext(); ) {
       InboundFrame frame = frames.next();
-      if (!isAuthenticated() || !hasNoAcks(frame)) {
+      if (!outlivesPeer(frame)) {
         frames.remove();
         frame.release();
       }
@@ -459,17 +510,8 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     drainOnce(true);
   }
 
-  private static boolean hasNoAcks(InboundFrame frame) {
-    try {
-      return isProduce(frame)
-          && hasNoAcks(ReceivedRequest.parse(frame.buffer().duplicate()).body());
-    } catch (InvalidRequestException | UnsupportedVersionException e) {
-      return false; // it would only have closed the connection
-    }
-  }
-
-  private static boolean hasNoAcks(AbstractRequest request) {
-    return request.data() instanceof ProduceRequestData produce && produce.acks() == 0;
+  private boolean outlivesPeer(InboundFrame frame) {
+    return isAuthenticated() && LargeRequests.hasNoAcks(frame.buffer());
   }
 
   private void release() {

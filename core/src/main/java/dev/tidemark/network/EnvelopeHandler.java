@@ -1,31 +1,63 @@
 package dev.tidemark.network;
 
+import dev.tidemark.env.Shard;
+import dev.tidemark.protocol.LargeRequests;
 import dev.tidemark.protocol.OwnRequestField;
 import dev.tidemark.protocol.ReceivedRequest;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /** Envelope: a request that a client sent to a broker which is not the controller (KIP-590). */
 public final class EnvelopeHandler implements RequestHandler {
   private final HandlerRegistry handlers;
+  private final Shard shard;
 
   /** {@code handlers} answer what is in envelopes, except what may not be forwarded. */
-  public EnvelopeHandler(HandlerRegistry handlers) {
+  public EnvelopeHandler(HandlerRegistry handlers, Shard shard) {
+    this.shard = shard;
     this.handlers = handlers;
   }
 
   @Override
   public void handle(Request envelope) {
     EnvelopeRequestData data = envelope.data(EnvelopeRequestData.class);
+    ByteBuffer frame = data.requestData().duplicate();
+    if (LargeRequests.isLarge(frame)) {
+      // Slices would refer to the envelope's frame for longer than it is kept.
+      envelope.takesLonger();
+      shard
+          .background()
+          .run(
+              LargeRequests.QUEUE,
+              () -> LargeRequests.read(ByteBuffer.allocate(frame.remaining()).put(frame).flip()),
+              (received, failure) -> envelope.resume(() -> start(envelope, received)));
+      return;
+    }
     ReceivedRequest received;
+    try {
+      received = ReceivedRequest.parse(frame);
+    } catch (InvalidRequestException | UnsupportedVersionException e) {
+      received = null;
+    }
+    start(envelope, received);
+  }
+
+  /** {@code received} is null if the envelope holds no request that is within the limits. */
+  private void start(Request envelope, @Nullable ReceivedRequest received) {
+    if (received == null) {
+      refuse(envelope, Errors.INVALID_REQUEST);
+      return;
+    }
+    EnvelopeRequestData data = envelope.data(EnvelopeRequestData.class);
     ClientContext client;
     try {
-      received = ReceivedRequest.parse(data.requestData().duplicate());
       client = OwnRequestField.isIn(data) ? envelope.client() : client(envelope.client(), data);
     } catch (InvalidRequestException | UnsupportedVersionException | UnknownHostException e) {
       refuse(envelope, Errors.INVALID_REQUEST);
@@ -41,7 +73,7 @@ public final class EnvelopeHandler implements RequestHandler {
     }
     EnvelopedRequest owner = new EnvelopedRequest(envelope, client);
     Request request = new Request(received, owner, envelope.startedNs());
-    request.goOn(() -> handler.handle(request));
+    request.goOn(() -> handlers.pass(request, handler, shard));
   }
 
   private static ClientContext client(ClientContext broker, EnvelopeRequestData data)

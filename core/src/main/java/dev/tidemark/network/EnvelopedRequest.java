@@ -34,12 +34,13 @@ final class EnvelopedRequest implements RequestOwner {
   public void onAnswered(Request request) {
     OutboundFrame frame = request.frame();
     if (!envelope.isAnswered() && frame != null) {
-      envelope.answer(new EnvelopeResponseData().setResponseData(bytes(frame)));
+      envelope.answer(
+          new EnvelopeResponseData().setResponseData(copy(frame).position(LENGTH_BYTES).slice()));
     }
   }
 
-  /** Without the length prefix: header and body. */
-  private static ByteBuffer bytes(OutboundFrame frame) {
+  /** A frame without records in one buffer. */
+  static ByteBuffer copy(OutboundFrame frame) {
     ByteBuffer all = ByteBuffer.allocate(frame.length());
     for (OutboundFrame.Part part : frame.parts()) {
       if (!(part instanceof OutboundFrame.Bytes bytes)) {
@@ -47,7 +48,7 @@ final class EnvelopedRequest implements RequestOwner {
       }
       all.put(bytes.buffer().duplicate());
     }
-    return all.flip().position(LENGTH_BYTES).slice();
+    return all.flip();
   }
 
   /** The broker asks again whoever decides then; nothing was done here. */

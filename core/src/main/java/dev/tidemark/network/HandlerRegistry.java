@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class HandlerRegistry {
   private final Map<ApiKeys, RequestHandler> handlers = new EnumMap<>(ApiKeys.class);
   private final Map<ApiKeys, Short> maxVersions = new EnumMap<>(ApiKeys.class);
+  private final SlicedRequest.HeldResponses held = new SlicedRequest.HeldResponses();
   private final @Nullable Authorization authorization;
 
   /** {@code authorization} is null on a node without an authorizer, which evaluates no rule. */
@@ -82,6 +83,11 @@ public final class HandlerRegistry {
   /** The handler of an API, or null if this broker does not answer it. */
   public @Nullable RequestHandler handler(ApiKeys api) {
     return handlers.get(api);
+  }
+
+  /** Passes a request to one of these handlers on {@code shard}, in slices if it has any. */
+  void pass(Request request, RequestHandler handler, Shard shard) {
+    SlicedRequest.handle(request, handler, shard.background(), held);
   }
 
   /** True if the API is answered in that version. */

@@ -6,22 +6,24 @@ import dev.tidemark.protocol.ErrorText;
 import dev.tidemark.protocol.FileRecords;
 import dev.tidemark.protocol.ReceivedRequest;
 import dev.tidemark.protocol.RequestLimitException;
+import dev.tidemark.protocol.RequestSlices;
 import dev.tidemark.protocol.RequestedKeys;
 import dev.tidemark.protocol.ResponseEncoder;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
-import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +44,7 @@ public final class Request {
   private final ReceivedRequest received;
   private final RequestOwner connection;
   private final long startedNs;
+  private final AtomicLong spent;
   private @Nullable OutboundFrame frame;
   private @Nullable Runnable onAbandoned;
   private @Nullable InboundFrame keptFrame;
@@ -56,6 +59,12 @@ public final class Request {
   private boolean aborted;
 
   Request(ReceivedRequest received, RequestOwner connection, long startedNs) {
+    this(received, connection, startedNs, new AtomicLong());
+  }
+
+  private Request(
+      ReceivedRequest received, RequestOwner connection, long startedNs, AtomicLong spent) {
+    this.spent = spent;
     this.received = received;
     this.connection = connection;
     this.startedNs = startedNs;
@@ -63,7 +72,31 @@ public final class Request {
 
   /** The same request with another owner, to be answered separately. */
   Request copyFor(RequestOwner owner) {
-    return new Request(received, owner, startedNs);
+    return slice(received, owner);
+  }
+
+  Request slice(ReceivedRequest part, RequestOwner owner) {
+    return new Request(part, owner, startedNs, spent);
+  }
+
+  @Nullable RequestSlices slices() {
+    return received.slices();
+  }
+
+  RequestOwner owner() {
+    return connection;
+  }
+
+  boolean hasNoAcks() {
+    return body().data() instanceof ProduceRequestData produce && produce.acks() == 0;
+  }
+
+  /**
+   * Counts towards a handler's limit per request, and returns what was counted before, also by the
+   * request's earlier slices.
+   */
+  public long spend(long amount) {
+    return spent.getAndAdd(amount);
   }
 
   public ApiKeys api() {
@@ -202,20 +235,25 @@ public final class Request {
     if (connection.takesFailure(this, cause)) {
       return;
     }
-    AbstractResponse response =
-        cause instanceof RequestLimitException ? null : errorResponse(cause);
+    ApiMessage response =
+        cause instanceof RequestLimitException limit
+            ? limit.asOneError(header())
+            : errorResponse(cause);
     if (response == null) {
       connection.closeFor("%s cannot be answered: %s".formatted(api().name, cause.getMessage()));
       answerNothing();
     } else {
-      answer(response.data());
+      if (cause instanceof RequestLimitException) {
+        connection.logFailure(this, cause); // few responses have room for the message
+      }
+      answer(response);
     }
   }
 
-  private @Nullable AbstractResponse errorResponse(Throwable cause) {
+  private @Nullable ApiMessage errorResponse(Throwable cause) {
     try {
       RequestedKeys.checkErrorResponse(body().data());
-      return body().getErrorResponse(0, shortened(cause));
+      return body().getErrorResponse(0, shortened(cause)).data();
     } catch (RuntimeException e) {
       return null; // it goes through lists of the request, and some may be null
     }
@@ -234,11 +272,10 @@ public final class Request {
 
   /** Fails a request that exceeds a limit; true if it may be handled. */
   boolean checkLimits() {
-    String excess = received.excess();
+    ApiException excess = received.excess();
     if (excess != null) {
-      InvalidRequestException rejected = new InvalidRequestException(excess);
-      connection.logFailure(this, rejected);
-      fail(rejected);
+      connection.logFailure(this, excess);
+      fail(excess);
     }
     return excess == null;
   }
@@ -281,9 +318,14 @@ public final class Request {
 
   /** Takes over the frame if the handler still uses it. */
   boolean keep(InboundFrame frame) {
-    blocksConnection = takesLonger;
+    blockIfTakingLonger();
     keptFrame = takesLonger || frameUsers > 0 ? frame : null;
     return keptFrame != null;
+  }
+
+  /** The handler has returned. If it takes longer, {@link #tookIn} notifies the owner. */
+  void blockIfTakingLonger() {
+    blocksConnection = takesLonger;
   }
 
   /** The handler is through with the memory of a request that took longer. */
@@ -386,7 +428,7 @@ public final class Request {
     connection.whenEnded(action);
   }
 
-  private void answerFrame(@Nullable OutboundFrame answer) {
+  void answerFrame(@Nullable OutboundFrame answer) {
     if (answered) {
       requireAborted();
       return;

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The authentication of one connection (KIP-43, KIP-152) and its renewals (KIP-368). Every frame
- * passes {@link #parse}, which admits only what the state allows:
+ * passes {@link #admit}, which admits only what the state allows:
  *
  * <pre>
  * HANDSHAKE      ApiVersions; SaslHandshake leads to TOKENS, in version 0 to BARE_TOKENS
@@ -74,8 +74,11 @@ final class SaslSession {
     return user != null;
   }
 
-  /** Throws {@link InvalidRequestException} before it reads a body that is out of turn. */
-  ReceivedRequest parse(ByteBuffer frame) {
+  /**
+   * Throws {@link InvalidRequestException} for a frame that is out of turn. Returns the request
+   * that a bare token stands for, and null for a frame that is to be parsed.
+   */
+  @Nullable ReceivedRequest admit(ByteBuffer frame) {
     if (state == State.BARE_TOKENS) {
       return asAuthenticateRequest(frame);
     }
@@ -93,7 +96,7 @@ final class SaslSession {
                   ApiKeys.hasId(api) ? ApiKeys.forId(api).name : "no Kafka request",
                   connection.client().securityProtocol()));
     }
-    return ReceivedRequest.parse(frame);
+    return null;
   }
 
   private boolean mayAskVersions(short api) {

@@ -64,24 +64,31 @@ final class Throttle {
    */
   long holdMs(Request request) {
     Quota quota = byteQuota(request);
-    if (quota == null || closed) {
+    if (quota == null) {
       return 0;
     }
     if (charged.add(quota.group().type())) {
-      return Math.min(quotas.charge(quota, 0), quotas.maxHoldMs());
+      // A closed connection has had its wait, but must still face the debt.
+      return Math.min(quotas.charge(quota, 0), closed ? 1 : quotas.maxHoldMs());
     }
-    quotas.offerTurn(quota);
+    if (!closed) {
+      quotas.offerTurn(quota);
+    }
     return 0;
   }
 
   /**
    * Why a request that was held may still not start, or null. Each new connection could otherwise
-   * add to a debt that nobody waits for.
+   * add to a debt that nobody waits for. A producer with acks=0 does not notice that its records
+   * are dropped, so one of its connections is spared.
    */
   @Nullable String excessiveDebt(Request request) {
     Quota quota = byteQuota(request);
     int debtMs = quota == null ? 0 : quotas.charge(quota, 0);
-    return quota == null || debtMs <= quotas.maxHoldMs() || quotas.takeTurn(quota)
+    return quota == null
+            || debtMs <= quotas.maxHoldMs()
+            || quotas.takeTurn(quota)
+            || (request.hasNoAcks() && quotas.takeGrace(quota))
         ? null
         : "earlier connections have exceeded its %s by %d ms, and a request waits at most %d ms; send less or raise the quota"
             .formatted(quota.group().type().key(), debtMs, quotas.maxHoldMs());

@@ -77,7 +77,10 @@ final class ControllerHandlers {
             ApiRule.DESCRIBE_CONTROLLERS,
             new ControllerEndpointsHandler(
                 identity.clusterId(), () -> log.state().leaderId(), log::voters))
-        .add(ApiKeys.ENVELOPE, AccessRule.cluster(CLUSTER_ACTION), new EnvelopeHandler(registry));
+        .add(
+            ApiKeys.ENVELOPE,
+            AccessRule.cluster(CLUSTER_ACTION),
+            new EnvelopeHandler(registry, control));
   }
 
   private static AccessRule quorumRule(ApiKeys api) {

@@ -109,7 +109,7 @@ final class Transactions {
         .coordinatorTells(
             ApiKeys.LIST_TRANSACTIONS,
             ApiRule.LIST_TRANSACTIONS,
-            new ListTransactionsHandler(coordinator, peers.shard().timers()))
+            new ListTransactionsHandler(coordinator, peers.shard().background()))
         .leaderCommits(
             ApiKeys.WRITE_TXN_MARKERS,
             ApiRule.WRITE_TXN_MARKERS,

@@ -1,6 +1,7 @@
 package dev.tidemark.partition;
 
 import dev.tidemark.replica.PartitionReplica;
+import java.util.Comparator;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,19 @@ import org.jspecify.annotations.Nullable;
 public record PartitionFetch(
     Key key, long fetchOffset, int leaderEpoch, int lastFetchedEpoch, int maxBytes) {
   /** A partition by topic name, or by topic id if the name is null. */
-  public record Key(@Nullable String topic, Uuid topicId, int partition) {
+  public record Key(@Nullable String topic, Uuid topicId, int partition)
+      implements Comparable<Key> {
+    private static final Comparator<Key> ORDER =
+        Comparator.comparingInt(Key::partition)
+            .thenComparing(Key::topicId)
+            .thenComparing(Key::topic, Comparator.nullsFirst(Comparator.naturalOrder()));
+
+    /** Lets a hash map cope with keys that a client chose to collide. */
+    @Override
+    public int compareTo(Key other) {
+      return ORDER.compare(this, other);
+    }
+
     @Nullable PartitionReplica roleIn(Partitions partitions) {
       return topic == null
           ? partitions.role(topicId, partition)

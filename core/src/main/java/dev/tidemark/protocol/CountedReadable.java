@@ -35,7 +35,7 @@ final class CountedReadable implements Readable {
   }
 
   private static int checkedAfterFields(ApiKeys api) {
-    if (api == ApiKeys.FETCH || api == ApiKeys.ALTER_PARTITION) {
+    if (RequestShape.of(api).isOfBrokers()) {
       return Integer.MAX_VALUE; // brokers send them, and the limit on fields bounds their entries
     }
     return RepeatedKeys.KEYED_APIS.contains(api) ? UNCHECKED_FIELDS : RepeatedKeys.MAX_ENTRIES;

@@ -25,6 +25,8 @@ final class KeyHashes {
 
   private static final long MAX_STEPS = 55_000_000;
 
+  private static final long MAX_RESERVED_STEPS = 5_000_000;
+
   private static final int SMALLEST_TABLE = 5;
 
   /** Each entry pays for itself, so that names whose hashes are equal by chance are accepted. */
@@ -33,20 +35,31 @@ final class KeyHashes {
   private long maxSteps = BASE_STEPS;
   private long steps;
 
-  private final boolean presized;
+  private enum Sizing {
+    SMALLEST,
+    EXACT,
+    RESERVED
+  }
 
-  private KeyHashes(boolean presized) {
-    this.presized = presized;
+  private final Sizing sizing;
+
+  private KeyHashes(Sizing sizing) {
+    this.sizing = sizing;
   }
 
   /** A reader sizes its table for the array, which still grows once, for the last entry. */
   static KeyHashes ofRequest() {
-    return new KeyHashes(true);
+    return new KeyHashes(Sizing.EXACT);
   }
 
   /** A response's table grows from the smallest. */
   static KeyHashes ofResponse() {
-    return new KeyHashes(false);
+    return new KeyHashes(Sizing.SMALLEST);
+  }
+
+  /** For a handler that calls {@link KeyedCollections#reserve}, so that its table never grows. */
+  static KeyHashes ofReservedResponse() {
+    return new KeyHashes(Sizing.RESERVED);
   }
 
   /** Adds the keys of one array, in their order. */
@@ -65,8 +78,13 @@ final class KeyHashes {
                 .formatted(array, MAX_EQUAL));
       }
     }
+    if (sizing == Sizing.RESERVED) {
+      maxSteps = MAX_RESERVED_STEPS;
+      var unused = fill(array, hashes, hashes.length, KeyedCollections.slotsFor(hashes.length));
+      return;
+    }
     maxSteps = Math.min(MAX_STEPS, maxSteps + STEPS_PER_KEY * hashes.length);
-    int first = presized ? 2 * hashes.length + 1 : SMALLEST_TABLE;
+    int first = sizing == Sizing.EXACT ? 2 * hashes.length + 1 : SMALLEST_TABLE;
     for (int slots = first; slots / 2 <= hashes.length; slots = 2 * slots + 1) {
       charge(array, hashes, slots);
     }
@@ -74,11 +92,7 @@ final class KeyHashes {
 
   /** Fills half of a table and empties it again, as Kafka's does when it grows. */
   private void charge(String array, int[] hashes, int slots) {
-    Table table = new Table(hashes, slots);
-    for (int entry = 0; entry < slots / 2; entry++) {
-      table.seat(entry);
-      checkSteps(array);
-    }
+    Table table = fill(array, hashes, slots / 2, slots);
     for (int entry = 0; entry < slots / 2; entry++) {
       for (int slot = table.next(table.remove(entry));
           table.isTaken(slot);
@@ -87,6 +101,15 @@ final class KeyHashes {
         checkSteps(array);
       }
     }
+  }
+
+  private Table fill(String array, int[] hashes, int count, int slots) {
+    Table table = new Table(hashes, count, slots);
+    for (int entry = 0; entry < count; entry++) {
+      table.seat(entry);
+      checkSteps(array);
+    }
+    return table;
   }
 
   private void checkSteps(String array) {
@@ -102,10 +125,10 @@ final class KeyHashes {
     private final int[] slotOf;
     private final int[] entries; // plus one, so that 0 is an empty slot
 
-    Table(int[] hashes, int slots) {
-      homes = new int[slots / 2];
+    Table(int[] hashes, int count, int slots) {
+      homes = new int[count];
       Arrays.setAll(homes, entry -> (hashes[entry] & Integer.MAX_VALUE) % slots);
-      slotOf = new int[slots / 2];
+      slotOf = new int[count];
       entries = new int[slots];
     }
 

@@ -1,11 +1,13 @@
 package dev.tidemark.protocol;
 
 import java.nio.ByteBuffer;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.record.internal.BaseRecords;
@@ -25,13 +27,15 @@ import org.jspecify.annotations.Nullable;
  *     an {@link UnsupportedVersionException}
  * @param sizeInBytes of the whole frame
  * @param excess the limit that the request exceeds, if it is to get an error response for that
+ * @param slices of a request that is handled in several events; {@code body} is then the first
  */
 public record ReceivedRequest(
     RequestHeader header,
     AbstractRequest body,
     boolean unsupportedVersion,
     int sizeInBytes,
-    @Nullable String excess) {
+    @Nullable ApiException excess,
+    @Nullable RequestSlices slices) {
 
   /** For answers without records. */
   public static final BaseRecords NO_RECORDS = MemoryRecords.EMPTY;
@@ -39,7 +43,7 @@ public record ReceivedRequest(
   /** A request within all limits. */
   public ReceivedRequest(
       RequestHeader header, AbstractRequest body, boolean unsupportedVersion, int sizeInBytes) {
-    this(header, body, unsupportedVersion, sizeInBytes, null);
+    this(header, body, unsupportedVersion, sizeInBytes, null, null);
   }
 
   /**
@@ -65,39 +69,66 @@ public record ReceivedRequest(
           "version %d of %s is not supported; known are %d to %d"
               .formatted(version, api.name, api.oldestVersion(), api.latestVersion()));
     }
-    int start = frame.position();
+    return parseBody(header, frame, sizeInBytes);
+  }
+
+  static ReceivedRequest parseBody(RequestHeader header, ByteBuffer bytes, int sizeInBytes) {
+    ApiKeys api = header.apiKey();
+    short version = header.apiVersion();
+    int start = bytes.position();
     try {
       Readable fields =
           sizeInBytes < CountedReadable.FROM_BYTES
-              ? new ByteBufferAccessor(frame)
-              : new CountedReadable(api, version, frame);
+              ? new ByteBufferAccessor(bytes)
+              : new CountedReadable(api, version, bytes);
       // Like Kafka, ignore bytes after the body: librdkafka pads its Metadata request.
       AbstractRequest body = AbstractRequest.parseRequest(api, version, fields).request;
       RequestedKeys.normalize(body.data());
-      String excess =
+      ApiException excess =
           fields instanceof CountedReadable counted && counted.mayRepeatLongText()
-              ? RequestText.excess(api, version, frame.duplicate().position(start))
+              ? RequestText.excess(api, version, bytes.duplicate().position(start))
               : null;
-      return new ReceivedRequest(header, body, false, sizeInBytes, excess);
-    } catch (InvalidRequestException | UnsupportedVersionException e) {
-      throw e;
+      return new ReceivedRequest(header, body, false, sizeInBytes, excess, null);
     } catch (RuntimeException e) {
-      // Kafka's generated readers throw what the byte at hand brings about.
-      throw new InvalidRequestException(
-          "the body of %s version %d cannot be read: %s".formatted(api.name, version, e), e);
+      throw unreadable(header, e);
     }
   }
 
-  private static RequestHeader parseHeader(ByteBuffer frame) {
+  /** The message of a request that is about to be sliced. */
+  static ApiMessage withoutRepetitions(RequestHeader header, ByteBuffer body) {
+    ApiMessage data = header.apiKey().messageType.newRequest();
+    data.read(new CountedReadable(header.apiKey(), header.apiVersion(), body), header.apiVersion());
+    RequestedKeys.removeRepetitions(data);
+    return data;
+  }
+
+  ReceivedRequest failingWith(ApiException cause) {
+    return new ReceivedRequest(header, body, unsupportedVersion, sizeInBytes, cause, slices);
+  }
+
+  static RequestHeader parseHeader(ByteBuffer frame) {
     try {
       RequestHeader header = RequestHeader.parse(frame);
       String unused = RequestText.encodable(header.clientId());
       return header;
-    } catch (InvalidRequestException | UnsupportedVersionException e) {
-      throw e;
     } catch (RuntimeException e) {
-      throw new InvalidRequestException("the request header cannot be read: " + e, e);
+      throw unreadable("the request header", e);
     }
+  }
+
+  static RuntimeException unreadable(RequestHeader header, RuntimeException cause) {
+    return cause instanceof RequestLimitException limit
+        ? limit.answering(header)
+        : unreadable(
+            "the body of %s version %d".formatted(header.apiKey().name, header.apiVersion()),
+            cause);
+  }
+
+  /** Kafka's generated readers throw what the byte at hand brings about. */
+  static RuntimeException unreadable(String part, RuntimeException cause) {
+    return cause instanceof InvalidRequestException || cause instanceof UnsupportedVersionException
+        ? cause
+        : new InvalidRequestException(part + " cannot be read: " + cause, cause);
   }
 
   /** True if these records begin with a batch that is compressed with zstd (KIP-110). */

@@ -112,7 +112,9 @@ final class RepeatedKeys {
       }
     }
     requestKeys.add(name, hashes);
-    responseKeys.add(name, hashes);
+    if (api != ApiKeys.DESCRIBE_LOG_DIRS) { // never sliced, and its response has no keys
+      responseKeys.add(name, hashes);
+    }
     return null;
   }
 
@@ -128,8 +130,7 @@ final class RepeatedKeys {
 
   private void countEntry() {
     if (++entries > MAX_ENTRIES) {
-      throw new RequestLimitException(
-          "the request's arrays have more than " + MAX_ENTRIES + " entries; send several requests");
+      throw RequestLimitException.tooManyEntries(MAX_ENTRIES);
     }
   }
 

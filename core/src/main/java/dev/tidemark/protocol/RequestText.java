@@ -1,6 +1,7 @@
 package dev.tidemark.protocol;
 
 import java.nio.ByteBuffer;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.types.BoundField;
 import org.apache.kafka.common.protocol.types.Struct;
@@ -41,13 +42,14 @@ public final class RequestText {
    * A long name or id is copied for each entry below it, as a group's id is for each offset.
    * Returns why that is too much, or null. Consumes {@code body}, which must be well-formed.
    */
-  static @Nullable String excess(ApiKeys api, short version, ByteBuffer body) {
+  static @Nullable InvalidRequestException excess(ApiKeys api, short version, ByteBuffer body) {
     RequestText text = new RequestText();
     long unused = text.countEntries(api.messageType.requestSchemas()[version].read(body));
     return text.repeatedChars <= MAX_REPEATED_CHARS
         ? null
-        : "The lengths of the names and ids above %d characters, times their entries, exceed %d. Use shorter ones or send several requests."
-            .formatted(ORDINARY_LENGTH, MAX_REPEATED_CHARS);
+        : new InvalidRequestException(
+            "The lengths of the names and ids above %d characters, times their entries, exceed %d. Use shorter ones or send several requests."
+                .formatted(ORDINARY_LENGTH, MAX_REPEATED_CHARS));
   }
 
   private long countEntries(Struct struct) {

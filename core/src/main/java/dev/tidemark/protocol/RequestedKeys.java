@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
@@ -21,6 +22,7 @@ import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPar
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
@@ -44,13 +46,22 @@ public final class RequestedKeys {
   /** A response has some hundred bytes for each. */
   static final int MAX_NAMES = 100_000;
 
-  private final KeyHashes hashes = KeyHashes.ofResponse();
+  private final BiConsumer<String, List<?>> hashes;
 
-  private RequestedKeys() {}
+  private RequestedKeys(BiConsumer<String, List<?>> hashes) {
+    this.hashes = hashes;
+  }
 
   /** Throws {@link RequestLimitException}. */
   static void normalize(ApiMessage request) {
-    new RequestedKeys().normalizeAny(request);
+    boolean isReserved = request instanceof DescribeTopicPartitionsRequestData;
+    KeyHashes hashes = isReserved ? KeyHashes.ofReservedResponse() : KeyHashes.ofResponse();
+    new RequestedKeys(hashes::add).normalizeAny(request);
+  }
+
+  /** The same for a request whose keys never meet in one table, since it is sliced. */
+  static void removeRepetitions(ApiMessage request) {
+    new RequestedKeys((array, keys) -> {}).normalizeAny(request);
   }
 
   private void normalizeAny(ApiMessage request) {
@@ -64,7 +75,7 @@ public final class RequestedKeys {
     } else if (request instanceof DescribeTopicPartitionsRequestData data) {
       data.setTopics(topics(data.topics(), 1, topic -> topic.name(), topic -> Uuid.ZERO_UUID));
     } else if (request instanceof DeleteGroupsRequestData data) {
-      hashes.add("groups_names", data.setGroupsNames(names(data.groupsNames())).groupsNames());
+      hashes.accept("groups_names", data.setGroupsNames(names(data.groupsNames())).groupsNames());
     } else if (request instanceof DescribeGroupsRequestData data) {
       data.setGroups(names(data.groups()));
     } else if (request instanceof ConsumerGroupDescribeRequestData data) {
@@ -73,6 +84,9 @@ public final class RequestedKeys {
       data.setTransactionalIds(names(data.transactionalIds()));
     } else if (request instanceof FindCoordinatorRequestData data) {
       data.setCoordinatorKeys(names(data.coordinatorKeys()));
+    } else if (request instanceof DescribeConfigsRequestData data) {
+      Set<String> seen = new HashSet<>();
+      data.resources().removeIf(one -> !seen.add(one.resourceType() + " " + one.resourceName()));
     } else if (request instanceof JoinGroupRequestData data) {
       // The coordinator would count each repetition as a member that supports the protocol.
       Set<String> seen = new HashSet<>();
@@ -131,6 +145,9 @@ public final class RequestedKeys {
       checkUnnamed(orNone(data.topics()).stream().filter(one -> isEmpty(one.name())).count());
     } else if (request instanceof DeleteTopicsRequestData data) {
       checkUnnamed(data.topics().stream().filter(one -> isEmpty(one.name())).count());
+    } else if (request instanceof DescribeTopicPartitionsRequestData data
+        && data.topics().size() > RequestSlices.MAX_ENTRIES) {
+      throw RequestLimitException.tooManyEntries(RequestSlices.MAX_ENTRIES); // its table would grow
     }
   }
 
@@ -170,7 +187,7 @@ public final class RequestedKeys {
       }
     }
     checkNumber(kept.size());
-    hashes.add("topics", names);
+    hashes.accept("topics", names);
     return kept;
   }
 
@@ -181,11 +198,11 @@ public final class RequestedKeys {
       var partitions = byName.computeIfAbsent(topic.name(), name -> new LinkedHashMap<>());
       topic.partitions().forEach(one -> partitions.put(one.partitionIndex(), one));
     }
-    hashes.add("topics", List.copyOf(byName.keySet()));
+    hashes.accept("topics", List.copyOf(byName.keySet()));
     List<DeleteRecordsTopic> merged = new ArrayList<>();
     byName.forEach(
         (name, partitions) -> {
-          hashes.add("partitions", List.copyOf(partitions.keySet()));
+          hashes.accept("partitions", List.copyOf(partitions.keySet()));
           merged.add(
               new DeleteRecordsTopic()
                   .setName(name)
@@ -201,7 +218,7 @@ public final class RequestedKeys {
   }
 
   private void checkPartitions(Map<String, Set<Integer>> byTopic) {
-    byTopic.values().forEach(partitions -> hashes.add("partitions", List.copyOf(partitions)));
+    byTopic.values().forEach(partitions -> hashes.accept("partitions", List.copyOf(partitions)));
   }
 
   private static void removeSeen(

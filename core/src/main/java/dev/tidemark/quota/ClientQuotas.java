@@ -49,6 +49,7 @@ public final class ClientQuotas {
     double tokens = Double.POSITIVE_INFINITY;
     long updatedNs;
     boolean hasTurn;
+    boolean isGraceUsed;
   }
 
   /**
@@ -129,6 +130,7 @@ public final class ClientQuotas {
     double capacity = quota.perSecond() * windowSeconds;
     double earned = quota.perSecond() * Math.max(0, nowNs - bucket.updatedNs) / NS_PER_SECOND;
     bucket.updatedNs = nowNs;
+    bucket.isGraceUsed &= bucket.tokens + earned < -capacity * (windows - 1);
     bucket.tokens = Math.min(capacity, bucket.tokens + earned) - units;
     double waitSeconds = Math.max(0, -bucket.tokens / quota.perSecond());
     if (quota.group().type() == QuotaType.REQUEST) {
@@ -160,6 +162,18 @@ public final class ClientQuotas {
         return false;
       }
       bucket.hasTurn = false;
+      return true;
+    }
+  }
+
+  /** True once each time the debt has grown beyond {@link #maxHoldMs}. */
+  public boolean takeGrace(Quota quota) {
+    synchronized (buckets) {
+      Bucket bucket = buckets.get(quota.group());
+      if (bucket == null || bucket.isGraceUsed) {
+        return false;
+      }
+      bucket.isGraceUsed = true;
       return true;
     }
   }

@@ -353,7 +353,7 @@ class AmplificationTest {
   }
 
   @Test
-  void manyTransactionalIdsAreMatchedOverSeveralEvents() {
+  void transactionalIdsAreMatchedInTheBackground() {
     call(new FindCoordinatorRequestData().setKeyType((byte) 1).setKey("x"), 3);
     for (int i = 0; i < 4; i++) {
       var init =
@@ -362,11 +362,13 @@ class AmplificationTest {
               .setTransactionTimeoutMs(1_000);
       assertThat(call(init, 4).errorCounts()).containsOnlyKeys(Errors.NONE);
     }
+    node.hold("transaction-patterns");
     var listing =
         node.send(
             request(new ListTransactionsRequestData().setTransactionalIdPattern("[12]x{50}.*"), 2));
-    assertThat(listing.isAnswered()).isFalse();
     node.advanceMs(500);
+    assertThat(listing.isAnswered()).isFalse();
+    node.release();
     assertThat(((ListTransactionsResponseData) listing.answer().data()).transactionStates())
         .hasSize(2);
   }

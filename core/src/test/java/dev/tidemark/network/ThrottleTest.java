@@ -10,6 +10,7 @@ import dev.tidemark.quota.QuotaType;
 import dev.tidemark.virtual.FakeShard;
 import dev.tidemark.virtual.VirtualClock;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -306,6 +307,23 @@ class ThrottleTest {
     assertThat(client.peer.framesInUse).isZero();
     assertThat(client.peer.sent).isEmpty();
     assertThat(shard.timers().size()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false", "true"})
+  void aProducerWithoutAcksEscapesNoQuotaByReconnecting(boolean waitsForTheHold) {
+    limit("producer_byte_rate", RATE);
+    List<Client> all = new ArrayList<>();
+    for (int round = 0; round < 60; round++) {
+      List<Client> clients = Stream.generate(Client::new).limit(10).toList();
+      all.addAll(clients);
+      clients.forEach(client -> client.send(produce(0, 25 * RATE), "app"));
+      shard.advance(waitsForTheHold ? 11_000 : 0);
+      clients.forEach(client -> client.connection.onClosed(client.peer));
+      shard.advance(waitsForTheHold ? 0 : 11_000);
+    }
+    assertThat(used / RATE).isBetween(600L, 660L + 10 + 2 * 25 + 1);
+    assertThat(all).allMatch(client -> client.peer.framesInUse == 0);
   }
 
   @Test

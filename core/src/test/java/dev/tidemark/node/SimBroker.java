@@ -307,9 +307,9 @@ public final class SimBroker {
     return more;
   }
 
-  /** Sends a request whose answer nobody waits for; what it leads to runs with the next events. */
-  void post(AbstractRequest request) {
-    SimExchange unused = new SimExchange(broker.acceptor(0), request);
+  /** Sends a request without running any event; what it leads to runs with the next ones. */
+  public SimExchange post(AbstractRequest request) {
+    return new SimExchange(broker.acceptor(0), request);
   }
 
   /** Sends a request on a new connection; the answer has to come without time passing. */

@@ -10,6 +10,7 @@ import dev.tidemark.api.AuthorizedOperations;
 import dev.tidemark.network.AccessRule;
 import dev.tidemark.network.Request;
 import dev.tidemark.protocol.FilteredField;
+import dev.tidemark.protocol.KeyedCollections;
 import dev.tidemark.protocol.RequestedKeys;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -57,7 +58,10 @@ final class DiscoveryRules {
           if (!all && data.topics().isEmpty()) {
             response.topics().clear();
           }
-          response.topics().removeIf(topic -> all && !caller.has(DESCRIBE, TOPIC, topic.name()));
+          if (all) {
+            KeyedCollections.retain(
+                response.topics(), topic -> caller.has(DESCRIBE, TOPIC, topic.name()));
+          }
           for (MetadataResponseTopic topic : response.topics()) {
             topic.setTopicAuthorizedOperations(
                 AuthorizedOperations.granted(
@@ -117,9 +121,11 @@ final class DiscoveryRules {
         return false;
       }
     }
+    int named = data.topics().size();
     return new Filter<>(request, DescribeTopicPartitionsResponseData.class)
         .amend(
             response -> {
+              KeyedCollections.reserve(response.topics(), named);
               for (DescribeTopicPartitionsResponseTopic topic : response.topics()) {
                 topic.setTopicAuthorizedOperations(
                     AuthorizedOperations.granted(

@@ -3,7 +3,6 @@ package dev.tidemark.api.admin;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
 import dev.tidemark.protocol.ErrorText;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -38,25 +37,18 @@ public final class DescribeConfigsHandler implements RequestHandler {
   public void handle(Request request) {
     DescribeConfigsRequestData data = request.data(DescribeConfigsRequestData.class);
     DescribeConfigsResponseData response = new DescribeConfigsResponseData();
-    Set<ConfigResource> seen = new HashSet<>();
-    long bytes = 0;
     for (DescribeConfigsResource resource : data.resources()) {
-      if (!seen.add(
-          new ConfigResource(
-              ConfigResource.Type.forId(resource.resourceType()), resource.resourceName()))) {
-        continue; // told once: else few bytes asked for a huge answer
-      }
       DescribeConfigsResult result =
-          bytes <= MAX_RESPONSE_BYTES
+          request.spend(0) <= MAX_RESPONSE_BYTES
               ? describe(data, resource)
               : resultFor(resource)
                   .setErrorCode(Errors.POLICY_VIOLATION.code())
                   .setErrorMessage(TOO_LARGE);
       boolean isTopic = resource.resourceType() == ConfigResource.Type.TOPIC.id();
-      bytes +=
+      request.spend(
           Math.max(
               isTopic ? 0 : MIN_BYTES_BESIDES_TOPICS,
-              result.size(new ObjectSerializationCache(), request.version()));
+              result.size(new ObjectSerializationCache(), request.version())));
       response.results().add(result);
     }
     request.answer(response);

@@ -11,11 +11,13 @@ import dev.tidemark.partition.PartitionRouter;
 import dev.tidemark.partition.ReplicaSize;
 import dev.tidemark.shard.ShardCalls;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopic;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
@@ -23,7 +25,6 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDi
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsTopic;
 import org.apache.kafka.common.protocol.Errors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * DescribeLogDirs: the data folders, the room on their volumes, and the sizes of the partitions in
@@ -48,9 +49,9 @@ public final class DescribeLogDirsHandler implements RequestHandler {
 
   @Override
   public void handle(Request request) {
-    Set<TopicPartition> asked = asked(request.data(DescribeLogDirsRequestData.class));
+    BiPredicate<String, Integer> asked = asked(request.data(DescribeLogDirsRequestData.class));
     router.replicaSizes(
-        id -> asked == null || asked.contains(new TopicPartition(id.topic(), id.partition())),
+        id -> asked.test(id.topic(), id.partition()),
         replicas ->
             moves.<List<FutureReplica>>gather(
                 (owner, done) -> done.accept(owner.underWay()),
@@ -62,7 +63,7 @@ public final class DescribeLogDirsHandler implements RequestHandler {
 
   private void respond(
       Request request,
-      @Nullable Set<TopicPartition> asked,
+      BiPredicate<String, Integer> asked,
       List<ReplicaSize> replicas,
       List<FutureReplica> futures) {
     List<LogDirStatus> all = dirs.get();
@@ -83,21 +84,21 @@ public final class DescribeLogDirsHandler implements RequestHandler {
     questions.allAsked();
   }
 
-  /** Null stands for every partition. */
-  private static @Nullable Set<TopicPartition> asked(DescribeLogDirsRequestData data) {
+  /** By name first, since a hash map copes with strings that collide, but not with pairs. */
+  private static BiPredicate<String, Integer> asked(DescribeLogDirsRequestData data) {
     if (data.topics() == null) {
-      return null;
+      return (topic, partition) -> true;
     }
-    Set<TopicPartition> asked = new HashSet<>();
+    Map<String, Set<Integer>> asked = new HashMap<>();
     for (DescribableLogDirTopic topic : data.topics()) {
-      topic.partitions().forEach(index -> asked.add(new TopicPartition(topic.topic(), index)));
+      asked.computeIfAbsent(topic.topic(), name -> new HashSet<>()).addAll(topic.partitions());
     }
-    return asked;
+    return (topic, partition) -> asked.getOrDefault(topic, Set.of()).contains(partition);
   }
 
   private List<DescribeLogDirsTopic> topics(
       LogDirStatus dir,
-      @Nullable Set<TopicPartition> asked,
+      BiPredicate<String, Integer> asked,
       List<ReplicaSize> replicas,
       List<FutureReplica> futures) {
     List<DescribeLogDirsTopic> topics = new ArrayList<>();
@@ -107,8 +108,8 @@ public final class DescribeLogDirsHandler implements RequestHandler {
       }
     }
     for (FutureReplica future : futures) {
-      TopicPartition key = new TopicPartition(future.topic(), future.partition());
-      if (future.path().equals(dir.directory().path()) && (asked == null || asked.contains(key))) {
+      if (future.path().equals(dir.directory().path())
+          && asked.test(future.topic(), future.partition())) {
         lastOf(topics, future.topic()).partitions().add(describe(future));
       }
     }

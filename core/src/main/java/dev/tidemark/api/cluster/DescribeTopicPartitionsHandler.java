@@ -4,6 +4,7 @@ import dev.tidemark.api.AuthorizedOperations;
 import dev.tidemark.api.ClusterNodes;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
+import dev.tidemark.protocol.KeyedCollections;
 import java.util.TreeSet;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.internals.Topic;
@@ -55,6 +56,7 @@ public final class DescribeTopicPartitionsHandler implements RequestHandler {
     String first = cursor == null ? "" : cursor.topicName();
     int left = Math.max(1, Math.min(data.responsePartitionLimit(), maxPartitions));
     DescribeTopicPartitionsResponseData response = new DescribeTopicPartitionsResponseData();
+    KeyedCollections.reserve(response.topics(), names.size());
     for (String name : names.tailSet(first)) {
       int firstPartition = cursor != null && name.equals(first) ? cursor.partitionIndex() : 0;
       if (left <= 0) {

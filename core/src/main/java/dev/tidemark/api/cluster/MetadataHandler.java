@@ -60,6 +60,8 @@ public final class MetadataHandler implements RequestHandler {
       List<String> missing = missing(data);
       Set<String> denied = deniedCreations(request, missing);
       missing.removeIf(denied::contains);
+      long left = Math.max(0, AutoTopicCreation.MAX_TOPICS - request.spend(missing.size()));
+      missing.subList((int) Math.min(left, missing.size()), missing.size()).clear();
       creation.create(
           missing, () -> request.goOn(() -> request.answer(answer.of(data.topics(), denied))));
     } else {

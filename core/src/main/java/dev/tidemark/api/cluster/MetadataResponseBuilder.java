@@ -3,6 +3,7 @@ package dev.tidemark.api.cluster;
 import dev.tidemark.api.AuthorizedOperations;
 import dev.tidemark.api.ClusterNodes;
 import dev.tidemark.network.Request;
+import dev.tidemark.protocol.KeyedCollections;
 import dev.tidemark.protocol.LegacyErrors;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -51,6 +52,7 @@ final class MetadataResponseBuilder {
   MetadataResponseData ofAllTopics() {
     MetadataResponseData response = brokers();
     Collection<TopicImage> sorted = new TreeMap<>(nodes.image().topics().topicsByName()).values();
+    KeyedCollections.reserve(response.topics(), sorted.size());
     for (TopicImage topic : sorted) {
       response.topics().add(known(topic));
     }

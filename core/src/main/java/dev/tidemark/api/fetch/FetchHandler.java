@@ -34,6 +34,7 @@ public final class FetchHandler implements RequestHandler {
   private final int maxBytes;
   private final BiPredicate<Integer, String> servesFollowersOn;
   private final CurrentLeaders leaders;
+  private final FetchSizeLimit limit;
   private final Function<Request, @Nullable Permissions> permissions;
   private final BooleanSupplier mayServe; // one for all requests
 
@@ -55,6 +56,7 @@ public final class FetchHandler implements RequestHandler {
     this.maxBytes = maxBytes;
     this.servesFollowersOn = servesFollowersOn;
     this.leaders = leaders;
+    this.limit = new FetchSizeLimit(leaders::partitionCount);
     this.mayServe = router::holdsLease;
     this.sessions = sessions;
   }
@@ -68,16 +70,19 @@ public final class FetchHandler implements RequestHandler {
       router.fetchForFollower(connectionId, data, request::answer, request::onHandlerFailure);
       return;
     }
+    limit.check(data);
     FetchSessions.Lookup lookup = sessions.lookUp(data, request.version());
     FetchSession session = lookup.session();
     if (session == null) {
-      request.answer(
-          new FetchResponseData()
-              .setErrorCode(lookup.error().code())
-              .setSessionId(FetchMetadata.INVALID_SESSION_ID));
+      rejectSession(request, lookup.error());
       return;
     }
     List<FetchedPartition> wanted = session.inOrder();
+    if (!limit.admits(wanted.size())) {
+      sessions.drop(session.id()); // it has grown; the full fetch that follows meets the limit
+      rejectSession(request, Errors.FETCH_SESSION_ID_NOT_FOUND);
+      return;
+    }
     if (FetchRequest.isValidBrokerId(FetchRequest.replicaId(data))) {
       refuseFollower(request, session, wanted);
       return;
@@ -100,6 +105,13 @@ public final class FetchHandler implements RequestHandler {
     request.whenAbandoned(
         router.fetch(
             toFetch(data, request.header(), denied.others()), respond, request::onHandlerFailure));
+  }
+
+  private static void rejectSession(Request request, Errors error) {
+    request.answer(
+        new FetchResponseData()
+            .setErrorCode(error.code())
+            .setSessionId(FetchMetadata.INVALID_SESSION_ID));
   }
 
   private boolean isFromFollower(Request request, FetchRequestData data) {

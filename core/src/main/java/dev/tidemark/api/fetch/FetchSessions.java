@@ -103,7 +103,7 @@ public final class FetchSessions {
     }
   }
 
-  private @Nullable FetchSession drop(int id) {
+  @Nullable FetchSession drop(int id) {
     FetchSession session = sessions.remove(id);
     if (session != null) {
       keptPartitions -= session.weight();

@@ -98,6 +98,7 @@ final class DelayedProduce {
           request.closeConnection(
               "Produce with acks=0 failed with %s: %s"
                   .formatted(Errors.forCode(partition.errorCode()), partition.errorMessage()));
+          request.answerNothing();
           return;
         }
       }

@@ -3,7 +3,7 @@ package dev.tidemark.api.transaction;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import dev.tidemark.api.RegexLimit;
-import dev.tidemark.env.Timers;
+import dev.tidemark.env.Background;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
 import dev.tidemark.transaction.TransactionCoordinator;
@@ -13,18 +13,21 @@ import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.message.ListTransactionsResponseData.TransactionState;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /** ListTransactions: this coordinator's transactional ids, filtered (KIP-664, 994 and 1152). */
 public final class ListTransactionsHandler implements RequestHandler {
-  /** Other events run after so many steps of matching. */
-  private static final long STEPS_PER_EVENT = 1_000_000;
+  private static final String QUEUE = "transaction-patterns";
+
+  /** Other requests' patterns get their turn after so many steps of matching. */
+  private static final long STEPS_PER_TASK = 1_000_000;
 
   private final TransactionCoordinator coordinator;
-  private final Timers timers;
+  private final Background background;
 
-  public ListTransactionsHandler(TransactionCoordinator coordinator, Timers timers) {
+  public ListTransactionsHandler(TransactionCoordinator coordinator, Background background) {
     this.coordinator = coordinator;
-    this.timers = timers;
+    this.background = background;
   }
 
   @Override
@@ -34,8 +37,7 @@ public final class ListTransactionsHandler implements RequestHandler {
     if (regex == null || regex.isEmpty()) {
       request.answer(coordinator.list(data, id -> true));
     } else {
-      RegexLimit limit = RegexLimit.check(regex);
-      new Matching(request, limit, compile(regex), coordinator.list(data, id -> true)).run();
+      new Matching(request, regex, coordinator.list(data, id -> true)).continueInBackground();
     }
   }
 
@@ -47,38 +49,51 @@ public final class ListTransactionsHandler implements RequestHandler {
     }
   }
 
-  /** Removes the ids that do not match from a response, over as many events as that needs. */
-  private final class Matching implements Runnable {
+  /** Removes the ids that do not match from a response, in as many background tasks as it takes. */
+  private final class Matching {
     private final Request request;
-    private final RegexLimit limit;
-    private final Pattern pattern;
+    private final String regex;
     private final ListTransactionsResponseData response;
     private final Iterator<TransactionState> remaining;
+    private @Nullable RegexLimit limit;
+    private @Nullable Pattern pattern;
 
-    Matching(
-        Request request, RegexLimit limit, Pattern pattern, ListTransactionsResponseData response) {
+    Matching(Request request, String regex, ListTransactionsResponseData response) {
       this.request = request;
-      this.limit = limit;
-      this.pattern = pattern;
+      this.regex = regex;
       this.response = response;
       this.remaining = response.transactionStates().iterator();
       response.setTransactionStates(new ArrayList<>());
     }
 
-    @Override
-    public void run() {
-      for (long steps = 0; steps < STEPS_PER_EVENT && remaining.hasNext(); ) {
+    void continueInBackground() {
+      background.run(
+          QUEUE,
+          this::matchSome,
+          (hasMore, failure) -> {
+            if (failure != null) {
+              request.onHandlerFailure(failure);
+            } else if (Boolean.FALSE.equals(hasMore)) {
+              request.goOn(() -> request.answer(response));
+            } else if (!request.isAbandoned()) {
+              continueInBackground();
+            }
+          });
+    }
+
+    private boolean matchSome() {
+      if (limit == null || pattern == null) {
+        limit = RegexLimit.check(regex);
+        pattern = compile(regex);
+      }
+      for (long steps = 0; steps < STEPS_PER_TASK && remaining.hasNext(); ) {
         TransactionState state = remaining.next();
         steps += limit.stepsFor(state.transactionalId());
         if (pattern.matches(state.transactionalId())) {
           response.transactionStates().add(state);
         }
       }
-      if (!remaining.hasNext()) {
-        request.answer(response);
-      } else if (!request.isAbandoned()) {
-        var unused = timers.schedule(0, () -> request.goOn(this));
-      }
+      return remaining.hasNext();
     }
   }
 }

@@ -1,0 +1,33 @@
+package dev.tidemark.api.fetch;
+
+import dev.tidemark.protocol.RequestLimitException;
+import java.util.function.IntSupplier;
+import org.apache.kafka.common.message.FetchRequestData;
+
+/**
+ * Bounds a consumer's fetch, which a shard serves in one event. It may exceed the limit only with
+ * as many partitions as exist, so that made-up ones cost little.
+ */
+record FetchSizeLimit(IntSupplier existingPartitions) {
+  static final int MAX_PARTITIONS = 25_000;
+
+  /** Throws {@link RequestLimitException}. */
+  void check(FetchRequestData request) {
+    int named = 0;
+    for (var topic : request.topics()) {
+      named += Math.max(1, topic.partitions().size());
+    }
+    for (var topic : request.forgottenTopicsData()) {
+      named += Math.max(1, topic.partitions().size());
+    }
+    if (!admits(named)) {
+      throw new RequestLimitException(
+          "the fetch names %d partitions, the limit is %d or as many as the cluster has; fetch fewer"
+              .formatted(named, MAX_PARTITIONS));
+    }
+  }
+
+  boolean admits(int partitions) {
+    return partitions <= MAX_PARTITIONS || partitions <= existingPartitions.getAsInt();
+  }
+}

@@ -1,0 +1,196 @@
+package dev.tidemark.protocol;
+
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.RequestHeaderData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.protocol.types.Schema;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps large requests from holding a shard.
+ *
+ * <p>A shard parses only small frames; the others are read in the background. If their entries are
+ * independent, they are cut into {@link RequestSlices}, which pass the access rule and the handler
+ * one after the other, as if the client had sent them so. That also keeps Kafka's hash tables small
+ * ({@link KeyHashes}). A request that takes effect as a whole has a lower limit on its entries
+ * instead ({@link RequestShape}).
+ */
+public final class LargeRequests {
+  /** The background queue. One per shard, so that large requests take one core at most. */
+  public static final String QUEUE = "large-requests";
+
+  private static final int MAX_CHARS_ON_SHARD = 1 << 20;
+
+  /** Kafka's limit on the metadata records of one request, which its slices must not multiply. */
+  private static final int MAX_CHANGES = 10_000;
+
+  private LargeRequests() {}
+
+  /** True if the frame is for {@link #read}. Looks at no more than a slice's entries. */
+  public static boolean isLarge(ByteBuffer frame) {
+    if (frame.remaining() < CountedReadable.FROM_BYTES || !isKnown(frame)) {
+      return false;
+    }
+    int maxEntries = RequestShape.of(apiOf(frame)).sliceEntries();
+    if (frame.remaining() <= maxEntries) {
+      return false;
+    }
+    if (frame.remaining() > RequestSlices.MAX_BYTES) {
+      return true;
+    }
+    OutlineReader reader = new OutlineReader(frame.duplicate(), maxEntries, MAX_CHARS_ON_SHARD);
+    try {
+      reader.skipStruct(headerSchema(frame));
+      reader.skipStruct(bodySchema(frame));
+      return false;
+    } catch (RuntimeException e) {
+      return true; // also if it is malformed, since Kafka's reader may get further
+    }
+  }
+
+  /** True for a Produce request with acks=0. Reads only the fields before its topics. */
+  public static boolean hasNoAcks(ByteBuffer frame) {
+    try {
+      if (!isKnown(frame) || apiOf(frame) != ApiKeys.PRODUCE) {
+        return false;
+      }
+      ByteBuffer fields = frame.duplicate();
+      OutlineReader reader = afterHeader(fields);
+      reader.skip(bodySchema(frame).get("transactional_id").def.type);
+      return fields.getShort() == 0;
+    } catch (RuntimeException e) {
+      return false; // it would only have closed the connection
+    }
+  }
+
+  /**
+   * As {@link ReceivedRequest#parse}, for a frame that {@link #isLarge}. Too slow for a shard. If
+   * the result has slices, its body is that of the first.
+   */
+  public static ReceivedRequest read(ByteBuffer frame) {
+    int sizeInBytes = frame.remaining();
+    try {
+      var unused = afterHeader(frame.duplicate());
+    } catch (RuntimeException e) {
+      throw ReceivedRequest.unreadable("the request header", e);
+    }
+    RequestHeader header = ReceivedRequest.parseHeader(frame);
+    try {
+      return RequestShape.of(header.apiKey()).sliceDepth() == 0
+          ? readWhole(header, frame, sizeInBytes)
+          : readSlices(header, frame, sizeInBytes);
+    } catch (RuntimeException e) {
+      throw ReceivedRequest.unreadable(header, e);
+    }
+  }
+
+  private static ReceivedRequest readWhole(RequestHeader header, ByteBuffer body, int sizeInBytes) {
+    RequestShape shape = RequestShape.of(header.apiKey());
+    int maxEntries = shape.maxEntries();
+    var reader =
+        new OutlineReader(body.duplicate(), shape.maxEntriesRead(), RequestSlices.MAX_BYTES);
+    (shape.isOfBrokers() ? reader : reader.checkingKeys()).skipStruct(schemaOf(header));
+    if (reader.entries() <= maxEntries) {
+      return ReceivedRequest.parseBody(header, body, sizeInBytes);
+    }
+    RequestLimitException excess = RequestLimitException.tooManyEntries(maxEntries);
+    throw excess.answering(header, () -> ReceivedRequest.parseBody(header, body, sizeInBytes));
+  }
+
+  private static ReceivedRequest readSlices(
+      RequestHeader header, ByteBuffer frameBody, int sizeInBytes) {
+    Outline body = outline(header, frameBody);
+    if (!RepeatedKeys.KEYED_APIS.contains(header.apiKey())) {
+      // Across all slices. Reading a request without keys takes only linear time.
+      var data = ReceivedRequest.withoutRepetitions(header, frameBody);
+      var distinct = MessageUtil.toByteBufferAccessor(data, header.apiVersion()).buffer();
+      body = outline(header, distinct);
+    }
+    RequestSlices slices = RequestSlices.of(header, body);
+    Errors tooMany = errorForTooManyChanges(header.apiKey());
+    if (tooMany != null && changes(header, body, slices) > MAX_CHANGES) {
+      slices =
+          slices.failingWith(
+              tooMany.exception(
+                  "A request may change at most %d partitions or other resources; send several requests."
+                      .formatted(MAX_CHANGES)));
+    }
+    ReceivedRequest first = slices.read(0);
+    return new ReceivedRequest(
+        header,
+        first.body(),
+        false,
+        sizeInBytes,
+        first.excess(),
+        slices.count() == 1 ? null : slices);
+  }
+
+  /** As the controller's; null for an API without that limit. */
+  private static @Nullable Errors errorForTooManyChanges(ApiKeys api) {
+    return switch (api) {
+      case CREATE_TOPICS,
+          CREATE_PARTITIONS,
+          ALTER_CONFIGS,
+          INCREMENTAL_ALTER_CONFIGS,
+          ALTER_CLIENT_QUOTAS ->
+          Errors.POLICY_VIOLATION;
+      case CREATE_ACLS, DELETE_ACLS -> Errors.INVALID_REQUEST;
+      default -> null;
+    };
+  }
+
+  private static long changes(RequestHeader header, Outline body, RequestSlices slices) {
+    if (header.apiKey() != ApiKeys.CREATE_TOPICS || body.children().size() > MAX_CHANGES) {
+      return body.children().size();
+    }
+    long partitions = 0;
+    for (int i = 0; i < slices.count(); i++) {
+      for (var topic : ((CreateTopicsRequestData) slices.read(i).body().data()).topics()) {
+        partitions += Math.max(1, Math.max(topic.numPartitions(), topic.assignments().size()));
+      }
+    }
+    return partitions;
+  }
+
+  private static Outline outline(RequestHeader header, ByteBuffer body) {
+    RequestShape shape = RequestShape.of(header.apiKey());
+    return new OutlineReader(body.duplicate(), shape.maxEntriesRead(), Long.MAX_VALUE)
+        .read(schemaOf(header), shape.sliceDepth());
+  }
+
+  private static Schema schemaOf(RequestHeader header) {
+    return header.apiKey().messageType.requestSchemas()[header.apiVersion()];
+  }
+
+  private static OutlineReader afterHeader(ByteBuffer frame) {
+    Schema header = headerSchema(frame);
+    OutlineReader reader = new OutlineReader(frame, RequestSlices.MAX_ENTRIES, Long.MAX_VALUE);
+    reader.skipStruct(header);
+    return reader;
+  }
+
+  private static boolean isKnown(ByteBuffer frame) {
+    return ApiKeys.hasId(frame.getShort(frame.position()))
+        && apiOf(frame).isVersionSupported(versionOf(frame));
+  }
+
+  private static ApiKeys apiOf(ByteBuffer frame) {
+    return ApiKeys.forId(frame.getShort(frame.position()));
+  }
+
+  private static short versionOf(ByteBuffer frame) {
+    return frame.getShort(frame.position() + Short.BYTES);
+  }
+
+  private static Schema headerSchema(ByteBuffer frame) {
+    return RequestHeaderData.SCHEMAS[apiOf(frame).requestHeaderVersion(versionOf(frame))];
+  }
+
+  private static Schema bodySchema(ByteBuffer frame) {
+    return apiOf(frame).messageType.requestSchemas()[versionOf(frame)];
+  }
+}

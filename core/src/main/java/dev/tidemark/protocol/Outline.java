@@ -1,0 +1,46 @@
+package dev.tidemark.protocol;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * Where a struct lies in an encoded message, and the entries of the one array at which it can be
+ * divided or joined. Positions are absolute in {@code bytes}; ends are exclusive.
+ *
+ * @param arrayStart of the array's length; {@code end} without such an array
+ * @param children empty without such an array
+ * @param entries of all arrays within it, and its tagged fields, plus one for itself
+ * @param failed whether its own {@code error_code} is set
+ */
+record Outline(
+    ByteBuffer bytes,
+    int start,
+    int arrayStart,
+    int arrayEnd,
+    int end,
+    List<Outline> children,
+    int entries,
+    boolean failed) {
+
+  boolean hasArray() {
+    return arrayStart < end;
+  }
+
+  /** The fields before the array. */
+  ByteBuffer head() {
+    return range(start, arrayStart);
+  }
+
+  /** The fields after the array. */
+  ByteBuffer tail() {
+    return range(arrayEnd, end);
+  }
+
+  ByteBuffer all() {
+    return range(start, end);
+  }
+
+  private ByteBuffer range(int from, int to) {
+    return bytes.duplicate().limit(to).position(from);
+  }
+}

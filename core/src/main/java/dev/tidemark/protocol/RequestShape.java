@@ -1,0 +1,85 @@
+package dev.tidemark.protocol;
+
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/**
+ * How much of an API's request a shard handles in one event.
+ *
+ * @param sliceDepth how many levels of nested arrays hold independent entries, such as 2 for topics
+ *     and their partitions; 0 if the request takes effect as a whole
+ * @param sliceEntries how many entries make a request large, and fit a slice
+ * @param maxEntries of all arrays, in what cannot be divided
+ */
+record RequestShape(int sliceDepth, int sliceEntries, int maxEntries) {
+  /** Kafka's validation takes about 0.1 ms for the configs of each. */
+  private static final int CONFIGURED_PER_SLICE = 250;
+
+  /** For lists of users, filters, listeners and configs. */
+  private static final int FEW = 5_000;
+
+  /** The controller derives the keys of each. */
+  private static final int CREDENTIALS = 2_000;
+
+  /** A consumer names each of 20,000 topics twice, and a partition of each. */
+  private static final int PARTITIONS = 64_000;
+
+  private RequestShape(int sliceDepth, int maxEntries) {
+    this(sliceDepth, RequestSlices.MAX_ENTRIES, maxEntries);
+  }
+
+  static RequestShape of(ApiKeys api) {
+    return switch (api) {
+      case CREATE_TOPICS -> new RequestShape(1, CONFIGURED_PER_SLICE, PARTITIONS);
+      case ALTER_CONFIGS, INCREMENTAL_ALTER_CONFIGS ->
+          new RequestShape(1, CONFIGURED_PER_SLICE, FEW);
+      case CREATE_PARTITIONS -> new RequestShape(1, PARTITIONS);
+      case METADATA,
+          FIND_COORDINATOR,
+          DESCRIBE_GROUPS,
+          CONSUMER_GROUP_DESCRIBE,
+          DELETE_GROUPS,
+          DELETE_TOPICS,
+          DESCRIBE_TRANSACTIONS,
+          DESCRIBE_CONFIGS,
+          CREATE_ACLS,
+          DELETE_ACLS,
+          ALTER_CLIENT_QUOTAS ->
+          new RequestShape(1, FEW);
+      case PRODUCE,
+          LIST_OFFSETS,
+          OFFSET_FOR_LEADER_EPOCH,
+          DELETE_RECORDS,
+          DESCRIBE_PRODUCERS,
+          OFFSET_DELETE,
+          ELECT_LEADERS,
+          ALTER_PARTITION_REASSIGNMENTS,
+          LIST_PARTITION_REASSIGNMENTS ->
+          new RequestShape(2, FEW);
+      case OFFSET_FETCH, ADD_PARTITIONS_TO_TXN, ALTER_REPLICA_LOG_DIRS -> new RequestShape(3, FEW);
+      case OFFSET_COMMIT,
+          TXN_OFFSET_COMMIT,
+          CONSUMER_GROUP_HEARTBEAT,
+          SYNC_GROUP,
+          LEAVE_GROUP,
+          WRITE_TXN_MARKERS,
+          DESCRIBE_TOPIC_PARTITIONS,
+          DESCRIBE_LOG_DIRS ->
+          new RequestShape(0, PARTITIONS);
+      // A broker names all that it hosts. FetchHandler has a limit for consumers.
+      case FETCH, ALTER_PARTITION, ASSIGN_REPLICAS_TO_DIRS ->
+          new RequestShape(0, CountedReadable.MAX_FIELDS);
+      case ALTER_USER_SCRAM_CREDENTIALS -> new RequestShape(0, CREDENTIALS);
+      default -> new RequestShape(0, FEW);
+    };
+  }
+
+  /** True if only the limit on fields applies, so that no broker is kept from replicating. */
+  boolean isOfBrokers() {
+    return maxEntries == CountedReadable.MAX_FIELDS;
+  }
+
+  /** The entries that a whole request may have before it is rejected without being read. */
+  int maxEntriesRead() {
+    return Math.max(maxEntries, RepeatedKeys.MAX_ENTRIES);
+  }
+}
