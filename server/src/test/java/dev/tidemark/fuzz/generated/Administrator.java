@@ -82,6 +82,22 @@ final class Administrator {
     node.advanceMs(500);
   }
 
+  /** Creates topics of one partition, named by a t and their number. */
+  void createNumbered(int first, int count) {
+    CreateTopicsRequestData topics = new CreateTopicsRequestData().setTimeoutMs(60_000);
+    for (int i = first; i < first + count; i++) {
+      topics
+          .topics()
+          .mustAdd(
+              new CreateTopicsRequestData.CreatableTopic()
+                  .setName("t" + i)
+                  .setNumPartitions(1)
+                  .setReplicationFactor((short) 1));
+    }
+    succeed(topics);
+    node.advanceMs(500);
+  }
+
   void changeAcls() {
     var another = allow(ResourceType.TOPIC, "another", PatternType.LITERAL);
     succeed(new CreateAclsRequestData().setCreations(List.of(another)));
@@ -169,7 +185,7 @@ final class Administrator {
     }
   }
 
-  private void succeed(ApiMessage request) {
+  void succeed(ApiMessage request) {
     AbstractResponse response = call(request);
     if (!List.of(Errors.NONE).containsAll(response.errorCounts().keySet())) {
       throw new Finding("the administrator's request fails", response);
@@ -181,7 +197,9 @@ final class Administrator {
     short version = api.latestVersion(false);
     RequestHeader header = new RequestHeader(api, version, NAME, 0);
     Peer peer = new Peer(node, api.id, NAME, false);
-    peer.write(RequestUtils.serialize(header.data(), header.headerVersion(), request, version));
+    ByteBuffer frame =
+        RequestUtils.serialize(header.data(), header.headerVersion(), request, version);
+    node.events().measure(() -> peer.write(frame));
     node.runEvents();
     ByteBuffer bytes = peer.read();
     for (int s = 0; bytes == null; s++) {

@@ -80,12 +80,15 @@ final class Episode {
     for (ApiKeys api : ApiKeys.values()) {
       if (api.hasValidVersion()) {
         int fields = Field.request(api, api.latestVersion()).descendants().size();
-        boolean isAbsent = api.name.matches(".*(Share|Streams|Telemetry|Delegation).*");
         int configKeys = api.name.endsWith("AlterConfigs") ? 25 : 0;
-        apis.addAll(Collections.nCopies(isAbsent ? 1 : 3 + fields + configKeys, api));
+        apis.addAll(Collections.nCopies(isAbsent(api) ? 1 : 3 + fields + configKeys, api));
       }
     }
     return apis;
+  }
+
+  static boolean isAbsent(ApiKeys api) {
+    return api.name.matches(".*(Share|Streams|Telemetry|Delegation).*");
   }
 
   int sent() {
@@ -113,9 +116,6 @@ final class Episode {
         && node.partitions() < MAX_PARTITIONS
         && node.disk().usedBytes() < MAX_DISK_BYTES) {
       converse(apis);
-      if (node.isReplaced()) {
-        return;
-      }
     }
 
     latest = "the end";
@@ -234,9 +234,7 @@ final class Episode {
     for (int s = 0; open.stream().anyMatch(Sent::expectsResponse); s++) {
       boolean mayWait =
           peer.isPaused() || open.stream().anyMatch(one -> MAY_WAIT.contains(one.plan().api()));
-      if (peer.isClosedByNode()
-          || node.isReplaced()
-          || (s > 0 && (mayWait || hasOwnTimeout(open)))) {
+      if (peer.isClosedByNode() || (s > 0 && (mayWait || hasOwnTimeout(open)))) {
         return;
       }
       if (s > MAX_WAIT_S) {

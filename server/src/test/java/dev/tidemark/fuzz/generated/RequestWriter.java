@@ -48,10 +48,17 @@ final class RequestWriter {
   private final LongSupplier fresh;
   private final SplittableRandom random;
   private final boolean flexible;
+  private final Bulk bulk;
   private ByteBuffer out = ByteBuffer.allocate(1024);
 
   /** {@code fresh} gives a new number each time. */
   RequestWriter(Plan plan, Vocabulary vocabulary, LongSupplier fresh) {
+    this(plan, vocabulary, fresh, null);
+  }
+
+  /** {@code bulk} decides the lengths of all arrays, unless it is null. */
+  RequestWriter(Plan plan, Vocabulary vocabulary, LongSupplier fresh, Bulk bulk) {
+    this.bulk = bulk;
     this.plan = plan;
     this.vocabulary = vocabulary;
     this.fresh = fresh;
@@ -77,13 +84,17 @@ final class RequestWriter {
     boolean first = true;
     for (Field field : struct.fields()) {
       if (field.tag() < 0) {
-        field(field, first || field.name().endsWith("Name") ? index : -1);
+        field(field, first || isKey(field) ? index : -1);
         first = false;
       }
     }
     if (flexible) {
       taggedFields(struct);
     }
+  }
+
+  private boolean isKey(Field field) {
+    return field.name().endsWith("Name") || (bulk != null && field.name().equals("TopicId"));
   }
 
   private void taggedFields(Field struct) {
@@ -109,6 +120,10 @@ final class RequestWriter {
       value(field, index);
       return;
     }
+    if (bulk != null) {
+      bulkEntries(field);
+      return;
+    }
     Twist twist = plan.arrays().get(field.path());
     if (field.nullable() && (twist == Twist.NULL || (twist == null && random.nextInt(4) == 0))) {
       length(-1, false);
@@ -124,11 +139,24 @@ final class RequestWriter {
     }
   }
 
+  private void bulkEntries(Field field) {
+    if (field.path().equals(bulk.path())) {
+      entries(
+          field, bulk.entries(), bulk.keys() == Bulk.Keys.REPEATED ? Twist.REPEATED : Twist.MANY);
+    } else if (bulk.path().startsWith(field.path())) {
+      entries(field, 1, null);
+    } else if (field.nullable() && !field.isIn("Partitions")) {
+      length(-1, false); // which asks for everything
+    } else {
+      entries(field, MOSTLY_EMPTY.contains(field.name()) ? 0 : 1, null);
+    }
+  }
+
   private void entries(Field field, int wanted, Twist twist) {
     int start = out.position();
     byte[] first = null;
     int count = 0;
-    for (; count < wanted && (count == 0 || out.position() < MAX_BYTES); count++) {
+    for (; count < wanted && (count == 0 || bulk != null || out.position() < MAX_BYTES); count++) {
       if (first != null) {
         put(first);
       } else {
@@ -153,6 +181,12 @@ final class RequestWriter {
       case "uuid" -> {
         boolean unknown = twist != null || index > 0;
         Uuid id = unknown ? new Uuid(9, fresh.getAsLong()) : vocabulary.id(field, random);
+        if (bulk != null && index >= 0) {
+          id =
+              vocabulary.idOf(
+                  bulk.name(index),
+                  new Uuid(index + 1, bulk.keys() == Bulk.Keys.COLLIDING ? index + 1 : 9));
+        }
         room(16).putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits());
       }
       case "float64" -> {
@@ -192,6 +226,8 @@ final class RequestWriter {
       text = null;
     } else if (twist != null) {
       text = Texts.of(twist, fresh.getAsLong(), random);
+    } else if (bulk != null && index >= 0) {
+      text = bulk.name(index).getBytes(UTF_8);
     } else if (index > 0) {
       text = ("t" + fresh.getAsLong()).getBytes(UTF_8);
     } else {

@@ -48,9 +48,9 @@ final class VirtualNode {
   private final VirtualClock clock = new VirtualClock(START_MS);
 
   private final List<FakeShard> shards = new ArrayList<>();
+  private final EventMeter events = new EventMeter();
   private Broker broker;
   private int starts;
-  private boolean isReplaced;
 
   VirtualNode(Setup setup) throws IOException {
     this.setup = setup;
@@ -92,15 +92,15 @@ final class VirtualNode {
       shards.add(new FakeShard(clock, 100L * starts + i));
     }
     starts++;
-    List<Shard> data = List.copyOf(shards.subList(0, setup.shards()));
-    Shard control = shards.get(setup.shards());
+    List<Shard> data = shards.stream().limit(setup.shards()).map(events::watch).toList();
+    Shard control = events.watch(shards.get(setup.shards()));
     broker =
         new Broker(
             BrokerConfig.parse(properties(), new HeapBudget(GeneratedRequests.HEAP_BYTES)),
             data,
             control,
             directories(),
-            this::onFatalError,
+            VirtualNode::onFatalError,
             "boot",
             NodeControls.none(),
             NodeDialers.none(data, control));
@@ -122,17 +122,8 @@ final class VirtualNode {
     await(started, "the node does not start");
   }
 
-  /** Without ACLs, nothing tells a generated leader from a real one, which must stop this node. */
-  private void onFatalError(String why) {
-    isReplaced = !setup.hasAcls() && why.contains("its cluster already has a quorum");
-    if (!isReplaced) {
-      throw new Finding("the node stops", why);
-    }
-  }
-
-  /** True once it has rightly stopped, because another node leads its quorum. */
-  boolean isReplaced() {
-    return isReplaced;
+  private static void onFatalError(String why) {
+    throw new Finding("the node stops", why);
   }
 
   private static BrokerIncarnation.Listener listener(String name, int port) {
@@ -156,19 +147,19 @@ final class VirtualNode {
   }
 
   void runEvents() {
-    boolean more;
+    boolean[] more = new boolean[1];
     do {
-      more = false;
+      more[0] = false;
       for (FakeShard shard : shards) {
-        more |= shard.runNext();
+        events.measure(() -> more[0] |= shard.runNext());
       }
-    } while (more);
+    } while (more[0]);
   }
 
   void advanceMs(long ms) {
     for (long passed = 0; passed < ms; passed += STEP_MS) {
       clock.advanceMs(STEP_MS);
-      shards.forEach(shard -> shard.timers().advanceMs(0));
+      shards.forEach(shard -> events.measure(() -> shard.timers().advanceMs(0)));
       runEvents();
     }
   }
@@ -212,6 +203,10 @@ final class VirtualNode {
 
   List<String> logDirs() {
     return directories().stream().map(Directory::path).toList();
+  }
+
+  EventMeter events() {
+    return events;
   }
 
   VirtualDisk disk() {

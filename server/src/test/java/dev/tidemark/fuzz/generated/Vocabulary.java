@@ -184,6 +184,11 @@ final class Vocabulary {
     };
   }
 
+  Uuid idOf(String name, Uuid otherwise) {
+    TopicImage topic = node.image().topics().getTopic(name);
+    return topic == null ? otherwise : topic.id();
+  }
+
   Uuid id(Field field, SplittableRandom random) {
     MetadataImage image = node.image();
     TopicImage topic = image.topics().getTopic(any(TOPICS, random));

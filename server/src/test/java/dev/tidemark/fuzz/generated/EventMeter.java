@@ -1,0 +1,96 @@
+package dev.tidemark.fuzz.generated;
+
+import dev.tidemark.env.Background;
+import dev.tidemark.env.Clock;
+import dev.tidemark.env.Randomness;
+import dev.tidemark.env.Shard;
+import dev.tidemark.env.Timers;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+
+/**
+ * Finds the longest event of a {@link VirtualNode}, in CPU time of its thread. Background work runs
+ * on that thread too, but holds no shard in a server, so it does not count.
+ */
+final class EventMeter {
+  private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+
+  private long backgroundNs;
+  private long longestNs;
+
+  void measure(Runnable event) {
+    long startNs = THREADS.getCurrentThreadCpuTime() - backgroundNs;
+    event.run();
+    long ns = THREADS.getCurrentThreadCpuTime() - backgroundNs - startNs;
+    longestNs = Math.max(longestNs, ns);
+  }
+
+  /** The longest event since the last call. */
+  long takeLongestMs() {
+    long ms = longestNs / 1_000_000;
+    longestNs = 0;
+    return ms;
+  }
+
+  /** The same shard, with its background work left out of the measurement. */
+  Shard watch(Shard shard) {
+    return new Watched(shard);
+  }
+
+  private final class Watched implements Shard, Background {
+    private final Shard shard;
+
+    Watched(Shard shard) {
+      this.shard = shard;
+    }
+
+    @Override
+    public <T> void run(String queue, Work<T> work, Completion<T> completion) {
+      Work<T> unmeasured =
+          () -> {
+            long startNs = THREADS.getCurrentThreadCpuTime();
+            try {
+              return work.run();
+            } finally {
+              backgroundNs += THREADS.getCurrentThreadCpuTime() - startNs;
+            }
+          };
+      shard.background().run(queue, unmeasured, completion);
+    }
+
+    @Override
+    public String name() {
+      return shard.name();
+    }
+
+    @Override
+    public void execute(Runnable event) {
+      shard.execute(event);
+    }
+
+    @Override
+    public boolean isCurrent() {
+      return shard.isCurrent();
+    }
+
+    @Override
+    public Clock clock() {
+      return shard.clock();
+    }
+
+    @Override
+    public Timers timers() {
+      return shard.timers();
+    }
+
+    @Override
+    public Background background() {
+      return this;
+    }
+
+    @Override
+    public Randomness randomness() {
+      return shard.randomness();
+    }
+  }
+}
