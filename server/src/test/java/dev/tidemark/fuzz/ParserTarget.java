@@ -11,6 +11,7 @@ import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.protocol.BatchRules;
 import dev.tidemark.protocol.BatchValidator;
 import dev.tidemark.protocol.InflationBudget;
+import dev.tidemark.protocol.LargeRequests;
 import dev.tidemark.protocol.ReceivedRequest;
 import dev.tidemark.server.http.HttpError;
 import dev.tidemark.sim.scenario.Mistake;
@@ -44,7 +45,9 @@ public enum ParserTarget {
   REQUEST(InvalidRequestException.class, UnsupportedVersionException.class) {
     @Override
     void parse(byte[] input) {
-      var unused = ReceivedRequest.parse(ByteBuffer.wrap(input));
+      ByteBuffer frame = ByteBuffer.wrap(input);
+      var unused =
+          LargeRequests.isLarge(frame) ? LargeRequests.read(frame) : ReceivedRequest.parse(frame);
     }
 
     @Override

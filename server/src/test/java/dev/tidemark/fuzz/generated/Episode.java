@@ -45,6 +45,17 @@ final class Episode {
   /** Members are in memory before they are stored, up to max.message.bytes each. */
   private static final Set<ApiKeys> JOINS = Set.of(ApiKeys.JOIN_GROUP, ApiKeys.SYNC_GROUP);
 
+  /**
+   * Their purpose is to unregister or fence a broker, or to report a replica's failed directory.
+   */
+  private static final Set<ApiKeys> REMOVE_REPLICAS =
+      Set.of(
+          ApiKeys.UNREGISTER_BROKER,
+          ApiKeys.ENVELOPE,
+          ApiKeys.BROKER_HEARTBEAT,
+          ApiKeys.BROKER_REGISTRATION,
+          ApiKeys.ASSIGN_REPLICAS_TO_DIRS);
+
   private static final int MAX_MEMBER_BYTES = 1 << 20;
 
   private static final List<ApiKeys> APIS = weightedApis();
@@ -64,6 +75,7 @@ final class Episode {
   private long fresh;
   private long sessionPartitions;
   private long memberBytes;
+  private boolean mayHaveRemovedReplicas;
 
   Episode(long seed, LogWatch log) {
     this.random = new SplittableRandom(seed);
@@ -102,6 +114,7 @@ final class Episode {
 
   void run() throws IOException {
     node = new VirtualNode(setup);
+    log.expectOfflinePartitionsWhile(() -> mayHaveRemovedReplicas && node.hasRemovedReplicas());
     vocabulary = new Vocabulary(node);
     Administrator administrator = new Administrator(node);
     administrator.setUp(setup.hasAcls());
@@ -207,6 +220,7 @@ final class Episode {
     ByteBuffer frame = new RequestWriter(plan, vocabulary, () -> fresh++).frame(++sent);
     latest = open.isEmpty() ? plan.toString() : latest + " + " + plan;
     sentBytes += frame.remaining();
+    mayHaveRemovedReplicas |= !setup.hasAcls() && REMOVE_REPLICAS.contains(plan.api());
     if (!user.equals(STRANGER) && JOINS.contains(plan.api())) {
       memberBytes += Math.min(frame.remaining(), MAX_MEMBER_BYTES);
     }

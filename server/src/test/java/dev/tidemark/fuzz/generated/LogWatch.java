@@ -2,6 +2,7 @@ package dev.tidemark.fuzz.generated;
 
 import dev.tidemark.server.ServerLogging;
 import java.util.Arrays;
+import java.util.function.BooleanSupplier;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
@@ -10,12 +11,18 @@ import java.util.logging.Logger;
 /** Takes the place of the process's log: no request may cause an error or a stack trace there. */
 final class LogWatch extends Handler {
   private LogRecord first;
+  private BooleanSupplier areReplicasRemoved = () -> false;
 
   LogWatch() {
     ServerLogging.server();
     Logger root = Logger.getLogger("");
     Arrays.stream(root.getHandlers()).forEach(root::removeHandler);
     root.addHandler(this);
+  }
+
+  /** The controller must report partitions whose only replica an authorized request has removed. */
+  void expectOfflinePartitionsWhile(BooleanSupplier condition) {
+    areReplicasRemoved = condition;
   }
 
   /** Throws for the first such line since the last call. */
@@ -36,6 +43,11 @@ final class LogWatch extends Handler {
 
   @Override
   public void publish(LogRecord line) {
+    if (String.valueOf(line.getMessage())
+            .contains(" is offline: it waits for one of the brokers [1]")
+        && areReplicasRemoved.getAsBoolean()) {
+      return;
+    }
     if (first == null && (line.getLevel().equals(Level.SEVERE) || line.getThrown() != null)) {
       first = line;
     }

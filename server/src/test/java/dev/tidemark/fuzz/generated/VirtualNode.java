@@ -195,6 +195,17 @@ final class VirtualNode {
     return registration == null ? -1 : registration.epoch();
   }
 
+  /** True if the broker is unregistered, fenced, or said to lack a replica's directory. */
+  boolean hasRemovedReplicas() {
+    BrokerRegistration registration = image().cluster().broker(1);
+    return registration == null
+        || registration.fenced()
+        || registration.inControlledShutdown()
+        || image().topics().topicsById().values().stream()
+            .flatMap(topic -> topic.partitions().values().stream())
+            .anyMatch(partition -> !registration.hasOnlineDir(partition.directories[0]));
+  }
+
   int partitions() {
     return image().topics().topicsById().values().stream()
         .mapToInt(topic -> topic.partitions().size())
