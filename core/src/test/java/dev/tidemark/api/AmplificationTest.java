@@ -61,7 +61,7 @@ class AmplificationTest {
   private SimBroker node = SimBroker.create(Map.of("offsets.topic.num.partitions", "1"));
   private final SimClient client = new SimClient(node, node.clock());
 
-  private static AbstractRequest request(ApiMessage data, int version) {
+  static AbstractRequest request(ApiMessage data, int version) {
     var bytes = MessageUtil.toByteBufferAccessor(data, (short) version);
     return AbstractRequest.parseRequest(ApiKeys.forId(data.apiKey()), (short) version, bytes)
         .request;

@@ -1,5 +1,6 @@
 package dev.tidemark.api;
 
+import static dev.tidemark.api.AmplificationTest.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.config.AuthorizerConfigs;
@@ -31,13 +32,10 @@ import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.DeleteRecordsRequest;
 import org.junit.jupiter.api.Test;
@@ -50,12 +48,6 @@ class LargeRequestsTest {
 
   private SimBroker node = SimBroker.create(Map.of("offsets.topic.num.partitions", "1"));
   private final SimClient client = new SimClient(node, node.clock());
-
-  private static AbstractRequest request(ApiMessage data, int version) {
-    var bytes = MessageUtil.toByteBufferAccessor(data, (short) version);
-    return AbstractRequest.parseRequest(ApiKeys.forId(data.apiKey()), (short) version, bytes)
-        .request;
-  }
 
   private AbstractResponse call(ApiMessage data, int version) {
     return node.send(request(data, version)).answer();
@@ -180,11 +172,11 @@ class LargeRequestsTest {
   }
 
   /** The hashes of these names lie close together. */
-  @ParameterizedTest
-  @ValueSource(strings = {"%x", "t%05d", "orders-%d.v1"})
-  void twentyThousandOrdinaryNamesAreAnswered(String format) {
+  @Test
+  void theNamesOfALargeClusterAreAnswered() {
     node = SimBroker.create(Map.of("authorizer.class.name", AuthorizerConfigs.STANDARD_AUTHORIZER));
-    List<String> names = numbered(format, 20_000);
+    List<String> names =
+        IntStream.range(0, 25_000).mapToObj(i -> "tenant" + i / 100 + "-t" + i % 100).toList();
     var described = new DescribeTopicPartitionsRequestData();
     var dirs = new DescribeLogDirsRequestData();
     KeyedCollections.reserve(dirs.topics(), names.size());

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -110,7 +111,7 @@ final class ShardTimes {
   }
 
   /** The latest one, and the latest that names topics by name alone. */
-  private static TreeSet<Short> versions(ApiKeys api) {
+  private static SortedSet<Short> versions(ApiKeys api) {
     TreeSet<Short> versions = new TreeSet<>(List.of(api.latestVersion(false)));
     for (short version = versions.last(); version >= api.oldestVersion(); version--) {
       if (Field.request(api, version).descendants().stream()
