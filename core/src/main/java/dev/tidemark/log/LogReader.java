@@ -133,33 +133,60 @@ final class LogReader {
   }
 
   @Nullable TimestampedOffset maxTimestamp(long endOffsetExclusive) throws IOException {
+    TimestampedOffset found = maxTimestamp(endOffsetExclusive, true);
+    // A segment's maximum may be that of a batch which compaction has emptied.
+    return found != null ? found : maxTimestamp(endOffsetExclusive, false);
+  }
+
+  private @Nullable TimestampedOffset maxTimestamp(long endOffsetExclusive, boolean usesIndexes)
+      throws IOException {
     long newestMs = TimeIndex.NO_TIMESTAMP;
-    int newest = -1;
     for (int i = Math.max(0, state.segments.floor(state.logStartOffset));
         i < state.segments.count() && state.segments.get(i).baseOffset() < endOffsetExclusive;
         i++) {
+      Segment segment = state.segments.get(i);
       boolean whole =
-          state.logStartOffset <= state.segments.get(i).baseOffset()
+          state.logStartOffset <= segment.baseOffset()
               && state.segments.endOffset(i, state.logEndOffset) <= endOffsetExclusive;
-      long segmentMs =
-          whole
-              ? state.segments.get(i).maxTimestampMs()
-              : maxTimestampOfPart(state.segments.get(i), endOffsetExclusive);
-      if (segmentMs > newestMs) {
-        newestMs = segmentMs;
-        newest = i;
-      }
+      newestMs =
+          Math.max(
+              newestMs,
+              whole && usesIndexes
+                  ? segment.maxTimestampMs()
+                  : scanMaxTimestamp(segment, endOffsetExclusive));
     }
-    return newest < 0 ? null : offsetForTimestamp(newestMs, endOffsetExclusive);
+    return newestMs == TimeIndex.NO_TIMESTAMP
+        ? null
+        : offsetForTimestamp(newestMs, endOffsetExclusive);
   }
 
-  private long maxTimestampOfPart(Segment segment, long endOffsetExclusive) throws IOException {
+  private long scanMaxTimestamp(Segment segment, long endOffsetExclusive) throws IOException {
     long newestMs = TimeIndex.NO_TIMESTAMP;
     BatchScanner scanner = segment.far(segment.positionOf(state.logStartOffset));
     while (scanner.next() && scanner.header().lastOffset() < endOffsetExclusive) {
-      newestMs = Math.max(newestMs, scanner.header().maxTimestampMs());
+      BatchHeader batch = scanner.header();
+      if (batch.baseOffset() < state.logStartOffset) {
+        newestMs = Math.max(newestMs, maxTimestampFromLogStart(scanner));
+      } else if (batch.recordCount() > 0) {
+        newestMs = Math.max(newestMs, batch.maxTimestampMs());
+      }
     }
     return newestMs;
+  }
+
+  /** Bisects, so that a batch of any size is read at most 64 times. */
+  private long maxTimestampFromLogStart(BatchScanner scanner) throws IOException {
+    long low = TimeIndex.NO_TIMESTAMP;
+    long high = scanner.header().maxTimestampMs();
+    for (long probe = high; low < high; probe = high - ((high - low - 1) >>> 1)) {
+      TimestampedOffset found = inBatch(scanner, probe);
+      if (found == null) {
+        high = probe - 1;
+      } else {
+        low = found.timestampMs();
+      }
+    }
+    return low;
   }
 
   List<AbortedTxn> abortedTransactions(long startOffset, long endOffsetExclusive)

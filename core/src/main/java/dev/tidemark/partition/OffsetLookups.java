@@ -129,7 +129,7 @@ final class OffsetLookups {
       return;
     }
     int epoch = replica.leaderEpoch();
-    Errors ifNotFound = notYet(replica, query, orNone(null));
+    Errors atTheEnd = notYet(replica, query, orNone(null));
     TimestampSearch.start(
         replica.log(),
         asked.timestamp(),
@@ -137,7 +137,9 @@ final class OffsetLookups {
         background,
         found -> {
           if (replicaFor(query) == replica && replica.leaderEpoch() == epoch) {
-            done.accept(respond(query, orNone(found), found == null ? ifNotFound : Errors.NONE));
+            TimestampedOffset result = orNone(found);
+            done.accept(
+                respond(query, result, dependsOnEnd(query, result) ? atTheEnd : Errors.NONE));
           } else {
             onShard.run();
           }
@@ -190,12 +192,17 @@ final class OffsetLookups {
    */
   private static Errors notYet(
       PartitionReplica partition, OffsetQuery query, TimestampedOffset found) {
-    boolean atTheEnd =
-        query.partition().timestamp() == ListOffsetsRequest.LATEST_TIMESTAMP
-            || found.offset() == NO_OFFSET;
+    boolean atTheEnd = dependsOnEnd(query, found);
     return query.isFromClient() && atTheEnd && partition instanceof PartitionLeader leader
         ? leader.checkLatestOffset()
         : Errors.NONE;
+  }
+
+  private static boolean dependsOnEnd(OffsetQuery query, TimestampedOffset found) {
+    long timestamp = query.partition().timestamp();
+    return timestamp == ListOffsetsRequest.LATEST_TIMESTAMP
+        || timestamp == ListOffsetsRequest.MAX_TIMESTAMP
+        || found.offset() == NO_OFFSET;
   }
 
   private static int firstVersionOf(long timestamp) {

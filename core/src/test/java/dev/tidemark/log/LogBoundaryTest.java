@@ -3,8 +3,12 @@ package dev.tidemark.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
 /** Reads, look-ups, retention and deletions at the edges of a log. */
@@ -64,6 +68,47 @@ class LogBoundaryTest {
     assertThat(log.maxTimestamp(1)).isNull();
     assertThat(fixture.append(log, 1, "b").baseOffset()).isEqualTo(1);
     assertThat(basesFrom(log, 1)).containsExactly(1L);
+  }
+
+  @Test
+  void theNewestRecordIsFoundWhenANewerOneOfItsBatchWasDeleted() throws Exception {
+    PartitionLog log = fixture.open();
+    long now = fixture.clock.wallMs();
+    byte[] value = new byte[1];
+    ByteBuffer batch =
+        MemoryRecords.withRecords(
+                Compression.NONE,
+                new SimpleRecord(now + 9, value),
+                new SimpleRecord(now, value),
+                new SimpleRecord(now + 1, value))
+            .buffer();
+    log.append(batch, 1, AppendOrigin.CLIENT);
+    log.advanceLogStartOffset(1, 3);
+
+    assertThat(log.maxTimestamp(3)).isEqualTo(new TimestampedOffset(now + 1, 2, 1));
+  }
+
+  @Test
+  void theNewestRecordIsFoundWhenCompactionHasEmptiedANewerBatch() throws Exception {
+    PartitionLog log = fixture.open();
+    log.updateSettings(log.settings().withCompact(true));
+    long now = fixture.clock.wallMs();
+    byte[] key = new byte[1];
+    // A producer's last batch stays without its records.
+    log.append(
+        MemoryRecords.withIdempotentRecords(
+                Compression.NONE, 7, (short) 0, 0, new SimpleRecord(now + 9, key, key))
+            .buffer(),
+        1,
+        AppendOrigin.CLIENT);
+    log.append(
+        MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(now, key, key)).buffer(),
+        1,
+        AppendOrigin.CLIENT);
+    log.roll();
+    fixture.compact(log);
+
+    assertThat(log.maxTimestamp(2)).isEqualTo(new TimestampedOffset(now, 1, 1));
   }
 
   @Test

@@ -259,6 +259,25 @@ class ReplicatedBrokersTest {
   }
 
   @Test
+  void aNewLeaderGivesNoNewestRecordUntilItKnowsAllThatWasCommitted() throws IOException {
+    ClusterDriver cluster = new ClusterDriver(10, 3);
+    cluster.create("t", ALL, "min.insync.replicas", "2", "message.timestamp.type", "LogAppendTime");
+    assertThat(cluster.produceAll(1, "t", "a")).isEqualTo(Errors.NONE);
+    cluster.runForMs(1_000);
+    assertThat(cluster.produceAll(1, "t", "b")).isEqualTo(Errors.NONE);
+    assertThat(cluster.highWatermark(2, "t")).isOne();
+    cluster.broker(3).machine().freeze();
+    cluster.broker(1).kill();
+    cluster.await(() -> cluster.leads(2, "t"));
+
+    assertThat(cluster.offset(2, "t", ListOffsetsRequest.MAX_TIMESTAMP))
+        .isEqualTo(Errors.OFFSET_NOT_AVAILABLE);
+    cluster.broker(3).machine().wake();
+    cluster.await(() -> cluster.highWatermark(2, "t") == 2);
+    assertThat(cluster.offset(2, "t", ListOffsetsRequest.MAX_TIMESTAMP)).isEqualTo(1L);
+  }
+
+  @Test
   void theSameSeedGivesTheSameTrace() throws IOException {
     List<Long> hashes = new ArrayList<>();
     for (int i = 0; i < 2; i++) {
