@@ -116,6 +116,12 @@ public final class ClusterNode {
     format();
   }
 
+  private String controllerProtocol() {
+    return properties.getOrDefault("listener.security.protocol.map", "").contains("CONTROLLER:SSL")
+        ? "SSL"
+        : "PLAINTEXT";
+  }
+
   private void format() throws IOException {
     LogDirectories.format(
         logDirectories(),
@@ -243,7 +249,12 @@ public final class ClusterNode {
       network.bind(control, CONTROLLER_PORT);
       started.whenControllerServes(
           () ->
-              network.listen(control, CONTROLLER_PORT, "CONTROLLER", started.controllerAcceptor()));
+              network.listen(
+                  control,
+                  CONTROLLER_PORT,
+                  "CONTROLLER",
+                  controllerProtocol(),
+                  started.controllerAcceptor()));
     }
     started.start(
         settings.cluster().isBroker() ? List.of(address("PLAINTEXT", PORT)) : List.of(),

@@ -7,6 +7,7 @@ import dev.tidemark.sim.check.GroupHistory;
 import dev.tidemark.sim.check.Invariant;
 import dev.tidemark.sim.check.PartitionHistory;
 import dev.tidemark.sim.check.ReplicaLog;
+import dev.tidemark.sim.check.ReplicaSurvey;
 import dev.tidemark.sim.check.StoredRecord;
 import dev.tidemark.sim.check.TransactionHistory;
 import dev.tidemark.sim.check.Violations;
@@ -27,7 +28,6 @@ import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The end of a simulation, after the last fault has begun: all has to come back, each step within a
@@ -42,6 +42,7 @@ final class Convergence {
 
   private final SimulatedCluster cluster;
   private final ClusterChecks checks;
+  private final ReplicaSurvey replicas;
   private final Workload load;
   private final Violations violations;
 
@@ -49,12 +50,13 @@ final class Convergence {
       SimulatedCluster cluster, ClusterChecks checks, Workload load, Violations violations) {
     this.cluster = cluster;
     this.checks = checks;
+    this.replicas = checks.survey();
     this.load = load;
     this.violations = violations;
   }
 
   /** False if something did not come back. */
-  boolean heals(FaultMix faults, String topic, GroupHistory group) {
+  boolean heals(FaultMix faults, GroupHistory group) {
     load.calmDown();
     if (!reached(() -> "the end of the last fault: " + checks.notInSync(), faults::isOver)) {
       return false;
@@ -63,7 +65,7 @@ final class Convergence {
     boolean isWhole =
         reached(() -> "answers: " + load.waiting(), () -> load.waiting().isEmpty())
             && reached(() -> "all nodes and full ISRs: " + checks.notInSync(), checks::isWhole)
-            && survives(faults.beginLasting(), topic);
+            && survives(faults);
     int commits = group.commits();
     if (!isWhole || !reached(() -> "a commit of the group", () -> group.commits() > commits)) {
       return false;
@@ -74,7 +76,7 @@ final class Convergence {
         && reached(() -> "linearizable reads", load.sessions()::isServed)
         && reached(
             () -> "all replicas to know what is committed",
-            () -> checks.isWhole() && checks.isKnownToBeCommitted());
+            () -> checks.isWhole() && replicas.isKnownToBeCommitted());
   }
 
   /**
@@ -82,11 +84,12 @@ final class Convergence {
    * logs was committed. The checkers still report any acknowledged record that this loses.
    */
   private void electAmongDivergedLogs() {
-    if (checks.offlineAndDiverged().isEmpty()) {
+    if (replicas.offlineAndDiverged().isEmpty()) {
       return;
     }
     cluster.scheduler.runForMs(WITHIN_MS); // the controller's own election comes first
-    for (LogId id : checks.offlineAndDiverged()) {
+    for (LogId id : replicas.offlineAndDiverged()) {
+      checks.expectUncleanElection(id);
       var request = new ElectLeadersRequestData().setElectionType(ElectionType.UNCLEAN.value);
       request
           .topicPartitions()
@@ -100,12 +103,18 @@ final class Convergence {
     }
   }
 
-  private boolean survives(@Nullable LastingFault fault, String topic) {
+  private boolean survives(FaultMix faults) {
+    cluster.scheduler.runForMs(TAKES_EFFECT_MS); // so that no earlier fault can cause a fencing
+    if (!reached(() -> "full ISRs: " + checks.notInSync(), checks::isWhole)) {
+      return false;
+    }
+    LastingFault fault = faults.beginLasting();
+    checks.expectNoFencingBut(fault == null ? List.of() : fault.suspects());
     if (fault == null) {
       return true;
     }
     cluster.scheduler.runForMs(TAKES_EFFECT_MS);
-    Availability availability = new Availability(cluster, checks, topic, fault.suspects());
+    Availability availability = new Availability(cluster, checks, fault.suspects());
     if (!reached(
         () -> "service while " + fault.description() + ": " + availability.unavailable(),
         () -> availability.unavailable().isEmpty())) {
@@ -145,12 +154,12 @@ final class Convergence {
     if (!reached(
         () -> "equal logs of %s, read to their end".formatted(name),
         () ->
-            (isLoose || load.reader().position(partition) >= checks.endOffset(topic, partition))
+            (isLoose || load.reader().position(partition) >= replicas.endOffset(topic, partition))
                 && isEqual(topic, partition))) {
       return;
     }
-    long start = checks.startOffset(topic, partition);
-    history.sawLogStart(checks.lowestStartOffset(topic, partition));
+    long start = replicas.startOffset(topic, partition);
+    history.sawLogStart(replicas.lowestStartOffset(topic, partition));
     history.beginsAt(start);
     ByteBuffer log = log(topic, partition, checks.assigned(topic, partition).get(0));
     // A replica copied after a deletion cannot know the producers of the deleted batches.
@@ -158,7 +167,7 @@ final class Convergence {
     MemoryRecords.readableRecords(log.duplicate())
         .batches()
         .forEach(batch -> remaining.add(batch.producerId()));
-    checks.compareProducers(topic, partition, id -> start == 0 || remaining.contains(id));
+    replicas.compareProducers(topic, partition, id -> start == 0 || remaining.contains(id));
     List<StoredRecord> records =
         StoredRecord.of(log).stream().filter(record -> record.offset() >= start).toList();
 
@@ -171,12 +180,13 @@ final class Convergence {
 
   /** Every transaction ends, and then the logs hold exactly what was committed. */
   void verify(TransactionWorkload clients, TransactionHistory history) {
-    Supplier<String> hanging = () -> Invariant.HANGING_TRANSACTION.word() + " " + checks.unstable();
+    Supplier<String> hanging =
+        () -> Invariant.HANGING_TRANSACTION.word() + " " + replicas.unstable();
     if (reached(() -> "a commit of each producer; " + hanging.get(), clients::isWritten)
-        && reached(hanging, () -> checks.unstable().isEmpty())
+        && reached(hanging, () -> replicas.unstable().isEmpty())
         && reached(
             () -> "the read_committed consumers; " + hanging.get(),
-            () -> clients.isRead() && history.isInputConsumed() && checks.unstable().isEmpty())) {
+            () -> clients.isRead() && history.isInputConsumed() && replicas.unstable().isEmpty())) {
       history.verify();
     }
   }
@@ -196,7 +206,7 @@ final class Convergence {
           cluster.node(nodeId).logDirOf(topic + "-" + partition),
           topic,
           partition,
-          checks.startOffset(topic, partition));
+          replicas.startOffset(topic, partition));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

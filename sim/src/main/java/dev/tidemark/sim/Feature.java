@@ -17,11 +17,14 @@ public enum Feature {
   COMPACTED_TRANSACTIONS,
   /** A compacted topic whose tombstones expire. */
   TOMBSTONES,
+  /** A topic whose old segments are deleted by time or size. */
+  RETENTION,
+  COMPRESSION,
   SHARDS,
   SEPARATE_CONTROLLERS,
   /** Some brokers have two or three log directories. */
   LOG_DIRS,
-  /** Every request passes its access rule, as a super user. */
+  /** Every request is authorized, and ACLs deny one topic. */
   AUTHORIZER,
   CLIENT_QUOTAS,
   THROTTLED_REPLICATION;

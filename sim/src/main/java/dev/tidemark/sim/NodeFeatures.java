@@ -1,21 +1,30 @@
 package dev.tidemark.sim;
 
 import dev.tidemark.config.AuthorizerConfigs;
+import dev.tidemark.sim.check.Violations;
+import dev.tidemark.sim.load.DeniedClient;
 import dev.tidemark.virtual.SeededRandomness;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasResponseData;
+import org.apache.kafka.common.message.CreateAclsRequestData;
+import org.apache.kafka.common.message.CreateAclsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourceType;
 
-/** Draws the features that need no workload of their own, and turns them on. */
+/** Draws the features of nodes, and turns them on. */
 final class NodeFeatures {
+  private static final String DENIED_TOPIC = "vault";
   private static final int PERCENT_LOG_DIRS = 40;
   private static final int PERCENT_OTHERS = 25;
   private static final int PERCENT_DRAWN_CONFIGS = 75;
@@ -59,7 +68,11 @@ final class NodeFeatures {
     }
     if (has(Feature.AUTHORIZER)) {
       configs.put("authorizer.class.name", AuthorizerConfigs.STANDARD_AUTHORIZER);
-      configs.put("super.users", "User:ANONYMOUS");
+      configs.put("allow.everyone.if.no.acl.found", "true");
+      // A controller serves only super users until it has loaded the ACLs.
+      configs.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:SSL");
+      configs.put("super.users", "User:node");
+      cluster.network.certify("n" + id, "node");
     }
     reach.noteNodeConfigs(configs.keySet());
     return configs;
@@ -77,6 +90,39 @@ final class NodeFeatures {
       configs.put("follower.replication.throttled.replicas", "*");
     }
     return configs;
+  }
+
+  /** The ACL precedes its topic in the metadata log, so no broker may ever serve that topic. */
+  void denyOneTopic(Violations violations) {
+    if (!has(Feature.AUTHORIZER)) {
+      return;
+    }
+    var acl =
+        new CreateAclsRequestData.AclCreation()
+            .setResourceType(ResourceType.TOPIC.code())
+            .setResourceName(DENIED_TOPIC)
+            .setResourcePatternType(PatternType.LITERAL.code())
+            .setPrincipal("User:*")
+            .setHost("*")
+            .setPermissionType(AclPermissionType.DENY.code());
+    List<CreateAclsRequestData.AclCreation> acls =
+        List.of(
+            acl.duplicate()
+                .setPermissionType(AclPermissionType.ALLOW.code())
+                .setOperation(AclOperation.ALL.code()),
+            acl.duplicate().setOperation(AclOperation.READ.code()),
+            acl.duplicate().setOperation(AclOperation.WRITE.code()));
+    cluster
+        .call(
+            1,
+            ApiKeys.CREATE_ACLS,
+            3,
+            new CreateAclsRequestData().setCreations(acls),
+            CreateAclsResponseData.class)
+        .results()
+        .forEach(result -> require(result.errorCode()));
+    require(cluster.create(1, DENIED_TOPIC, 1, DrawnTopics.REPLICAS).code());
+    new DeniedClient(cluster, DENIED_TOPIC, violations);
   }
 
   /** Sets the rates, on a running cluster. They delay bursts, and stay above the steady load. */
@@ -135,7 +181,7 @@ final class NodeFeatures {
 
   private static void require(short errorCode) {
     if (errorCode != Errors.NONE.code()) {
-      throw new IllegalStateException("Setting a rate failed with " + Errors.forCode(errorCode));
+      throw new IllegalStateException("The setup failed with " + Errors.forCode(errorCode));
     }
   }
 }

@@ -3,7 +3,6 @@ package dev.tidemark.sim;
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.ReadConfig;
 import dev.tidemark.sim.check.Anomaly;
-import dev.tidemark.sim.check.BoundedFetches;
 import dev.tidemark.sim.check.ClusterChecks;
 import dev.tidemark.sim.check.GroupHistory;
 import dev.tidemark.sim.check.PartitionHistory;
@@ -13,6 +12,7 @@ import dev.tidemark.sim.check.Violations;
 import dev.tidemark.sim.fault.FaultKind;
 import dev.tidemark.sim.fault.FaultMix;
 import dev.tidemark.sim.fault.FaultShape;
+import dev.tidemark.sim.load.DrawnConsumer;
 import dev.tidemark.sim.load.TransactionWorkload;
 import dev.tidemark.sim.load.Workload;
 import dev.tidemark.virtual.Scheduler;
@@ -52,6 +52,7 @@ public final class Simulation {
   private static final long MS_PER_S = 1_000;
   private static final long NS_PER_MS = 1_000_000;
   private static final long COMPARE_MS = 200;
+  private static final int WHOLE_LOGS_EVERY = 25;
 
   private final long seed;
   private final Plan plan;
@@ -66,6 +67,8 @@ public final class Simulation {
   private final TransactionHistory transactions;
   private final Reach reach = new Reach();
   private @Nullable FaultMix mix;
+  private int comparisons;
+  private boolean comparesReplicas = true;
 
   /**
    * How a run is to be.
@@ -130,9 +133,7 @@ public final class Simulation {
             cluster.randomness("defaults").chance(PERCENT_DEFAULTS),
             plan.faults.keySet().equals(Set.of(FaultKind.POWER_LOSS_ALL)));
     this.transactionSetup = TransactionSetup.draw(cluster.randomness("transactions"));
-    this.transactions =
-        new TransactionHistory(
-            violations, transactionSetup != null && transactionSetup.compacted());
+    this.transactions = new TransactionHistory(violations);
     this.checks = new ClusterChecks(violations, transactions);
     this.group = new GroupHistory(violations);
     for (int i = 0; i < plan.layout.partitions(); i++) {
@@ -144,6 +145,12 @@ public final class Simulation {
   /** Whether its seed has drawn transactional clients. */
   public boolean hasTransactions() {
     return transactionSetup != null;
+  }
+
+  /** Brokers do not compare their replicas, so that only the checkers can find a difference. */
+  public Simulation withoutComparison() {
+    comparesReplicas = false;
+    return this;
   }
 
   /** Runs it to its end. */
@@ -200,8 +207,14 @@ public final class Simulation {
     if (transactionSetup != null) {
       settings.putAll(transactionSetup.settings());
     }
-    ComparisonSetup comparison = new ComparisonSetup(cluster, surroundings.hasDefaults());
+    ComparisonSetup comparison =
+        new ComparisonSetup(cluster, checks, surroundings.hasDefaults() || !comparesReplicas);
+    DrawnTopics drawn = new DrawnTopics(cluster, reach);
+    settings.putAll(drawn.settings());
     settings.putAll(comparison.drawSettings());
+    if (!comparesReplicas) {
+      settings.put("tidemark.replica.compare.interval.ms", "0");
+    }
     reach.note(Feature.DEFAULTS, surroundings.hasDefaults());
     reach.note(Feature.SYNCS, surroundings.syncs());
     boolean votersApart =
@@ -209,7 +222,7 @@ public final class Simulation {
             Feature.SEPARATE_CONTROLLERS,
             plan.layout.votersApart()
                 || cluster.randomness("controllers").chance(PERCENT_VOTERS_APART));
-    reach.note(Feature.TOMBSTONES, comparison.hasKeys());
+
     reach.note(Feature.TRANSACTIONS, transactionSetup != null);
     reach.note(
         Feature.COMPACTED_TRANSACTIONS, transactionSetup != null && transactionSetup.compacted());
@@ -229,12 +242,14 @@ public final class Simulation {
     for (ClusterNode node : cluster.all()) {
       SeededRandomness counts = shards.fork(node.host());
       node.drawShards(() -> 1 + counts.nextInt(maxShards));
-      node.watch(checks);
+
       node.supervise();
     }
+    checks.watch(cluster);
     compareLogsNowAndThen();
     cluster.startAll();
     features.setRates();
+    features.denyOneTopic(violations);
     createMainTopic();
     Workload load =
         new Workload(
@@ -253,19 +268,27 @@ public final class Simulation {
       }
       create(ClusterChecks.LOOSE_TOPIC, 1, REPLICAS, configs);
       load.writeLoosely(ClusterChecks.LOOSE_TOPIC, looseHistory);
+      new DrawnConsumer(cluster, ClusterChecks.LOOSE_TOPIC, 1, violations);
     }
     TransactionWorkload transactional =
         transactionSetup == null
             ? null
             : transactionSetup.start(cluster, surroundings, transactions);
-    comparison.start(checks);
+    drawn.start(violations);
+    drawn.plainlyCompacted().ifPresent(comparison::start);
+    new DrawnConsumer(cluster, TOPIC, histories.size(), violations);
+    if (transactional != null) {
+      new DrawnConsumer(
+          cluster, TransactionHistory.TOPIC, TransactionHistory.PARTITIONS, violations);
+    }
     FaultMix faults = runFaults(load);
     comparison.calmDown();
+    drawn.calmDown();
     if (transactional != null) {
       transactional.calmDown();
     }
     Convergence end = new Convergence(cluster, checks, load, violations);
-    if (isBroken() || !end.heals(faults, TOPIC, group)) {
+    if (isBroken() || !end.heals(faults, group)) {
       return;
     }
     for (int i = 0; i < histories.size(); i++) {
@@ -277,7 +300,8 @@ public final class Simulation {
     if (transactional != null) {
       end.verify(transactional, transactions);
     }
-    comparison.verify(end, checks, violations);
+    comparison.verify(end);
+    checks.checkWholeLogs(true);
     end.verifyFramesAreReleased();
   }
 
@@ -335,7 +359,6 @@ public final class Simulation {
       int boundMs = reads.chance(30) ? 0 : reads.nextInt(3_000);
       configs.put(ReadConfig.MAX_STALENESS_MS, String.valueOf(boundMs));
       configs.put(ReadConfig.CONFIRM, reads.chance(15) ? "round" : "lease");
-      cluster.network.tap(new BoundedFetches(checks.reads(), TOPIC, boundMs));
     }
     create(TOPIC, histories.size(), replicas, configs);
   }
@@ -349,6 +372,9 @@ public final class Simulation {
 
   private void compareLogsNowAndThen() {
     checks.compareLogs();
+    if (++comparisons % WHOLE_LOGS_EVERY == 0) {
+      checks.checkWholeLogs(false);
+    }
     Scheduler.Event unused =
         cluster.scheduler.after(
             COMPARE_MS * NS_PER_MS, "checks", "compare logs", this::compareLogsNowAndThen);

@@ -67,6 +67,10 @@ public final class TransactionRequests {
     return version2;
   }
 
+  public long producerId() {
+    return producerId;
+  }
+
   public short epoch() {
     return epoch;
   }

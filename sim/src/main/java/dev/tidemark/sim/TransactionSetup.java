@@ -26,6 +26,7 @@ record TransactionSetup(boolean compacted, boolean version2) {
   private static final int PERCENT_VERSION_2 = 75;
   private static final int STATE_PARTITIONS = 2;
   private static final int REPLICAS = 3;
+  private static final int MAX_DELETE_RETENTION_MS = 10_000;
   private static final String SHORT_SEGMENT_BYTES = "2000";
 
   /** Null for a run without transactions. */
@@ -55,6 +56,9 @@ record TransactionSetup(boolean compacted, boolean version2) {
       configs.put("cleanup.policy", "compact");
       configs.put("internal.segment.bytes", SHORT_SEGMENT_BYTES);
       configs.put("min.cleanable.dirty.ratio", "0.2");
+      configs.put(
+          "delete.retention.ms",
+          String.valueOf(cluster.randomness("markers").nextInt(MAX_DELETE_RETENTION_MS)));
       require(
           cluster.create(
               1, Topic.TRANSACTION_STATE_TOPIC_NAME, STATE_PARTITIONS, REPLICAS, configs));

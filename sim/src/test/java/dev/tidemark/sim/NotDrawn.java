@@ -31,7 +31,7 @@ final class NotDrawn {
           Map.entry(
               "AlterConfigs",
               "It replaces all configs of a topic, also those that its workload needs"),
-          Map.entry("CreateAcls DeleteAcls", "All simulated peers are one principal"),
+          Map.entry("DeleteAcls", "No model says from when on a broker has to allow a request"),
           Map.entry(
               "(Add|Remove|Update)RaftVoter UnregisterBroker",
               "The checkers assume fixed nodes and voters"),
@@ -41,13 +41,10 @@ final class NotDrawn {
               "segment.bytes",
               "internal.segment.bytes sets the same, without the minimum of 1 MiB"),
           Map.entry(
-              "retention\\.(ms|bytes)",
-              "The consumers' model allows only records to vanish that they have read"),
+              "compression\\..*\\.level",
+              "It changes only the bytes of a batch that the broker compresses"),
           Map.entry(
-              "compression\\..* max.decompressed.message.bytes",
-              "Faults find a record's bytes by their position in an uncompressed batch"),
-          Map.entry(
-              "max.message.bytes message.timestamp\\.(after|before).max.ms",
+              "max.(decompressed.)?message.bytes message.timestamp\\.(after|before).max.ms",
               "The producers do not expect their batches to be rejected"));
 
   private NotDrawn() {}

@@ -283,4 +283,8 @@ public final class VirtualDisk {
   long wallMs() {
     return wallMs.getAsLong();
   }
+
+  public StoredFiles peek(String directoryPath) {
+    return new StoredFiles(root, directoryPath);
+  }
 }

@@ -3,56 +3,71 @@ package dev.tidemark.sim.check;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.sim.SimulatedCluster;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
-import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 
-/** Judges whether a topic works around a broker that does not return. */
+/** Judges whether every topic works around a broker that does not return. */
 public final class Availability {
   private final SimulatedCluster cluster;
   private final ClusterChecks checks;
-  private final String topic;
+
   private final List<Integer> suspects;
 
   /** By partition, the offset that the high watermark has to reach. */
-  private final Map<Integer, Long> targets = new HashMap<>();
+  private final Map<TopicPartition, Long> targets = new HashMap<>();
 
   /** The cluster may have to do without one of {@code suspects}. */
-  public Availability(
-      SimulatedCluster cluster, ClusterChecks checks, String topic, List<Integer> suspects) {
+  public Availability(SimulatedCluster cluster, ClusterChecks checks, List<Integer> suspects) {
     this.cluster = cluster;
     this.checks = checks;
-    this.topic = topic;
+
     this.suspects = suspects;
   }
 
   /** Partitions without a serving leader, or that commit nothing though enough replicas remain. */
   public List<String> unavailable() {
-    MetadataImage image = checks.image();
-    int minIsr =
-        Integer.parseInt(
-            image
-                .configs()
-                .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, topic))
-                .getOrDefault(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, "2"));
-    return new TreeMap<>(image.topics().getTopic(topic).partitions())
-        .entrySet().stream()
-            .filter(one -> !isAvailable(one.getKey(), one.getValue(), minIsr))
-            .map(one -> topic + "-" + one.getKey() + " " + one.getValue())
-            .toList();
+    List<String> unavailable = new ArrayList<>();
+    for (TopicImage topic : new TreeMap<>(checks.image().topics().topicsByName()).values()) {
+      int minIsr =
+          Integer.parseInt(
+              checks
+                  .image()
+                  .configs()
+                  .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()))
+                  .getOrDefault(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, "2"));
+      new TreeMap<>(topic.partitions())
+          .forEach(
+              (index, state) -> {
+                TopicPartition partition = new TopicPartition(topic.name(), index);
+                if (!isExcused(topic.name(), state) && !isAvailable(partition, state, minIsr)) {
+                  unavailable.add(partition + " " + state);
+                }
+              });
+    }
+    return unavailable;
   }
 
-  private boolean isAvailable(int partition, PartitionRegistration state, int minIsr) {
+  /** Its only replica is gone, or it has to compare all logs after an outage without syncs. */
+  private boolean isExcused(String topic, PartitionRegistration state) {
+    return Arrays.stream(state.replicas).allMatch(suspects::contains)
+        || (topic.equals(ClusterChecks.LOOSE_TOPIC) && state.isr.length + state.elr.length == 0);
+  }
+
+  private boolean isAvailable(TopicPartition partition, PartitionRegistration state, int minIsr) {
     NodeInsight node = state.hasLeader() ? cluster.node(state.leader).insight() : null;
     if (node == null
         || !node.mayServe()
-        || !(node.replica(topic, partition) instanceof PartitionLeader leader)) {
+        || !(node.replica(partition.topic(), partition.partition())
+            instanceof PartitionLeader leader)) {
       return false;
     }
     if (Arrays.stream(state.replicas).anyMatch(suspects::contains)

@@ -4,7 +4,6 @@ import dev.tidemark.env.Directory;
 import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.protocol.BatchHeader;
-import dev.tidemark.virtual.VirtualDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -37,12 +36,6 @@ final class BatchChain {
 
   /** What tells one batch from another. */
   record Link(long baseOffset, long lastOffset, int leaderEpoch, int crc) {}
-
-  /** Whether the batch that is being told would survive a loss of power. */
-  boolean isDurable(VirtualDisk disk, Directory folder) {
-    return disk.isDurable(
-        folder.path() + "/" + segment, (int) position, (int) (position + header.sizeInBytes()));
-  }
 
   /** Reads on as far as batches end below an offset; lists the folder only for the next segment. */
   void readBelow(long offset, Directory folder, Consumer<Link> reader) throws IOException {

@@ -4,32 +4,33 @@ import dev.tidemark.compare.ReplicaDifference;
 import dev.tidemark.env.Directory;
 import dev.tidemark.log.EpochStart;
 import dev.tidemark.log.LogId;
-import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.PurgeMark;
 import dev.tidemark.metadata.CommitConfig;
+import dev.tidemark.metadata.ReadConfig;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.LostTailEntry;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.sim.NodeWatch;
+import dev.tidemark.sim.SimulatedCluster;
 import dev.tidemark.sim.fault.Committed;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.image.TopicsImage;
+import org.apache.kafka.metadata.LeaderRecoveryState;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 import org.jspecify.annotations.Nullable;
@@ -55,11 +56,14 @@ public final class ClusterChecks implements NodeWatch, Committed {
   private final Map<Integer, NodeTrack> nodes = new TreeMap<>();
   private final Map<String, PartitionHistory> histories = new HashMap<>();
   private final RecoveredLogs recovered;
-  private final Map<LogId, MatchingLogs> logs = new HashMap<>();
+  private final Map<String, NodeTrack> byHost = new HashMap<>();
+  private final Models models = new Models();
+  private final ClientResponses responses;
   private final MatchingLogs metadataLogs;
   private final VoterDisks voters;
   private final Map<LogId, Long> purgedEndOffsets = new HashMap<>();
   private final Set<String> forgedTopics = new HashSet<>();
+  private final Set<LogId> electedByOperator = new HashSet<>();
   private final List<LostTailEntry> goneTails = new ArrayList<>();
 
   /** Checks that have seen nothing yet. */
@@ -67,17 +71,22 @@ public final class ClusterChecks implements NodeWatch, Committed {
     this.transactions = transactions;
     this.violations = violations;
     this.metadata = new CommittedMetadata(violations, this::onPartition);
-    this.reads = new ReadChecks(violations);
+    this.reads = new ReadChecks(violations, models);
     this.completeness = new Completeness(metadata, violations, this::replicaOn);
     this.recovered = new RecoveredLogs(violations);
     this.voters = new VoterDisks(violations);
-    this.metadataLogs = new MatchingLogs(METADATA, Invariant.METADATA_MATCHING, violations);
+    this.responses = new ClientResponses(models, violations, host -> byHost.containsKey(host));
+    this.metadataLogs = new MatchingLogs(METADATA, violations);
   }
 
   /** The replicas of a node, in the order in which it tells them. */
   private final class NodeTrack {
     private final ClusterNode node;
     private final List<ReplicaTrack> replicas = new ArrayList<>();
+
+    /** The partition epoch that the node knew when it closed a replica. */
+    private final Map<LogId, Integer> closedAtEpochs = new HashMap<>();
+
     private int next;
     private boolean mayServe;
 
@@ -91,7 +100,17 @@ public final class ClusterChecks implements NodeWatch, Committed {
       insight.forEachReplica(this::look);
       if (next < replicas.size()) {
         List<ReplicaTrack> closed = replicas.subList(next, replicas.size());
-        closed.forEach(one -> recovered.onClosed(node.id(), one));
+        for (ReplicaTrack one : closed) {
+          recovered.onClosed(node.id(), one);
+          TopicImage topic =
+              insight.applied(one.truth.id).topics().getTopic(one.truth.id.topicId());
+          if (topic != null) {
+            closedAtEpochs.put(
+                one.truth.id,
+                Objects.requireNonNull(topic.partitions().get(one.truth.id.partition()))
+                    .partitionEpoch);
+          }
+        }
         closed.clear();
       }
     }
@@ -101,18 +120,29 @@ public final class ClusterChecks implements NodeWatch, Committed {
       if (next == replicas.size() || replicas.get(next).replica != replica) {
         ReplicaTrack found = find(replica.log().id());
         if (found == null || found.replica != replica) {
-          found =
-              new ReplicaTrack(
-                  replica, truth(replica.log().id()), transactions.modelOf(replica.log().id()));
-          forgetLog(node.id(), found.log.id());
+          found = new ReplicaTrack(node, replica, truth(replica.log().id()), violations);
           found.truth.closedEndOffsets.remove(node.id());
-          recovered.onOpened(node, found.log, isCompacted(found.log.id()));
+          if (wasUnassignedWhileClosed(found.truth.id)) {
+            recovered.onMovedAway(node.id(), found.truth.id);
+          }
+          recovered.onOpened(node, found.log, found.log.settings().compact());
         } else {
           replicas.remove(found);
         }
         replicas.add(next, found);
       }
       replicas.get(next++).look(ClusterChecks.this, node.id(), mayServe);
+    }
+
+    /** A node with old metadata acts on an unassignment long after it was committed. */
+    private boolean wasUnassignedWhileClosed(LogId id) {
+      Integer epoch = closedAtEpochs.remove(id);
+      return epoch != null
+          && states(id).stream()
+              .anyMatch(
+                  state ->
+                      state.partitionEpoch >= epoch
+                          && !Replicas.contains(state.replicas, node.id()));
     }
 
     /** Clients address a partition by name, also across a deletion of its topic. */
@@ -133,12 +163,54 @@ public final class ClusterChecks implements NodeWatch, Committed {
     }
   }
 
+  private final class Models implements ClientResponses.Models {
+    @Override
+    public @Nullable CommittedLog current(String topic, Uuid topicId, int partition) {
+      TopicsImage topics = image().topics();
+      TopicImage found =
+          topicId.equals(Uuid.ZERO_UUID) ? topics.getTopic(topic) : topics.getTopic(topicId);
+      return found == null ? null : truth(new LogId(found.name(), partition, found.id())).committed;
+    }
+
+    @Override
+    public @Nullable CommittedLog onHost(String host, String topic, Uuid topicId, int partition) {
+      for (ReplicaTrack one : Objects.requireNonNull(byHost.get(host)).replicas) {
+        LogId id = one.truth.id;
+        if (id.partition() == partition
+            && (id.topicId().equals(topicId) || id.topic().equals(topic))) {
+          return one.truth.committed;
+        }
+      }
+      return null;
+    }
+
+    @Override
+    public long maxStalenessMs(LogId id) {
+      return Long.parseLong(metadata.config(id, ReadConfig.MAX_STALENESS_MS, "-1"));
+    }
+  }
+
+  /** Looks at the nodes and at what they respond from now on. */
+  public void watch(SimulatedCluster cluster) {
+    for (ClusterNode node : cluster.all()) {
+      byHost.put(node.host(), track(node));
+      node.watch(this);
+    }
+    cluster.network.tap(responses);
+  }
+
   public ReadChecks reads() {
     return reads;
   }
 
   private PartitionTruth truth(LogId id) {
-    return truths.computeIfAbsent(id, PartitionTruth::new);
+    PartitionTruth truth = truths.get(id);
+    if (truth == null) {
+      truth = new PartitionTruth(id, violations);
+      truths.put(id, truth);
+      transactions.onNewLog(truth.committed);
+    }
+    return truth;
   }
 
   /** From now on {@code history} hears where each leader epoch of the partition starts. */
@@ -146,7 +218,9 @@ public final class ClusterChecks implements NodeWatch, Committed {
     histories.put(topic + "-" + partition, history);
   }
 
-  void onEpochStart(LogId id, int nodeId, int leaderEpoch, long startOffset) {
+  void onEpochStart(ReplicaTrack leader, int nodeId, int leaderEpoch, long startOffset) {
+    LogId id = leader.log.id();
+    requireUnavoidable(id, leader.truth.onLeader(leaderEpoch, leader.log));
     NodeInsight insight = Objects.requireNonNull(nodes.get(nodeId)).node.insight();
     if (leaderEpoch > 0
         && insight != null
@@ -159,6 +233,38 @@ public final class ClusterChecks implements NodeWatch, Committed {
     }
   }
 
+  /** An election that nobody allowed to lose records loses only those that no replica has. */
+  private void requireUnavoidable(LogId id, List<CommittedBatch> lost) {
+    if (lost.isEmpty() || metadata.allowsUncleanElection(id) || electedByOperator.contains(id)) {
+      return;
+    }
+    CommittedBatch first = lost.get(lost.size() - 1);
+    if (survey()
+        .replicas(id.topic(), id.partition())
+        .anyMatch(one -> CommittedLog.has(one.log, first))) {
+      violations.add(
+          Invariant.LEADER_COMPLETENESS,
+          "%s: the new leader lacks %s, which another replica has"
+              .formatted(id, CommittedBatch.describe(first.batch)));
+    }
+  }
+
+  /** No fault hits the running processes of other nodes than these from now on. */
+  public void expectNoFencingBut(List<Integer> suspects) {
+    Map<Integer, NodeInsight> running = new HashMap<>();
+    nodes.forEach(
+        (id, track) -> running.put(id, suspects.contains(id) ? null : track.node.insight()));
+    metadata.setHealthy(
+        id ->
+            running.get(id) != null
+                && running.get(id).equals(Objects.requireNonNull(nodes.get(id)).node.insight()));
+  }
+
+  /** An operator asks for an unclean election. */
+  public void expectUncleanElection(LogId id) {
+    electedByOperator.add(id);
+  }
+
   private NodeTrack track(ClusterNode node) {
     return nodes.computeIfAbsent(node.id(), id -> new NodeTrack(node));
   }
@@ -168,6 +274,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
     NodeInsight insight = node.insight();
     if (insight != null) {
       track(node).look(insight);
+      responses.judge(node.host());
     }
   }
 
@@ -182,6 +289,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
   @Override
   public void beforeEnd(ClusterNode node, boolean losesPower) {
     NodeTrack track = track(node);
+    responses.forget(node.host());
     recovered.onEnd(node.id(), losesPower);
     for (ReplicaTrack one : track.replicas) {
       one.truth.closedEndOffsets.put(node.id(), one.log.logEndOffset());
@@ -217,13 +325,6 @@ public final class ClusterChecks implements NodeWatch, Committed {
   @Override
   public void afterPowerLoss(ClusterNode node) {
     voters.afterPowerLoss(node);
-  }
-
-  private void forgetLog(int nodeId, LogId id) {
-    MatchingLogs known = logs.get(id);
-    if (known != null) {
-      known.forget(nodeId);
-    }
   }
 
   @Override
@@ -274,13 +375,28 @@ public final class ClusterChecks implements NodeWatch, Committed {
     return purgedEndOffsets.getOrDefault(id, 0L);
   }
 
-  private boolean isCompacted(LogId id) {
-    return id.topic().equals(KeyHistory.TOPIC) || transactions.isCompacted(id);
+  /**
+   * Checks whole logs: those that change below their ends, or else those of all in-sync replicas.
+   */
+  public void checkWholeLogs(boolean ofAll) {
+    for (NodeTrack node : nodes.values()) {
+      for (ReplicaTrack one : node.replicas) {
+        PartitionRegistration state = metadata.partition(one.log.id());
+        CommittedLog model = one.truth.committed;
+        if (one.serves()
+            && state != null
+            && Replicas.contains(state.isr, node.node.id())
+            && (ofAll || model.isCompacted() || !model.spans().isEmpty())) {
+          one.contents.checkAll(one.replica.highWatermark());
+        }
+      }
+    }
   }
 
-  /** A fault may have made a replica of this topic differ. */
-  public void expectDifferences(String topic) {
-    forgedTopics.add(topic);
+  /** A fault may change the value of this record in one replica. */
+  public void expectForgery(LogId id, long offset) {
+    truth(id).committed.allowForgery(offset);
+    forgedTopics.add(id.topic());
   }
 
   private void compareLogs(NodeTrack node, NodeInsight insight) throws IOException {
@@ -292,22 +408,11 @@ public final class ClusterChecks implements NodeWatch, Committed {
       }
     }
     for (ReplicaTrack one : node.replicas) {
-      if (!one.truth.isPromised() || isCompacted(one.log.id())) {
-        continue;
-      }
-      logs.computeIfAbsent(
-              one.log.id(),
-              key -> new MatchingLogs(key.toString(), Invariant.LOG_MATCHING, violations))
-          .look(
-              node.node,
-              one.log.folder(),
-              one.replica.highWatermark(),
-              one.log.settings().syncBeforeAck());
+      one.contents.checkNew(one.replica.highWatermark());
     }
     Directory folder = node.node.folder();
     if (folder.exists(METADATA)) {
-      metadataLogs.look(
-          node.node, folder.directory(METADATA), insight.committed().offset() + 1, false);
+      metadataLogs.look(node.node, folder.directory(METADATA), insight.committed().offset() + 1);
     }
   }
 
@@ -320,103 +425,13 @@ public final class ClusterChecks implements NodeWatch, Committed {
     return metadata.notInSync();
   }
 
-  /** Partitions without an in-sync or eligible replica, of which two logs have diverged. */
-  public List<LogId> offlineAndDiverged() {
-    return metadata.withoutEligibleReplica().stream().filter(this::hasDiverged).toList();
+  /** What the open replicas hold now. */
+  public ReplicaSurvey survey() {
+    return new ReplicaSurvey(this::replicas, metadata, violations);
   }
 
-  private boolean hasDiverged(LogId id) {
-    List<PartitionLog> logs = replicas(id.topic(), id.partition()).map(one -> one.log).toList();
-    for (PartitionLog one : logs) {
-      long last = one.logEndOffset() - 1;
-      for (PartitionLog other : logs) {
-        if (last >= Math.max(one.logStartOffset(), other.logStartOffset())
-            && last < other.logEndOffset()
-            && one.epochForOffset(last) != other.epochForOffset(last)) {
-          return true;
-        }
-      }
-    }
-    return false;
-  }
-
-  /** The latest first offset that a replica of a partition has. */
-  public long startOffset(String topic, int partition) {
-    return replicas(topic, partition)
-        .mapToLong(replica -> replica.log.logStartOffset())
-        .max()
-        .orElse(0);
-  }
-
-  /** The highest log end offset among the replicas of a partition. */
-  public long endOffset(String topic, int partition) {
-    return replicas(topic, partition)
-        .mapToLong(replica -> replica.log.logEndOffset())
-        .max()
-        .orElse(0);
-  }
-
-  /** The lowest log start offset among the replicas of a partition. */
-  public long lowestStartOffset(String topic, int partition) {
-    return replicas(topic, partition)
-        .mapToLong(replica -> replica.log.logStartOffset())
-        .min()
-        .orElse(0);
-  }
-
-  /** Whether each replica of each partition knows that all of it is committed. */
-  public boolean isKnownToBeCommitted() {
-    return nodes.values().stream()
-        .flatMap(node -> node.replicas.stream())
-        .allMatch(one -> one.replica.highWatermark() == one.log.logEndOffset());
-  }
-
-  /** The replicas in the topics of transactions whose last stable offset is not the log's end. */
-  public List<String> unstable() {
-    return Stream.concat(
-            IntStream.range(0, TransactionHistory.PARTITIONS)
-                .boxed()
-                .flatMap(i -> replicas(TransactionHistory.TOPIC, i)),
-            replicas(Topic.GROUP_METADATA_TOPIC_NAME, 0))
-        .filter(
-            one -> one.log.lastStableOffset(one.replica.highWatermark()) < one.log.logEndOffset())
-        .map(
-            one ->
-                one.log.id()
-                    + " from offset "
-                    + one.log.lastStableOffset(one.replica.highWatermark()))
-        .toList();
-  }
-
-  /** To be called when all replicas of a partition have the same log. */
-  public void compareProducers(String topic, int partition, Predicate<Long> producerIds) {
-    Map<List<String>, Integer> known = new LinkedHashMap<>();
-    for (NodeTrack node : nodes.values()) {
-      for (ReplicaTrack one : node.replicas) {
-        if (one.log.id().topic().equals(topic) && one.log.id().partition() == partition) {
-          known.putIfAbsent(producers(one.log, producerIds), node.node.id());
-        }
-      }
-    }
-    if (known.size() > 1) {
-      violations.add(
-          Invariant.SAME_PRODUCERS, "%s-%d: by node %s".formatted(topic, partition, known));
-    }
-  }
-
-  private static List<String> producers(PartitionLog log, Predicate<Long> producerIds) {
-    return log.producers().entries().stream()
-        .filter(one -> producerIds.test(one.producerId()))
-        .map(one -> one.producerId() + "/" + one.epoch() + " to " + one.lastSequence())
-        .sorted()
-        .toList();
-  }
-
-  private Stream<ReplicaTrack> replicas(String topic, int partition) {
-    return nodes.values().stream()
-        .flatMap(node -> node.replicas.stream())
-        .filter(one -> one.log.id().topic().equals(topic))
-        .filter(one -> one.log.id().partition() == partition);
+  private Stream<ReplicaTrack> replicas() {
+    return nodes.values().stream().flatMap(node -> node.replicas.stream());
   }
 
   /** Where the records of a partition are that only a leader had, as far as is told anywhere. */
@@ -482,8 +497,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
 
   /** A leader's high watermark has moved. */
   void onHighWatermark(ReplicaTrack leader, int nodeId, long highWatermark) {
-    if (leader.truth.advance(nodeId, leader.leaderEpoch(), highWatermark, leader.log)) {
-      reads.onCommitted(leader.log, highWatermark);
+    if (leader.truth.advance(nodeId, leader, highWatermark)) {
       completeness.check(leader.truth, Invariant.HIGH_WATERMARK_COUNTS_ALL);
     }
   }
@@ -494,6 +508,9 @@ public final class ClusterChecks implements NodeWatch, Committed {
   }
 
   private void onPartition(LogId id, PartitionRegistration now) {
+    if (now.hasLeader() && now.leaderRecoveryState == LeaderRecoveryState.RECOVERING) {
+      truth(id).onUncleanElection(now.leaderEpoch);
+    }
     completeness.check(truth(id), null);
     for (NodeTrack node : nodes.values()) {
       if (!CommittedMetadata.contains(now.replicas, node.node.id())) {

@@ -7,8 +7,12 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.LeaderRecoveryState;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +32,7 @@ final class CommittedMetadata {
   private final Map<LogId, PartitionRegistration> partitions = new HashMap<>();
   private final Map<LogId, List<PartitionRegistration>> states = new HashMap<>();
   private MetadataImage newest = MetadataImage.EMPTY;
+  private IntPredicate isHealthy = broker -> false;
 
   /** Hears of each partition that is new or has changed. */
   interface Listener {
@@ -53,6 +58,18 @@ final class CommittedMetadata {
     return CommitConfig.of(newest, id.topic()).slack();
   }
 
+  String config(LogId id, String key, String otherwise) {
+    return newest
+        .configs()
+        .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, id.topic()))
+        .getOrDefault(key, otherwise);
+  }
+
+  boolean allowsUncleanElection(LogId id) {
+    return Boolean.parseBoolean(
+        config(id, TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG, "false"));
+  }
+
   MetadataImage newest() {
     return newest;
   }
@@ -64,6 +81,13 @@ final class CommittedMetadata {
     }
     MetadataImage before = newest;
     newest = image;
+    if (image.cluster() != before.cluster()) {
+      image
+          .cluster()
+          .brokers()
+          .values()
+          .forEach(now -> compare(before.cluster().broker(now.id()), now));
+    }
     if (image.topics() != before.topics()) {
       for (TopicImage topic : image.topics().topicsByName().values()) {
         if (topic != before.topics().getTopic(topic.id())) {
@@ -71,6 +95,23 @@ final class CommittedMetadata {
         }
       }
     }
+  }
+
+  private void compare(@Nullable BrokerRegistration before, BrokerRegistration now) {
+    if (before != null
+        && before.epoch() == now.epoch()
+        && !before.fenced()
+        && now.fenced()
+        && isHealthy.test(now.id())) {
+      violations.add(
+          Invariant.NEEDLESS_FENCING,
+          "broker %d is fenced, although no fault has hit it".formatted(now.id()));
+    }
+  }
+
+  /** From now on these brokers must not be fenced. */
+  void setHealthy(IntPredicate brokers) {
+    isHealthy = brokers;
   }
 
   private void compare(TopicImage topic, int index, PartitionRegistration now) {
@@ -87,7 +128,7 @@ final class CommittedMetadata {
       if (now.partitionEpoch == before.partitionEpoch + 1
           && now.leader >= 0
           && now.leader != before.leader
-          && !topic.name().equals(ClusterChecks.LOOSE_TOPIC)
+          && !allowsUncleanElection(id)
           && !mayLead(before, now, slack(id))) {
         violations.add(Invariant.CLEAN_ELECTION, id + " was " + before + " and is " + now);
       }

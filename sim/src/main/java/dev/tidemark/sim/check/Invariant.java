@@ -4,8 +4,26 @@ import java.util.Locale;
 
 /** What must hold of a cluster at any moment, by the names that reports use. */
 public enum Invariant {
-  /** Below the high watermark all replicas have the same batches. */
+  /** Below its high watermark, each replica has and serves the batches that were committed. */
   LOG_MATCHING,
+
+  /** An {@code acks=all} response names the offset at which its batch is committed. */
+  ACKNOWLEDGED_IS_COMMITTED,
+
+  /** A log starts above a record only if DeleteRecords or retention covers it. */
+  RETENTION,
+
+  /** ListOffsets gives the start, the end or the first record of a time. */
+  LISTED_OFFSET,
+
+  /** An error that makes a client give up or lose its position has a cause. */
+  WRONG_ERROR,
+
+  /** No broker serves a request that an ACL denies. */
+  ACCESS_DENIED,
+
+  /** A broker is fenced only if a fault has hit it. */
+  NEEDLESS_FENCING,
   /** A leader and each in-sync replica hold all that is committed. */
   LEADER_COMPLETENESS,
   /** So does each replica that may be elected though it is not in sync (ELR). */
@@ -48,9 +66,7 @@ public enum Invariant {
   VOTES_STAY,
   /** Metadata that a voter has are synced before it does anything else. */
   METADATA_SYNCED,
-  /**
-   * Each replica of a compacted topic ends with the keys that were set, and none that were deleted.
-   */
+  /** No in-sync replica of a compacted topic has a deleted key. */
   LIVE_KEYS,
   /** Brokers find a difference between replicas only where a fault has made one. */
   NO_DIFFERENCE,
@@ -60,7 +76,7 @@ public enum Invariant {
   READ_FRESHNESS,
   /** A token is verified only if its record is committed, and reported lost only if it is not. */
   TOKEN_VERDICT,
-  /** Who reads on is given the next record. */
+  /** Consumers and replicas lack only records that compaction may remove. */
   NOTHING_SKIPPED,
   /** A read_committed consumer gets no record of an aborted transaction. */
   ABORTED_READ,
@@ -80,7 +96,7 @@ public enum Invariant {
    * Each replica's LSO follows from its batches and its high watermark, and bounds its responses.
    */
   LAST_STABLE_OFFSET,
-  /** A Fetch response lists aborted transactions only, by first offset. */
+  /** A replica's index has exactly the aborted transactions, and a response lists them in order. */
   ABORTED_LIST,
   /** Consume-transform-produce commits one output for each input that its group has consumed. */
   EXACTLY_ONCE;

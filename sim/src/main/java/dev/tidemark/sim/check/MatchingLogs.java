@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * One log as several nodes have it: below what each knows to be committed all have the same
- * batches. Each batch is read once from each node.
+ * The metadata log as several nodes have it: below what each knows to be committed all have the
+ * same batches. Each batch is read once from each node.
  */
 final class MatchingLogs {
   private final String name;
-  private final Invariant invariant;
+
   private final Violations violations;
   private final Map<Long, Seen> committed = new HashMap<>();
   private final Map<Integer, BatchChain> chains = new TreeMap<>();
@@ -21,9 +21,9 @@ final class MatchingLogs {
   /** A committed batch, and who had it first. */
   private record Seen(BatchChain.Link batch, int nodeId) {}
 
-  MatchingLogs(String name, Invariant invariant, Violations violations) {
+  MatchingLogs(String name, Violations violations) {
     this.name = name;
-    this.invariant = invariant;
+
     this.violations = violations;
   }
 
@@ -32,28 +32,17 @@ final class MatchingLogs {
     chains.remove(nodeId);
   }
 
-  /** Reads what has come since on a node; with {@code isSynced} that has to be on its disk. */
-  void look(ClusterNode node, Directory folder, long committedEndOffset, boolean isSynced)
-      throws IOException {
+  /** Reads what has come since on a node. */
+  void look(ClusterNode node, Directory folder, long committedEndOffset) throws IOException {
     BatchChain chain = chains.computeIfAbsent(node.id(), id -> new BatchChain());
-    chain.readBelow(
-        committedEndOffset,
-        folder,
-        batch -> {
-          compare(node.id(), batch);
-          if (isSynced && !chain.isDurable(node.machine().disk(), folder)) {
-            violations.add(
-                Invariant.COMMITTED_IS_SYNCED,
-                "%s: node %d would lose %s with its power".formatted(name, node.id(), batch));
-          }
-        });
+    chain.readBelow(committedEndOffset, folder, batch -> compare(node.id(), batch));
   }
 
   private void compare(int nodeId, BatchChain.Link batch) {
     Seen first = committed.putIfAbsent(batch.baseOffset(), new Seen(batch, nodeId));
     if (first != null && !first.batch.equals(batch)) {
       violations.add(
-          invariant,
+          Invariant.METADATA_MATCHING,
           "%s: node %d has %s, and node %d has %s"
               .formatted(name, first.nodeId, first.batch, nodeId, batch));
     }

@@ -5,13 +5,15 @@ import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** How far a partition is committed, whichever leader did it. */
+/** A partition across its replicas: what is committed, by whom, and who may serve it. */
 final class PartitionTruth {
   final LogId id;
+  final CommittedLog committed;
 
   /** Where leaders under quorum commit have started their epochs. */
   final Set<EpochStart> markers = new HashSet<>();
@@ -19,55 +21,77 @@ final class PartitionTruth {
   /** By node, the log end offset of a replica that has not been opened since its process ended. */
   final Map<Integer, Long> closedEndOffsets = new HashMap<>();
 
-  private long endOffset;
-  private int lastEpoch = -1;
+  /** The leader epoch of the last election that may have lost records. */
+  private int uncleanEpoch = -1;
+
+  private boolean awaitsUncleanLeader;
   private int byNode;
   private int inEpoch;
   private int servingNode;
   private int servingEpoch = -1;
 
-  PartitionTruth(LogId id) {
+  PartitionTruth(LogId id, Violations violations) {
     this.id = id;
+    this.committed = new CommittedLog(id, violations);
+  }
+
+  /** Whether faults go beyond what the topic promises to survive. */
+  boolean mayLoseRecords() {
+    return id.topic().equals(ClusterChecks.LOOSE_TOPIC);
+  }
+
+  /** What is committed is not known until the winner of this election leads. */
+  void onUncleanElection(int leaderEpoch) {
+    awaitsUncleanLeader |= mayLoseRecords() && leaderEpoch > uncleanEpoch;
+    uncleanEpoch = mayLoseRecords() ? leaderEpoch : uncleanEpoch;
+  }
+
+  /** A replica leads; returns the committed batches that its election has lost. */
+  List<CommittedBatch> onLeader(int leaderEpoch, PartitionLog log) {
+    if (!awaitsUncleanLeader || leaderEpoch < uncleanEpoch) {
+      return List.of();
+    }
+    awaitsUncleanLeader = false;
+    return committed.truncateTo(log);
   }
 
   /** A leader's high watermark is here; true if none was as far before. */
-  boolean advance(int nodeId, int leaderEpoch, long highWatermark, PartitionLog log) {
-    if (highWatermark <= endOffset || !isPromised()) {
+  boolean advance(int nodeId, ReplicaTrack leader, long highWatermark) {
+    if (leader.leaderEpoch() < uncleanEpoch && !awaitsUncleanLeader) {
+      // Alone in its old ISR, a deposed leader still moves its high watermark.
+      leader.commits.read(leader.log.logStartOffset(), highWatermark, committed::addAsLost);
       return false;
     }
-    endOffset = highWatermark;
-    lastEpoch = log.epochForOffset(highWatermark - 1);
+    if (highWatermark <= committed.endOffset()) {
+      return false;
+    }
+    committed.commit(leader.commits, highWatermark, leader.log.settings().compact());
     byNode = nodeId;
-    inEpoch = leaderEpoch;
+    inEpoch = leader.leaderEpoch();
     return true;
   }
 
-  /** False where faults go beyond the promise: nothing counts as committed for good there. */
-  boolean isPromised() {
-    return !id.topic().equals(ClusterChecks.LOOSE_TOPIC);
-  }
-
-  /** A node may answer as the leader; null, or who has taken over from it before. */
+  /** A node may respond as the leader; null, or who has taken over from it before. */
   @Nullable String serve(int nodeId, int leaderEpoch) {
     if (leaderEpoch > servingEpoch) {
       servingEpoch = leaderEpoch;
       servingNode = nodeId;
     }
-    return servingNode == nodeId
-        ? null
-        : "node %d in epoch %d".formatted(servingNode, servingEpoch);
+    return servingNode == nodeId ? null : "node " + servingNode + " in epoch " + servingEpoch;
   }
 
-  /** What of it a log lacks; null if it has all. */
+  /** What a log lacks of the committed records; null if it has all. */
   @Nullable String missingIn(PartitionLog log) {
+    long endOffset = committed.endOffset();
+    if (awaitsUncleanLeader || endOffset <= log.logStartOffset()) {
+      return null;
+    }
     if (log.logEndOffset() < endOffset) {
       return "ends at %d, and %s has committed up to %d"
           .formatted(log.logEndOffset(), by(), endOffset);
     }
-    if (endOffset <= log.logStartOffset()) {
-      return null; // it was deleted by request
-    }
     int epoch = log.epochForOffset(endOffset - 1);
+    int lastEpoch = committed.epochAt(endOffset - 1);
     return epoch == lastEpoch
         ? null
         : "has a record of epoch %d at %d, where %s has committed one of epoch %d"
@@ -76,8 +100,9 @@ final class PartitionTruth {
 
   /** As {@link #missingIn}, for a node without an open log; null also if nothing is known. */
   @Nullable String missingOn(int nodeId) {
+    long endOffset = committed.endOffset();
     long end = closedEndOffsets.getOrDefault(nodeId, endOffset);
-    return end < endOffset
+    return end < endOffset && !awaitsUncleanLeader
         ? "went down at %d, and %s has committed up to %d".formatted(end, by(), endOffset)
         : null;
   }

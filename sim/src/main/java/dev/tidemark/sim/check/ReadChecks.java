@@ -1,13 +1,13 @@
 package dev.tidemark.sim.check;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.tidemark.freshness.ContractRead;
 import dev.tidemark.freshness.Position;
 import dev.tidemark.freshness.RecordResult.Served;
 import dev.tidemark.freshness.RecordResult.TokenRejected;
-import dev.tidemark.log.PartitionLog;
-import java.util.HashMap;
-import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 
 /**
  * Compares reads and token verdicts with true commit times. It trusts no lease and no node's clock.
@@ -17,19 +17,26 @@ public final class ReadChecks {
   public record Arrival(TopicPartition partition, long atMs, long committedEndOffset) {}
 
   private final Violations violations;
-  private final Map<TopicPartition, CommitTimes> commits = new HashMap<>();
+  private final ClientResponses.Models models;
 
-  ReadChecks(Violations violations) {
+  ReadChecks(Violations violations, ClientResponses.Models models) {
+    this.models = models;
     this.violations = violations;
   }
 
-  private CommitTimes of(TopicPartition partition) {
-    return commits.computeIfAbsent(partition, key -> new CommitTimes());
+  private CommittedLog of(TopicPartition partition) {
+    return requireNonNull(models.current(partition.topic(), Uuid.ZERO_UUID, partition.partition()));
   }
 
-  void onCommitted(PartitionLog log, long highWatermark) {
-    of(new TopicPartition(log.id().topic(), log.id().partition()))
-        .onCommitted(violations.nowMs(), highWatermark, log);
+  private static boolean isCommitted(CommittedLog log, Position position) {
+    return position.offset() < log.endOffset()
+        && log.epochAt(position.offset()) == position.leaderEpoch();
+  }
+
+  private static boolean canNeverCommit(CommittedLog log, Position position) {
+    return position.offset() < log.endOffset()
+        ? !isCommitted(log, position)
+        : log.epochAt(position.offset()) > position.leaderEpoch();
   }
 
   public Arrival arrive(String topic, int partition) {
@@ -38,7 +45,7 @@ public final class ReadChecks {
   }
 
   /** A negative bound requires nothing. */
-  void requireFresh(String host, Arrival arrival, long boundMs, long highWatermark) {
+  private void requireFresh(String host, Arrival arrival, long boundMs, long highWatermark) {
     long needed =
         boundMs == 0
             ? arrival.committedEndOffset()
@@ -56,14 +63,14 @@ public final class ReadChecks {
   public void onServed(String host, Arrival arrival, ContractRead read, Served served) {
     requireFresh(host, arrival, read.maxStalenessMs(), served.highWatermark());
     requireFresh(host, arrival, served.stalenessMs(), served.highWatermark());
-    CommitTimes truth = of(arrival.partition());
+    CommittedLog truth = of(arrival.partition());
     Position token = read.token();
     Position next = served.position();
     boolean holds =
         served.highWatermark() <= truth.endOffset()
-            && (next == null || truth.isCommitted(next))
+            && (next == null || isCommitted(truth, next))
             && (token == null
-                || (truth.isCommitted(token)
+                || (isCommitted(truth, token)
                     && token.offset() < served.highWatermark()
                     && next != null
                     && next.offset() >= token.offset()));
@@ -80,17 +87,17 @@ public final class ReadChecks {
       Position token,
       TokenRejected rejected,
       PartitionHistory history) {
-    CommitTimes truth = of(arrival.partition());
+    CommittedLog truth = of(arrival.partition());
     boolean holds =
         switch (rejected.verdict()) {
           case PENDING -> true;
-          case LOST -> truth.canNeverCommit(token);
+          case LOST -> canNeverCommit(truth, token);
           case LOST_FOR_NOW ->
-              token.offset() >= arrival.committedEndOffset() || !truth.isCommitted(token);
+              token.offset() >= arrival.committedEndOffset() || !isCommitted(truth, token);
           case EXPIRED -> history.mayBeDeleted(token.offset());
           case VERIFIED, TOPIC_REPLACED -> false;
         };
-    if (!holds || (rejected.current() != null && !truth.isCommitted(rejected.current()))) {
+    if (!holds || (rejected.current() != null && !isCommitted(truth, rejected.current()))) {
       violations.add(
           Invariant.TOKEN_VERDICT, "%s responded to %s with %s".formatted(host, token, rejected));
     }
@@ -98,7 +105,7 @@ public final class ReadChecks {
 
   /** The token of an acks=all write must name a committed record. */
   public void requireCommitted(String host, String topic, Position token) {
-    if (!of(new TopicPartition(topic, token.partition())).isCommitted(token)) {
+    if (!isCommitted(of(new TopicPartition(topic, token.partition())), token)) {
       violations.add(
           Invariant.TOKEN_VERDICT,
           "%s acknowledged %s, which is not committed".formatted(host, token));

@@ -6,6 +6,7 @@ import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.LostTailEntry;
 import dev.tidemark.replica.LostTails;
 import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.sim.ClusterNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A replica as it was after the last event of its node. */
 final class ReplicaTrack {
+  final int nodeId;
   final HostedReplica replica;
   final PartitionLog log;
   final PartitionTruth truth;
@@ -20,8 +22,12 @@ final class ReplicaTrack {
   /** A committed reassignment has removed it, so its node will delete the log. */
   boolean isMovedAway;
 
-  private final @Nullable TransactionalLog model;
-  private long modelledHighWatermark = -1;
+  final ReplicaContents contents;
+
+  /** Reads what it commits as leader. */
+  final SegmentReader commits;
+
+  private long checkedHighWatermark = -1;
   private @Nullable PartitionLeader leader;
   private int leaderEpoch = -1;
   private int partitionEpoch = -1;
@@ -36,16 +42,24 @@ final class ReplicaTrack {
   private List<EpochStart> epochs = List.of();
   private int latestEpoch = -1;
 
-  ReplicaTrack(HostedReplica replica, PartitionTruth truth, @Nullable TransactionalLog model) {
-    this.model = model;
+  ReplicaTrack(
+      ClusterNode node, HostedReplica replica, PartitionTruth truth, Violations violations) {
+    this.nodeId = node.id();
     this.replica = replica;
     this.log = replica.log();
     this.truth = truth;
+    this.contents = new ReplicaContents(node, log, truth.committed, violations);
+    this.commits = contents.reader();
   }
 
   /** Up to where other replicas surely have what this one has. */
   long safeEndOffset() {
-    return truth.isPromised() ? replica.highWatermark() : 0;
+    return truth.mayLoseRecords() ? 0 : replica.highWatermark();
+  }
+
+  /** Whether it has a role and its log has not failed. */
+  boolean serves() {
+    return replica.role() != null && log.failure() == null;
   }
 
   int leaderEpoch() {
@@ -60,23 +74,22 @@ final class ReplicaTrack {
     }
     leader = leads;
     long end = log.logEndOffset();
-    if (replica.role() != null && log.failure() == null && replica.highWatermark() > end) {
+    if (serves() && replica.highWatermark() > end) {
       checks.violation(
           Invariant.HIGH_WATERMARK_WITHIN_LOG,
           "%s on node %d ends at %d, and takes what is below %d for committed"
               .formatted(log.id(), nodeId, end, replica.highWatermark()));
     }
-    if (model != null
-        && replica.role() != null
-        && log.failure() == null
-        && (end != endOffset || replica.highWatermark() != modelledHighWatermark)) {
-      modelledHighWatermark = replica.highWatermark();
-      model.onReplica(nodeId, log, modelledHighWatermark);
+    if (serves() && (end != endOffset || replica.highWatermark() != checkedHighWatermark)) {
+      checkedHighWatermark = replica.highWatermark();
+      contents.checkStableOffset(checkedHighWatermark);
     }
+    contents.checkLogStart();
     if (end != endOffset) {
       endBeforeTruncation = Math.max(end, endOffset);
     }
     if (end < endOffset || endOffset < 0) {
+      contents.onTruncated();
       checks.onShorter(this);
     }
     // A replica that missed a tombstone is emptied without a lost tail: the others have its
@@ -166,7 +179,7 @@ final class ReplicaTrack {
               .formatted(log.id(), nodeId, epoch, highWatermark, now));
     }
     if (epoch != leaderEpoch) {
-      checks.onEpochStart(log.id(), nodeId, epoch, leads.epochStartOffset());
+      checks.onEpochStart(this, nodeId, epoch, leads.epochStartOffset());
     }
     leaderEpoch = epoch;
     highWatermark = now;

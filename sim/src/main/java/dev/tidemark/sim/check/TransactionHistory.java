@@ -3,15 +3,23 @@ package dev.tidemark.sim.check;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.log.LogId;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.jspecify.annotations.Nullable;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.coordinator.transaction.TransactionLog;
+import org.apache.kafka.coordinator.transaction.generated.TransactionLogValue;
 
 /** Checks the transactions of one topic, and the application that copies records within it. */
 public final class TransactionHistory {
@@ -26,30 +34,40 @@ public final class TransactionHistory {
   public static final String OUTPUT = "out-";
 
   private final Violations violations;
-  private final boolean compacted;
+
   private final Map<String, Transaction> transactions = new LinkedHashMap<>();
-  private final List<TransactionalLog> logs = new ArrayList<>();
+  private final Map<Integer, CommittedLog> logs = new HashMap<>();
+  private final List<CommittedLog> coordinatorLogs = new ArrayList<>();
   private long groupOffset;
 
   /** What an application gets from a Fetch response, and where it continues. */
   public record Delivery(List<String> keys, long nextOffset) {}
 
-  public TransactionHistory(Violations violations, boolean compacted) {
+  public TransactionHistory(Violations violations) {
     this.violations = violations;
-    this.compacted = compacted;
-    for (int i = 0; i < PARTITIONS; i++) {
-      logs.add(new TransactionalLog(TOPIC + "-" + i, compacted, this::find, violations));
+  }
+
+  void onNewLog(CommittedLog log) {
+    if (log.id().topic().equals(Topic.TRANSACTION_STATE_TOPIC_NAME)) {
+      coordinatorLogs.add(log);
+    } else if (log.id().topic().equals(TOPIC)) {
+      logs.put(log.id().partition(), log);
+      log.onMarker(span -> onMarker(log.id(), span));
     }
   }
 
-  /** Whether the cleaner rewrites a log during the run, so that its replicas' bytes differ. */
-  boolean isCompacted(LogId id) {
-    return compacted
-        && (id.topic().equals(TOPIC) || id.topic().equals(Topic.TRANSACTION_STATE_TOPIC_NAME));
-  }
-
-  @Nullable TransactionalLog modelOf(LogId id) {
-    return id.topic().equals(TOPIC) ? logs.get(id.partition()) : null;
+  private void onMarker(LogId id, TransactionSpan span) {
+    boolean commit = !span.isAborted();
+    String what =
+        "the marker at %d of %s %s it"
+            .formatted(span.markerOffset, id, commit ? "commits" : "aborts");
+    for (Row row : span.rows) {
+      Transaction transaction = find(row.valueText());
+      transaction.observe(Transaction.Witness.MARKER, commit, what);
+      if (commit) {
+        transaction.onCommittedRecord(row.keyText());
+      }
+    }
   }
 
   public Transaction begin(String transactionalId) {
@@ -62,16 +80,67 @@ public final class TransactionHistory {
     return requireNonNull(transactions.get(name), name);
   }
 
-  /** Judges a successful {@code read_committed} response. */
+  /** What an application gets from a successful {@code read_committed} response. */
   public Delivery onFetch(int nodeId, long position, FetchResponseData.PartitionData data) {
-    List<TransactionalLog.Entry> delivered = new ArrayList<>();
-    long next = logs.get(data.partitionIndex()).onFetch(nodeId, position, data, delivered);
-    return new Delivery(delivered.stream().map(TransactionalLog.Entry::key).toList(), next);
+    List<String> keys = new ArrayList<>();
+    AbortFilter filter = new AbortFilter(data);
+    long next = position;
+    for (RecordBatch batch : FetchResponse.recordsOrFail(data).batches()) {
+      if (!batch.isValid()) {
+        break;
+      }
+      boolean passes = filter.passes(batch);
+      for (Row row : batch.isControlBatch() ? List.<Row>of() : Row.of(batch)) {
+        if (row.offset() >= position) {
+          find(row.valueText())
+              .observe(
+                  Transaction.Witness.READER,
+                  passes,
+                  "a reader %s %d of %s-%d on node %d"
+                      .formatted(
+                          passes ? "got" : "dropped",
+                          row.offset(),
+                          TOPIC,
+                          data.partitionIndex(),
+                          nodeId));
+          if (passes) {
+            keys.add(row.keyText());
+          }
+        }
+      }
+      next = batch.nextOffset();
+    }
+    return new Delivery(keys, next);
   }
 
   /** The copying application has fetched its group's stable offset. */
   public void onGroupOffset(long offset) {
     groupOffset = Math.max(groupOffset, offset);
+  }
+
+  /**
+   * A producer got an error that ends its transaction, so its coordinator must have bumped its
+   * epoch.
+   */
+  public void onFenced(String transactionalId, long producerId, short epoch, String what) {
+    ByteBuffer key = ByteBuffer.wrap(TransactionLog.keyToBytes(transactionalId));
+    Row state =
+        coordinatorLogs.stream()
+            .map(log -> log.newest(key))
+            .filter(Objects::nonNull)
+            .findAny()
+            .orElse(null);
+    ByteBuffer value = state == null ? null : state.value();
+    if (value != null) {
+      ByteBuffer bytes = value.duplicate();
+      short version = bytes.getShort();
+      TransactionLogValue stored = new TransactionLogValue(new ByteBufferAccessor(bytes), version);
+      if (stored.producerId() == producerId && stored.producerEpoch() <= epoch) {
+        violations.add(
+            Invariant.WRONG_ERROR,
+            "%s in epoch %d, although its state is %s".formatted(what, epoch, stored));
+      }
+    }
   }
 
   /** A client got an error that no fault explains. */
@@ -81,7 +150,7 @@ public final class TransactionHistory {
 
   /** The end of what is replicated in a partition, exclusive. */
   public long endOffset(int partition) {
-    return logs.get(partition).endOffset();
+    return requireNonNull(logs.get(partition)).endOffset();
   }
 
   public int commits() {
@@ -90,23 +159,25 @@ public final class TransactionHistory {
 
   /** Whether the group's offset is past every committed input. */
   public boolean isInputConsumed() {
-    return inputs().allMatch(entry -> entry.offset() < groupOffset);
+    return inputs().allMatch(row -> row.offset() < groupOffset);
   }
 
-  private Stream<TransactionalLog.Entry> inputs() {
-    return logs.get(INPUT_PARTITION).committed().filter(entry -> entry.key().startsWith(INPUT));
+  private Stream<Row> inputs() {
+    return committed(INPUT_PARTITION, INPUT);
+  }
+
+  private Stream<Row> committed(int partition, String keyPrefix) {
+    return requireNonNull(logs.get(partition)).spans().stream()
+        .flatMap(span -> span.rows.stream())
+        .filter(row -> row.keyText().startsWith(keyPrefix) && find(row.valueText()).isCommitted())
+        .sorted(Comparator.comparingLong(Row::offset));
   }
 
   /** To be called when no transaction is open and all input is consumed. */
   public void verify() {
     transactions.values().forEach(Transaction::verify);
-    List<String> expected = inputs().map(entry -> OUTPUT + entry.key()).toList();
-    List<String> outputs =
-        logs.get(OUTPUT_PARTITION)
-            .committed()
-            .map(TransactionalLog.Entry::key)
-            .filter(key -> key.startsWith(OUTPUT))
-            .toList();
+    List<String> expected = inputs().map(row -> OUTPUT + row.keyText()).toList();
+    List<String> outputs = committed(OUTPUT_PARTITION, OUTPUT).map(Row::keyText).toList();
     int at = Arrays.mismatch(expected.toArray(), outputs.toArray());
     if (at >= 0) {
       violations.add(

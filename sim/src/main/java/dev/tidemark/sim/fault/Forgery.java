@@ -28,7 +28,7 @@ public final class Forgery {
       for (int at = 0; at < bytes.length; at += (int) batch.sizeInBytes()) {
         if (batch.wrap(ByteBuffer.wrap(bytes), at).lastOffset() == offset) {
           ByteBuffer whole = ByteBuffer.wrap(bytes).slice(at, (int) batch.sizeInBytes());
-          boolean hasValue = change(whole);
+          boolean hasValue = change(whole, offset);
           if (hasValue) {
             try (LogFile file = folder.open(name, Directory.OpenMode.READ_WRITE)) {
               file.write(whole, at);
@@ -42,9 +42,10 @@ public final class Forgery {
     return false;
   }
 
-  private static boolean change(ByteBuffer batch) {
+  private static boolean change(ByteBuffer batch, long offset) {
     List<StoredRecords.Stored> records = StoredRecords.of(batch.duplicate());
-    if (records.isEmpty() || records.get(records.size() - 1).value() == null) {
+    StoredRecords.Stored last = records.isEmpty() ? null : records.get(records.size() - 1);
+    if (last == null || last.offset() != offset || last.value() == null) {
       return false;
     }
     int lastValueByte = batch.limit() - 2; // the count of headers follows

@@ -112,6 +112,12 @@ final class ClusterClient {
     return leader == null ? -1 : leader.epoch;
   }
 
+  /** One of the stable versions of an API. */
+  int anyVersion(ApiKeys api) {
+    return api.oldestVersion()
+        + randomness.nextInt(1 + api.latestVersion(false) - api.oldestVersion());
+  }
+
   int anyNode() {
     return nodes.get(randomness.nextInt(nodes.size())).id();
   }

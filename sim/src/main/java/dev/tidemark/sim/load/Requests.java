@@ -22,7 +22,7 @@ final class Requests {
   static final int DELETE_VERSION = 2;
   static final int COMMIT_VERSION = 9;
   static final int ACKS_ALL = -1;
-  private static final int WAIT_MS = 2_000;
+  static final int WAIT_MS = 2_000;
 
   private Requests() {}
 

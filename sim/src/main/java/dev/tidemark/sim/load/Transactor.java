@@ -194,6 +194,14 @@ final class Transactor {
     } else if (error.exception() instanceof RetriableException) {
       retry(call, number, then);
     } else if (ENDS_TRANSACTION.contains(error)) {
+      // In the older protocol, its own late request can have ended the transaction.
+      if (!needsInit || error != Errors.INVALID_TXN_STATE) {
+        app.history.onFenced(
+            client.name(),
+            requests.producerId(),
+            requests.epoch(),
+            "%s got %s for %s".formatted(client.name(), error, call.api()));
+      }
       recover(call, error);
     } else {
       app.history.onUnexpected("%s got %s for %s".formatted(client.name(), error, call.api()));

@@ -1,0 +1,116 @@
+package dev.tidemark.sim;
+
+import dev.tidemark.metadata.CommitConfig;
+import dev.tidemark.metadata.ReadConfig;
+import dev.tidemark.sim.check.Violations;
+import dev.tidemark.sim.load.DrawnConsumer;
+import dev.tidemark.sim.load.DrawnProducer;
+import dev.tidemark.virtual.SeededRandomness;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Topics whose policies a seed draws, with limits small enough to be reached within a run. Only the
+ * model judges them, so any combination can be drawn.
+ */
+final class DrawnTopics {
+  static final int REPLICAS = 3;
+
+  private static final List<String> NAMES = List.of("buoys", "kelp");
+  private static final List<String> POLICIES =
+      List.of("compact", "compact", "delete", "compact,delete");
+  private static final List<String> CODECS =
+      List.of("producer", "producer", "uncompressed", "lz4", "snappy", "zstd");
+  private static final int PERCENT_EACH = 45;
+  private static final int PERCENT_COMPRESSED = 30;
+  private static final int PERCENT_BOUNDED = 15;
+  private static final int MAX_PARTITIONS = 2;
+  private static final int MAX_DELETE_RETENTION_MS = 5_000;
+  private static final int MAX_RETENTION_MS = 60_000;
+  private static final int MAX_RETENTION_BYTES = 10_000;
+  private static final int MAX_STALENESS_MS = 3_000;
+
+  private record Topic(
+      String name, int partitions, boolean isCompressed, Map<String, String> configs) {}
+
+  private final SimulatedCluster cluster;
+  private final List<Topic> topics = new ArrayList<>();
+  private final List<DrawnProducer> producers = new ArrayList<>();
+
+  DrawnTopics(SimulatedCluster cluster, Reach reach) {
+    this.cluster = cluster;
+    for (String name : NAMES) {
+      SeededRandomness randomness = cluster.randomness(name);
+      if (randomness.chance(PERCENT_EACH)) {
+        topics.add(draw(name, randomness, reach));
+      }
+    }
+  }
+
+  private static Topic draw(String name, SeededRandomness randomness, Reach reach) {
+    Map<String, String> configs = new TreeMap<>();
+    String policy = POLICIES.get(randomness.nextInt(POLICIES.size()));
+    configs.put("cleanup.policy", policy);
+    configs.put("internal.segment.bytes", "1024");
+    if (reach.note(Feature.TOMBSTONES, policy.contains("compact"))) {
+      configs.put("min.cleanable.dirty.ratio", "0.1");
+      configs.put(
+          "delete.retention.ms", String.valueOf(randomness.nextInt(MAX_DELETE_RETENTION_MS)));
+    }
+    if (reach.note(Feature.RETENTION, policy.contains("delete"))) {
+      if (randomness.chance(50)) {
+        configs.put("retention.ms", String.valueOf(randomness.nextInt(MAX_RETENTION_MS)));
+      } else {
+        configs.put("retention.bytes", String.valueOf(randomness.nextInt(MAX_RETENTION_BYTES)));
+      }
+    }
+    boolean isCompressed = reach.note(Feature.COMPRESSION, randomness.chance(PERCENT_COMPRESSED));
+    if (isCompressed) {
+      configs.put("compression.type", CODECS.get(randomness.nextInt(CODECS.size())));
+    }
+    if (reach.note(Feature.QUORUM_COMMIT, randomness.chance(Simulation.PERCENT_QUORUM))) {
+      configs.put(CommitConfig.SLACK, "1");
+    }
+    if (reach.note(Feature.BOUNDED_READS, randomness.chance(PERCENT_BOUNDED))) {
+      configs.put(
+          ReadConfig.MAX_STALENESS_MS, String.valueOf(randomness.nextInt(MAX_STALENESS_MS)));
+    }
+    return new Topic(name, 1 + randomness.nextInt(MAX_PARTITIONS), isCompressed, configs);
+  }
+
+  /** Additions to the nodes' {@code server.properties}. */
+  Map<String, String> settings() {
+    return topics.isEmpty()
+        ? Map.of()
+        : Map.of("log.cleaner.backoff.ms", "1000", "log.retention.check.interval.ms", "1000");
+  }
+
+  /** A topic that keeps each key's last record, uncompressed. */
+  Optional<String> plainlyCompacted() {
+    return topics.stream()
+        .filter(one -> !one.isCompressed && "compact".equals(one.configs.get("cleanup.policy")))
+        .map(Topic::name)
+        .findFirst();
+  }
+
+  /** Creates the topics and starts their clients. */
+  void start(Violations violations) {
+    for (Topic topic : topics) {
+      Errors created = cluster.create(1, topic.name, topic.partitions, REPLICAS, topic.configs);
+      if (created != Errors.NONE) {
+        throw new IllegalStateException(topic.name + " was not created: " + created);
+      }
+      producers.add(
+          new DrawnProducer(cluster, topic.name, topic.partitions, topic.isCompressed, violations));
+      new DrawnConsumer(cluster, topic.name, topic.partitions, violations);
+    }
+  }
+
+  void calmDown() {
+    producers.forEach(DrawnProducer::stop);
+  }
+}

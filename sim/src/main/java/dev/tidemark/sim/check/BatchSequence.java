@@ -1,0 +1,87 @@
+package dev.tidemark.sim.check;
+
+import java.util.List;
+import java.util.function.Supplier;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.jspecify.annotations.Nullable;
+
+/** Judges consecutive batches from a replica, in a response or in its files, by the model. */
+final class BatchSequence {
+  private final CommittedLog model;
+  private final Violations violations;
+  private final Supplier<String> where;
+  private long nextOffset;
+
+  BatchSequence(
+      CommittedLog model, Violations violations, Supplier<String> where, long startOffset) {
+    this.model = model;
+    this.violations = violations;
+    this.where = where;
+    this.nextOffset = startOffset;
+  }
+
+  long nextOffset() {
+    return nextOffset;
+  }
+
+  /** Returns the committed batch that this one is a copy of; null after a violation. */
+  @Nullable CommittedBatch accept(RecordBatch batch) {
+    CommittedBatch source = model.sourceOf(batch);
+    if (source == null) {
+      CommittedBatch other = model.at(batch.baseOffset());
+      add(
+          Invariant.LOG_MATCHING,
+          "has %s, but %s committed there"
+              .formatted(
+                  CommittedBatch.describe(batch),
+                  other == null ? "nothing is" : CommittedBatch.describe(other.batch) + " are"));
+      return null;
+    }
+    if (batch.lastOffset() < nextOffset) {
+      add(
+          Invariant.LOG_MATCHING,
+          "has offset %d where %d is next".formatted(batch.lastOffset(), nextOffset));
+    }
+    skipTo(batch.baseOffset());
+    if (batch.checksum() != source.batch.checksum() && batch.isValid()) {
+      compareRecords(source, Row.of(batch));
+    }
+    nextOffset = batch.nextOffset();
+    return source;
+  }
+
+  /** The replica has nothing before this offset. */
+  void skipTo(long offset) {
+    for (CommittedBatch skipped : model.between(nextOffset, offset)) {
+      skipped.rows().stream()
+          .filter(row -> row.offset() < offset)
+          .forEach(row -> onMissing(skipped, row));
+    }
+    nextOffset = Math.max(nextOffset, offset);
+  }
+
+  private void compareRecords(CommittedBatch source, List<Row> rows) {
+    int next = 0;
+    for (Row committed : source.rows()) {
+      if (next == rows.size() || rows.get(next).offset() != committed.offset()) {
+        onMissing(source, committed);
+      } else if (!rows.get(next++).equals(committed) && !model.mayBeForged(committed.offset())) {
+        add(
+            Invariant.LOG_MATCHING,
+            "has another record at offset %d than was committed".formatted(committed.offset()));
+      }
+    }
+  }
+
+  private void onMissing(CommittedBatch source, Row row) {
+    if (row.offset() >= nextOffset && !model.isRemovable(source, row)) {
+      add(
+          Invariant.NOTHING_SKIPPED,
+          "lacks %s at offset %d".formatted(row.keyText(), row.offset()));
+    }
+  }
+
+  void add(Invariant invariant, String what) {
+    violations.add(invariant, where.get() + " " + what);
+  }
+}

@@ -1,0 +1,241 @@
+package dev.tidemark.sim.check;
+
+import dev.tidemark.log.LogId;
+import dev.tidemark.protocol.ReceivedRequest;
+import dev.tidemark.virtual.SentFrame;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Judges what brokers respond to any client by the model, for every topic and request version. It
+ * reads the wire, so a workload needs no checks of its own.
+ */
+public final class ClientResponses implements Consumer<SentFrame> {
+  private static final Set<ApiKeys> JUDGED =
+      EnumSet.of(ApiKeys.PRODUCE, ApiKeys.FETCH, ApiKeys.LIST_OFFSETS, ApiKeys.DELETE_RECORDS);
+
+  /** Finds models. */
+  interface Models {
+    /** Of the topic that has the name now, or the id if that is not zero. */
+    @Nullable CommittedLog current(String topic, Uuid topicId, int partition);
+
+    /** Of the replica that a host has open, which may belong to a deleted topic. */
+    @Nullable CommittedLog onHost(String host, String topic, Uuid topicId, int partition);
+
+    /** The topic's {@code tidemark.read.max.staleness.ms}; negative without one. */
+    long maxStalenessMs(LogId id);
+  }
+
+  private record Key(int connection, int correlationId) {}
+
+  /** {@code endOffsets} were committed when it was sent. */
+  private record Request(
+      RequestHeader header, ApiMessage data, long sentAtMs, Map<CommittedLog, Long> endOffsets) {}
+
+  private record Exchange(String host, Request request, ApiMessage response) {}
+
+  private final Models models;
+  private final Violations violations;
+  private final Predicate<String> isNode;
+  private final Map<Key, Request> inFlight = new HashMap<>();
+  private final List<Exchange> unjudged = new ArrayList<>();
+
+  ClientResponses(Models models, Violations violations, Predicate<String> isNode) {
+    this.models = models;
+    this.violations = violations;
+    this.isNode = isNode;
+  }
+
+  @Override
+  public void accept(SentFrame frame) {
+    ApiKeys api = frame.requestedApi();
+    if (api == null && !isNode.test(frame.to())) {
+      Request request = inFlight.remove(new Key(frame.connection(), frame.payload().getInt()));
+      if (request != null) {
+        unjudged.add(new Exchange(frame.from(), request, frame.answerTo(request.header)));
+      }
+    } else if (api != null && JUDGED.contains(api) && !isNode.test(frame.from())) {
+      ReceivedRequest parsed = ReceivedRequest.parse(frame.payload());
+      Request request =
+          new Request(parsed.header(), parsed.body().data(), violations.nowMs(), new HashMap<>());
+      if (onRequest(request)) {
+        inFlight.put(new Key(frame.connection(), parsed.header().correlationId()), request);
+      }
+    }
+  }
+
+  /** True if its response is to be judged. */
+  private boolean onRequest(Request request) {
+    if (request.data instanceof FetchRequestData fetch) {
+      if (FetchRequest.replicaId(fetch) >= 0) {
+        return false; // a fault replays a follower's request
+      }
+      fetch
+          .topics()
+          .forEach(
+              topic ->
+                  topic
+                      .partitions()
+                      .forEach(
+                          one ->
+                              noteEnd(request, topic.topic(), topic.topicId(), one.partition())));
+    } else if (request.data instanceof ListOffsetsRequestData list) {
+      list.topics()
+          .forEach(
+              topic ->
+                  topic
+                      .partitions()
+                      .forEach(
+                          one ->
+                              noteEnd(
+                                  request, topic.name(), Uuid.ZERO_UUID, one.partitionIndex())));
+    } else if (request.data instanceof DeleteRecordsRequestData deletion) {
+      for (var topic : deletion.topics()) {
+        for (var one : topic.partitions()) {
+          CommittedLog model = models.current(topic.name(), Uuid.ZERO_UUID, one.partitionIndex());
+          if (model != null) {
+            model.allowDeletionBelow(one.offset());
+          }
+        }
+      }
+      return false;
+    }
+    return !(request.data instanceof ProduceRequestData produce) || produce.acks() < 0;
+  }
+
+  private void noteEnd(Request request, String topic, Uuid topicId, int partition) {
+    CommittedLog model = models.current(topic, topicId, partition);
+    if (model != null) {
+      request.endOffsets.put(model, model.endOffset());
+    }
+  }
+
+  /** To be called after a broker's event, once the model has what that event committed. */
+  void judge(String host) {
+    if (!unjudged.isEmpty()) {
+      unjudged.stream().filter(one -> one.host.equals(host)).forEach(this::judge);
+      forget(host);
+    }
+  }
+
+  /** A process has ended within an event. */
+  void forget(String host) {
+    unjudged.removeIf(one -> one.host.equals(host));
+  }
+
+  private void judge(Exchange exchange) {
+    ApiMessage request = exchange.request.data;
+    if (request instanceof FetchRequestData fetch) {
+      judgeFetch(exchange, fetch, (FetchResponseData) exchange.response);
+    } else if (request instanceof ProduceRequestData produce) {
+      judgeProduce(exchange, produce, (ProduceResponseData) exchange.response);
+    } else if (request instanceof ListOffsetsRequestData list) {
+      judgeOffsets(exchange, list, (ListOffsetsResponseData) exchange.response);
+    }
+  }
+
+  private void judgeFetch(Exchange exchange, FetchRequestData request, FetchResponseData response) {
+    for (var topic : response.responses()) {
+      for (var data : topic.partitions()) {
+        request.topics().stream()
+            .filter(
+                one -> one.topicId().equals(topic.topicId()) && one.topic().equals(topic.topic()))
+            .flatMap(one -> one.partitions().stream())
+            .filter(one -> one.partition() == data.partitionIndex())
+            .forEach(
+                asked ->
+                    with(
+                        exchange,
+                        topic.topic(),
+                        topic.topicId(),
+                        asked.partition(),
+                        rules ->
+                            rules.fetch(asked.fetchOffset(), request.isolationLevel() == 1, data)));
+      }
+    }
+  }
+
+  private void judgeProduce(
+      Exchange exchange, ProduceRequestData request, ProduceResponseData response) {
+    for (var topic : response.responses()) {
+      for (var result : topic.partitionResponses()) {
+        request.topicData().find(topic.name(), topic.topicId()).partitionData().stream()
+            .filter(sent -> sent.index() == result.index() && result.errorCode() == 0)
+            .forEach(
+                sent ->
+                    with(
+                        exchange,
+                        topic.name(),
+                        topic.topicId(),
+                        sent.index(),
+                        rules ->
+                            rules.acknowledged(
+                                ((MemoryRecords) sent.records()).firstBatch(),
+                                result.baseOffset())));
+      }
+    }
+  }
+
+  private void judgeOffsets(
+      Exchange exchange, ListOffsetsRequestData request, ListOffsetsResponseData response) {
+    for (var topic : response.topics()) {
+      for (var result : topic.partitions()) {
+        request.topics().stream()
+            .filter(one -> one.name().equals(topic.name()) && result.errorCode() == 0)
+            .flatMap(one -> one.partitions().stream())
+            .filter(one -> one.partitionIndex() == result.partitionIndex())
+            .forEach(
+                asked ->
+                    with(
+                        exchange,
+                        topic.name(),
+                        Uuid.ZERO_UUID,
+                        asked.partitionIndex(),
+                        rules ->
+                            rules.offset(
+                                asked.timestamp(),
+                                request.isolationLevel() == 1,
+                                result.offset(),
+                                result.timestamp())));
+      }
+    }
+  }
+
+  private void with(
+      Exchange exchange, String topic, Uuid topicId, int partition, Consumer<ResponseRules> check) {
+    CommittedLog model = models.onHost(exchange.host, topic, topicId, partition);
+    if (model != null) {
+      Request request = exchange.request;
+      // What was committed then may have been lost since.
+      long endOffset = model.hasLostRecords() ? 0 : request.endOffsets.getOrDefault(model, 0L);
+      check.accept(
+          new ResponseRules(
+              model,
+              violations,
+              exchange.host,
+              request.sentAtMs,
+              endOffset,
+              models.maxStalenessMs(model.id())));
+    }
+  }
+}

@@ -1,0 +1,46 @@
+package dev.tidemark.sim.check;
+
+import java.util.List;
+import java.util.Objects;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.jspecify.annotations.Nullable;
+
+/** A batch as its leader had it when it was committed. */
+final class CommittedBatch {
+  final RecordBatch batch;
+
+  /** The transaction that it belongs to or ends. */
+  final @Nullable TransactionSpan span;
+
+  /** In true time. */
+  final long committedAtMs;
+
+  private @Nullable List<Row> rows;
+
+  CommittedBatch(RecordBatch batch, @Nullable TransactionSpan span, long committedAtMs) {
+    this.batch = batch;
+    this.span = span;
+    this.committedAtMs = committedAtMs;
+  }
+
+  List<Row> rows() {
+    if (rows == null) {
+      rows = Row.of(batch);
+    }
+    return rows;
+  }
+
+  /** Whether {@code other} is this batch, perhaps with fewer records. */
+  boolean isSourceOf(RecordBatch other) {
+    return batch.baseOffset() == other.baseOffset()
+        && batch.lastOffset() == other.lastOffset()
+        && batch.partitionLeaderEpoch() == other.partitionLeaderEpoch()
+        && (batch.producerId() == other.producerId() || Objects.equals(other.countOrNull(), 0));
+  }
+
+  static String describe(RecordBatch batch) {
+    return "offsets %d to %d of leader epoch %d with CRC %d"
+        .formatted(
+            batch.baseOffset(), batch.lastOffset(), batch.partitionLeaderEpoch(), batch.checksum());
+  }
+}

@@ -1,0 +1,254 @@
+package dev.tidemark.sim.check;
+
+import dev.tidemark.log.LogId;
+import dev.tidemark.log.PartitionLog;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The model of a partition: every batch that a leader has committed, also after compaction and
+ * retention have removed it from the replicas. Responses and replicas' files are judged by it.
+ */
+final class CommittedLog {
+  private final LogId id;
+  private final Violations violations;
+  private final List<CommittedBatch> batches = new ArrayList<>();
+  private final List<TransactionSpan> spans = new ArrayList<>();
+  private final Map<Long, TransactionSpan> openByProducer = new TreeMap<>();
+
+  /** Of a compacted topic: each key's last record outside open and aborted transactions. */
+  private final Map<ByteBuffer, Row> newestByKey = new HashMap<>();
+
+  /** By last offset, what an unclean election has taken; replicas serve it until they truncate. */
+  private final Map<Long, List<CommittedBatch>> lost = new HashMap<>();
+
+  private final Set<Long> forgedOffsets = new HashSet<>();
+  private Consumer<TransactionSpan> onMarker = span -> {};
+  private boolean isCompacted;
+  private long endOffset;
+  private long deletableOffset;
+
+  CommittedLog(LogId id, Violations violations) {
+    this.id = id;
+    this.violations = violations;
+  }
+
+  LogId id() {
+    return id;
+  }
+
+  /** {@code listener} hears of each transaction when its marker is committed. */
+  void onMarker(Consumer<TransactionSpan> listener) {
+    onMarker = listener;
+  }
+
+  /** Takes in what a leader has below its new high watermark. */
+  void commit(SegmentReader leader, long highWatermark, boolean compacts) {
+    isCompacted |= compacts;
+    leader.read(endOffset, highWatermark, this::add);
+    endOffset = highWatermark;
+  }
+
+  private void add(RecordBatch batch) {
+    ControlRecordType marker = AbortFilter.markerType(batch);
+    TransactionSpan span = null;
+    if (marker != null) {
+      span = openByProducer.remove(batch.producerId());
+    } else if (batch.isTransactional() && !batch.isControlBatch()) {
+      span = openByProducer.computeIfAbsent(batch.producerId(), producer -> begin(batch));
+    }
+    CommittedBatch committed = new CommittedBatch(batch, span, violations.nowMs());
+    batches.add(committed);
+    if (span != null && marker != null) {
+      end(span, batch.baseOffset(), marker == ControlRecordType.COMMIT);
+    } else if (span != null) {
+      span.rows.addAll(committed.rows());
+    } else if (isCompacted && !batch.isControlBatch()) {
+      committed.rows().forEach(this::noteKey);
+    }
+  }
+
+  private TransactionSpan begin(RecordBatch first) {
+    spans.add(new TransactionSpan(first.producerId(), first.baseOffset()));
+    return spans.get(spans.size() - 1);
+  }
+
+  private void end(TransactionSpan span, long markerOffset, boolean commit) {
+    span.markerOffset = markerOffset;
+    if (!span.observe(commit)) {
+      violations.add(
+          commit ? Invariant.LOST_TRANSACTION : Invariant.ABORTED_READ,
+          "%s: a replica went by another outcome of %s than the marker at %d"
+              .formatted(id, span, markerOffset));
+    }
+    if (commit && isCompacted) {
+      span.rows.forEach(this::noteKey);
+    }
+    onMarker.accept(span);
+  }
+
+  private void noteKey(Row row) {
+    if (row.key() != null) {
+      newestByKey.merge(
+          row.key(), row, (one, other) -> one.offset() > other.offset() ? one : other);
+    }
+  }
+
+  /** After an unclean election: forgets the batches that the new leader lacks, and returns them. */
+  List<CommittedBatch> truncateTo(PartitionLog leader) {
+    List<CommittedBatch> removed = new ArrayList<>();
+    while (!batches.isEmpty() && !has(leader, batches.get(batches.size() - 1))) {
+      CommittedBatch last = batches.remove(batches.size() - 1);
+      removed.add(last);
+      addAsLost(last.batch);
+      endOffset = last.batch.baseOffset();
+    }
+    return removed;
+  }
+
+  /** A batch of a branch that an unclean election has ended. */
+  void addAsLost(RecordBatch batch) {
+    if (sourceOf(batch) == null) {
+      lost.computeIfAbsent(batch.lastOffset(), offset -> new ArrayList<>())
+          .add(new CommittedBatch(batch, null, violations.nowMs()));
+    }
+  }
+
+  /** Whether a log has the batch or has deleted it, going by its leader epochs. */
+  static boolean has(PartitionLog log, CommittedBatch one) {
+    long offset = one.batch.lastOffset();
+    return offset < log.logStartOffset()
+        || (offset < log.logEndOffset()
+            && log.epochForOffset(offset) == one.batch.partitionLeaderEpoch());
+  }
+
+  boolean hasLostRecords() {
+    return !lost.isEmpty();
+  }
+
+  /** Null unless the batch is committed, or was before an unclean election. */
+  @Nullable CommittedBatch sourceOf(RecordBatch batch) {
+    CommittedBatch known = at(batch.lastOffset());
+    return known != null && known.isSourceOf(batch)
+        ? known
+        : lost.getOrDefault(batch.lastOffset(), List.of()).stream()
+            .filter(one -> one.isSourceOf(batch))
+            .findFirst()
+            .orElse(null);
+  }
+
+  @Nullable CommittedBatch at(long offset) {
+    List<CommittedBatch> found = between(offset, offset + 1);
+    return found.isEmpty() ? null : found.get(0);
+  }
+
+  /** The batches with an offset in the range. */
+  List<CommittedBatch> between(long start, long end) {
+    return start >= end
+        ? List.of()
+        : batches.subList(
+            firstWhere(one -> one.batch.lastOffset() >= start),
+            firstWhere(one -> one.batch.baseOffset() >= end));
+  }
+
+  private int firstWhere(Predicate<CommittedBatch> holdsFromSomeBatchOn) {
+    int low = 0;
+    for (int high = batches.size(); low < high; ) {
+      int middle = (low + high) >>> 1;
+      if (holdsFromSomeBatchOn.test(batches.get(middle))) {
+        high = middle;
+      } else {
+        low = middle + 1;
+      }
+    }
+    return low;
+  }
+
+  long endOffset() {
+    return endOffset;
+  }
+
+  /** The end of what was committed before the millisecond began. */
+  long endOffsetBefore(long ms) {
+    int count = firstWhere(one -> one.committedAtMs >= ms);
+    return count == 0 ? 0 : batches.get(count - 1).batch.nextOffset();
+  }
+
+  /** The leader epoch of a record; beyond the end, that of the last one. */
+  int epochAt(long offset) {
+    int count = firstWhere(one -> one.batch.baseOffset() > offset);
+    return count == 0 ? -1 : batches.get(count - 1).batch.partitionLeaderEpoch();
+  }
+
+  /** In the order of their first offsets. */
+  List<TransactionSpan> spans() {
+    return spans;
+  }
+
+  /** Where the oldest transaction starts that has no marker below a high watermark. */
+  long lastStableOffset(long highWatermark) {
+    for (TransactionSpan span : spans) {
+      if (span.markerOffset >= highWatermark) {
+        return Math.min(span.firstOffset, highWatermark);
+      }
+    }
+    return highWatermark;
+  }
+
+  boolean isCompacted() {
+    return isCompacted;
+  }
+
+  @Nullable Row newest(ByteBuffer key) {
+    return newestByKey.get(key);
+  }
+
+  /**
+   * Whether compaction may remove a record. Tombstones and markers must also outlast what they
+   * cancel.
+   */
+  boolean isRemovable(CommittedBatch one, Row row) {
+    if (!isCompacted) {
+      return false;
+    }
+    if (one.batch.isControlBatch()
+        || row.key() == null
+        || (one.span != null && one.span.isAborted())) {
+      return true;
+    }
+    Row newest = newestByKey.get(row.key());
+    return newest != null
+        && (newest.offset() > row.offset()
+            || (newest.offset() == row.offset() && row.value() == null));
+  }
+
+  /** A log may start at any offset up to this one. */
+  long deletableOffset() {
+    return deletableOffset;
+  }
+
+  /** DeleteRecords or retention covers the records below an offset. */
+  void allowDeletionBelow(long offset) {
+    deletableOffset = Math.max(deletableOffset, offset);
+  }
+
+  /** A fault changes the value of this record in one replica, whose copies then have it too. */
+  void allowForgery(long offset) {
+    forgedOffsets.add(offset);
+  }
+
+  boolean mayBeForged(long offset) {
+    return forgedOffsets.contains(offset);
+  }
+}

@@ -1,0 +1,239 @@
+package dev.tidemark.sim.check;
+
+import dev.tidemark.log.AbortedTxn;
+import dev.tidemark.log.LogSettings;
+import dev.tidemark.log.PartitionLog;
+import dev.tidemark.sim.ClusterNode;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.RecordBatch;
+
+/** Compares what one open replica holds and derives from it with the model. */
+final class ReplicaContents {
+  private final ClusterNode node;
+  private final PartitionLog log;
+  private final CommittedLog model;
+  private final Violations violations;
+  private final SegmentReader newBatches;
+  private long checkedOffset;
+  private long logStartOffset;
+
+  ReplicaContents(ClusterNode node, PartitionLog log, CommittedLog model, Violations violations) {
+    this.node = node;
+    this.log = log;
+    this.model = model;
+    this.violations = violations;
+    this.newBatches = reader();
+    this.logStartOffset = log.logStartOffset();
+  }
+
+  SegmentReader reader() {
+    return new SegmentReader(node.machine().disk(), log);
+  }
+
+  private String name() {
+    return log.id() + " on node " + node.id();
+  }
+
+  /** What follows the new end is checked again when it is back. */
+  void onTruncated() {
+    checkedOffset = Math.min(checkedOffset, log.logEndOffset());
+  }
+
+  /** Checks the batches that the high watermark has passed since the last call. */
+  void checkNew(long highWatermark) {
+    long start = Math.max(checkedOffset, log.logStartOffset());
+    BatchSequence sequence = new BatchSequence(model, violations, this::name, start);
+    newBatches.read(
+        start,
+        highWatermark,
+        batch -> {
+          CommittedBatch unused = sequence.accept(batch);
+          // What the cleaner writes is synced before it replaces anything.
+          if (log.settings().syncBeforeAck() && !newBatches.isDurable()) {
+            sequence.add(
+                Invariant.COMMITTED_IS_SYNCED,
+                "would lose %s with its power".formatted(CommittedBatch.describe(batch)));
+          }
+        });
+    checkedOffset = sequence.nextOffset();
+  }
+
+  /**
+   * Checks the whole log of an in-sync replica, with what compaction has left and its aborted
+   * index.
+   */
+  void checkAll(long highWatermark) {
+    long start = log.logStartOffset();
+    BatchSequence sequence = new BatchSequence(model, violations, this::name, start);
+    Map<ByteBuffer, Row> lastByKey = new LinkedHashMap<>();
+    Map<TransactionSpan, Long> firstOffsets = new LinkedHashMap<>();
+    Set<TransactionSpan> withMarker = new HashSet<>();
+    reader()
+        .read(
+            start,
+            highWatermark,
+            batch -> {
+              CommittedBatch source = sequence.accept(batch);
+              TransactionSpan span = source == null ? null : source.span;
+              if (span != null && AbortFilter.markerType(batch) != null) {
+                withMarker.add(span);
+              } else if (span != null && hasRecords(batch)) {
+                firstOffsets.putIfAbsent(span, batch.baseOffset());
+              }
+              if (model.isCompacted()
+                  && !batch.isControlBatch()
+                  && (span == null || Boolean.TRUE.equals(span.commits))) {
+                Row.of(batch).stream()
+                    .filter(row -> row.key() != null && row.offset() >= start)
+                    .forEach(row -> lastByKey.put(row.key(), row));
+              }
+            });
+    sequence.skipTo(highWatermark);
+    lastByKey.forEach(
+        (key, last) -> {
+          Row newest = model.newest(key);
+          if (newest != null
+              && newest.value() == null
+              && newest.offset() < highWatermark
+              && last.value() != null) {
+            sequence.add(
+                Invariant.LIVE_KEYS,
+                "has %s at offset %d without its tombstone at %d"
+                    .formatted(last.keyText(), last.offset(), newest.offset()));
+          }
+        });
+    firstOffsets.keySet().removeIf(span -> span.markerOffset >= highWatermark);
+    firstOffsets.keySet().stream()
+        .filter(span -> !withMarker.contains(span))
+        .forEach(
+            span ->
+                sequence.add(
+                    Invariant.TORN_TRANSACTION, "has %s without its marker".formatted(span)));
+    if (!firstOffsets.isEmpty()) {
+      checkAbortedIndex(sequence, firstOffsets, highWatermark);
+    }
+  }
+
+  private static boolean hasRecords(RecordBatch batch) {
+    return !Objects.equals(batch.countOrNull(), 0);
+  }
+
+  private void checkAbortedIndex(
+      BatchSequence sequence, Map<TransactionSpan, Long> firstOffsets, long highWatermark) {
+    Map<Long, AbortedTxn> byMarker = new HashMap<>();
+    try {
+      log.abortedTransactions(log.logStartOffset(), highWatermark)
+          .forEach(one -> byMarker.put(one.lastOffset(), one));
+    } catch (IOException e) {
+      return; // the disk fails now, and so would a Fetch
+    }
+    firstOffsets.forEach(
+        (span, firstOffset) -> {
+          AbortedTxn entry = byMarker.get(span.markerOffset);
+          boolean isListed =
+              entry != null
+                  && entry.producerId() == span.producerId
+                  && entry.firstOffset() <= Math.max(firstOffset, log.logStartOffset());
+          if (span.isAborted() ? !isListed : entry != null) {
+            sequence.add(
+                Invariant.ABORTED_LIST,
+                "has the index entry %s for %s, which %s"
+                    .formatted(entry, span, span.isAborted() ? "aborted" : "committed"));
+          }
+        });
+  }
+
+  /**
+   * The LSO is the start of the oldest transaction of which the replica has records and no marker.
+   */
+  void checkStableOffset(long highWatermark) {
+    long actual = log.lastStableOffset(highWatermark);
+    long expected = model.lastStableOffset(highWatermark);
+    boolean holds =
+        actual == expected
+            || (actual > expected
+                && actual <= highWatermark
+                && model.spans().stream()
+                    .filter(span -> span.firstOffset < actual && span.markerOffset >= highWatermark)
+                    .allMatch(span -> mayPass(span, actual, highWatermark)));
+    if (!holds) {
+      violations.add(
+          Invariant.LAST_STABLE_OFFSET,
+          "%s has the LSO %d instead of %d, at the high watermark %d"
+              .formatted(name(), actual, expected, highWatermark));
+    }
+  }
+
+  /**
+   * It has the marker above its high watermark, as after a restart, or it never got the records.
+   */
+  private boolean mayPass(TransactionSpan span, long stableOffset, long highWatermark) {
+    List<RecordBatch> own = new ArrayList<>();
+    reader()
+        .read(
+            Math.max(span.firstOffset, log.logStartOffset()),
+            log.logEndOffset(),
+            batch -> {
+              if (batch.producerId() == span.producerId && hasRecords(batch)) {
+                own.add(batch);
+              }
+            });
+    return own.isEmpty()
+        || own.get(0).baseOffset() >= stableOffset
+        || own.stream()
+            .filter(batch -> batch.baseOffset() >= highWatermark && batch.isControlBatch())
+            .findFirst()
+            .filter(
+                marker -> span.observe(AbortFilter.markerType(marker) == ControlRecordType.COMMIT))
+            .isPresent();
+  }
+
+  /**
+   * A running replica deletes only what DeleteRecords or retention covers, here or on another one.
+   */
+  void checkLogStart() {
+    long start = log.logStartOffset();
+    long allowed = model.deletableOffset();
+    if (start > logStartOffset && start > allowed) {
+      if (start <= model.endOffset() && isCoveredByRetention(allowed, start)) {
+        model.allowDeletionBelow(start);
+      } else {
+        violations.add(
+            Invariant.RETENTION,
+            "%s starts at %d, but only the records below %d may be deleted"
+                .formatted(name(), start, allowed));
+      }
+    }
+    logStartOffset = start;
+  }
+
+  private boolean isCoveredByRetention(long start, long end) {
+    LogSettings settings = log.settings();
+    boolean isFull =
+        settings.retentionBytes() >= 0 && log.sizeInBytes() >= settings.retentionBytes();
+    long nowMs = node.machine().clock().wallMs();
+    Predicate<Row> isExpired =
+        row -> settings.retentionMs() >= 0 && nowMs - row.timestamp() > settings.retentionMs();
+    return model.between(start, end).stream()
+        .allMatch(
+            one ->
+                one.rows().stream()
+                    .allMatch(
+                        row ->
+                            row.offset() < start
+                                || row.offset() >= end
+                                || model.isRemovable(one, row)
+                                || (settings.delete() && (isFull || isExpired.test(row)))));
+  }
+}

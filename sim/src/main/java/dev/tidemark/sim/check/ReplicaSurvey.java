@@ -1,0 +1,116 @@
+package dev.tidemark.sim.check;
+
+import dev.tidemark.log.LogId;
+import dev.tidemark.log.PartitionLog;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.internals.Topic;
+
+/** What the open replicas of all nodes hold, for the checks at the end of a run. */
+public final class ReplicaSurvey {
+  private final Supplier<Stream<ReplicaTrack>> all;
+  private final CommittedMetadata metadata;
+  private final Violations violations;
+
+  ReplicaSurvey(
+      Supplier<Stream<ReplicaTrack>> all, CommittedMetadata metadata, Violations violations) {
+    this.all = all;
+    this.metadata = metadata;
+    this.violations = violations;
+  }
+
+  Stream<ReplicaTrack> replicas(String topic, int partition) {
+    return all.get()
+        .filter(one -> one.truth.id.topic().equals(topic) && one.truth.id.partition() == partition);
+  }
+
+  /** Partitions without an in-sync or eligible replica, of which two logs have diverged. */
+  public List<LogId> offlineAndDiverged() {
+    return metadata.withoutEligibleReplica().stream().filter(this::hasDiverged).toList();
+  }
+
+  private boolean hasDiverged(LogId id) {
+    List<PartitionLog> logs = replicas(id.topic(), id.partition()).map(one -> one.log).toList();
+    for (PartitionLog one : logs) {
+      long last = one.logEndOffset() - 1;
+      for (PartitionLog other : logs) {
+        if (last >= Math.max(one.logStartOffset(), other.logStartOffset())
+            && last < other.logEndOffset()
+            && one.epochForOffset(last) != other.epochForOffset(last)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /** The latest first offset that a replica of a partition has. */
+  public long startOffset(String topic, int partition) {
+    return replicas(topic, partition)
+        .mapToLong(replica -> replica.log.logStartOffset())
+        .max()
+        .orElse(0);
+  }
+
+  /** The highest log end offset among the replicas of a partition. */
+  public long endOffset(String topic, int partition) {
+    return replicas(topic, partition)
+        .mapToLong(replica -> replica.log.logEndOffset())
+        .max()
+        .orElse(0);
+  }
+
+  /** The lowest log start offset among the replicas of a partition. */
+  public long lowestStartOffset(String topic, int partition) {
+    return replicas(topic, partition)
+        .mapToLong(replica -> replica.log.logStartOffset())
+        .min()
+        .orElse(0);
+  }
+
+  /** Whether each replica of each partition knows that all of it is committed. */
+  public boolean isKnownToBeCommitted() {
+    return all.get().allMatch(one -> one.replica.highWatermark() == one.log.logEndOffset());
+  }
+
+  /** The replicas in the topics of transactions whose last stable offset is not the log's end. */
+  public List<String> unstable() {
+    return Stream.concat(
+            IntStream.range(0, TransactionHistory.PARTITIONS)
+                .boxed()
+                .flatMap(i -> replicas(TransactionHistory.TOPIC, i)),
+            replicas(Topic.GROUP_METADATA_TOPIC_NAME, 0))
+        .filter(
+            one -> one.log.lastStableOffset(one.replica.highWatermark()) < one.log.logEndOffset())
+        .map(
+            one ->
+                one.log.id()
+                    + " from offset "
+                    + one.log.lastStableOffset(one.replica.highWatermark()))
+        .toList();
+  }
+
+  /** To be called when all replicas of a partition have the same log. */
+  public void compareProducers(String topic, int partition, Predicate<Long> producerIds) {
+    Map<List<String>, Integer> known = new LinkedHashMap<>();
+    replicas(topic, partition)
+        .forEach(one -> known.putIfAbsent(producers(one.log, producerIds), one.nodeId));
+    if (known.size() > 1) {
+      violations.add(
+          Invariant.SAME_PRODUCERS, "%s-%d: by node %s".formatted(topic, partition, known));
+    }
+  }
+
+  private static List<String> producers(PartitionLog log, Predicate<Long> producerIds) {
+    return log.producers().entries().stream()
+        .filter(one -> producerIds.test(one.producerId()))
+        .map(one -> one.producerId() + "/" + one.epoch() + " to " + one.lastSequence())
+        .sorted()
+        .toList();
+  }
+}

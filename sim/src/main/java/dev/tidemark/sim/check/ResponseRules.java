@@ -1,0 +1,171 @@
+package dev.tidemark.sim.check;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one response may say about one partition.
+ *
+ * @param sentAtMs when the request was sent
+ * @param endOffsetThen the end of what was committed at that instant
+ * @param maxStalenessMs the topic's bound; negative without one
+ */
+record ResponseRules(
+    CommittedLog model,
+    Violations violations,
+    String host,
+    long sentAtMs,
+    long endOffsetThen,
+    long maxStalenessMs) {
+
+  private String where() {
+    return "%s in a response of %s".formatted(model.id(), host);
+  }
+
+  private void add(Invariant invariant, String what) {
+    violations.add(invariant, where() + " " + what);
+  }
+
+  void fetch(long offset, boolean isReadCommitted, FetchResponseData.PartitionData data) {
+    Errors error = Errors.forCode(data.errorCode());
+    if (error == Errors.OFFSET_OUT_OF_RANGE
+        && offset >= model.deletableOffset()
+        && offset < endOffsetThen) {
+      add(Invariant.WRONG_ERROR, "has OFFSET_OUT_OF_RANGE for the committed offset " + offset);
+    }
+    if (error != Errors.NONE || data.preferredReadReplica() >= 0) {
+      return;
+    }
+    long highWatermark = data.highWatermark();
+    long fresh =
+        maxStalenessMs == 0
+            ? endOffsetThen
+            : Math.min(endOffsetThen, model.endOffsetBefore(sentAtMs - maxStalenessMs));
+    if (maxStalenessMs >= 0 && highWatermark < fresh) {
+      add(
+          Invariant.READ_FRESHNESS,
+          "ends at %d, but %d was committed %d ms before the request"
+              .formatted(highWatermark, fresh, maxStalenessMs));
+    }
+    if (highWatermark > model.endOffset() && !model.hasLostRecords()) {
+      add(
+          Invariant.HIGH_WATERMARK_WITHIN_LOG,
+          "has the high watermark %d, but %d is committed"
+              .formatted(highWatermark, model.endOffset()));
+    }
+    long end = checkBatches(offset, isReadCommitted, data);
+    long limit = isReadCommitted ? data.lastStableOffset() : highWatermark;
+    if (limit > highWatermark || end > Math.max(offset, limit)) {
+      add(
+          Invariant.LAST_STABLE_OFFSET,
+          "has records up to %d, with the LSO %d and the high watermark %d"
+              .formatted(end, data.lastStableOffset(), highWatermark));
+    }
+    if (isReadCommitted) {
+      checkOrder(data.abortedTransactions());
+    }
+  }
+
+  /** Returns the offset that the consumer goes on from. */
+  private long checkBatches(
+      long offset, boolean isReadCommitted, FetchResponseData.PartitionData data) {
+    BatchSequence sequence = new BatchSequence(model, violations, this::where, offset);
+    AbortFilter filter = new AbortFilter(data);
+    for (RecordBatch batch : FetchResponse.recordsOrFail(data).batches()) {
+      CommittedBatch source = sequence.accept(batch);
+      boolean passes = filter.passes(batch);
+      TransactionSpan span = source == null ? null : source.span;
+      if (isReadCommitted
+          && span != null
+          && !batch.isControlBatch()
+          && batch.iterator().hasNext()
+          && !span.observe(passes)) {
+        add(
+            passes ? Invariant.ABORTED_READ : Invariant.LOST_TRANSACTION,
+            "%s offset %d of %s"
+                .formatted(passes ? "delivers" : "drops", batch.baseOffset(), span));
+      }
+    }
+    return sequence.nextOffset();
+  }
+
+  private void checkOrder(@Nullable List<FetchResponseData.AbortedTransaction> aborted) {
+    for (int i = 1; aborted != null && i < aborted.size(); i++) {
+      if (aborted.get(i).firstOffset() <= aborted.get(i - 1).firstOffset()) {
+        add(Invariant.ABORTED_LIST, "lists " + aborted);
+      }
+    }
+  }
+
+  /** An {@code acks=all} write has succeeded. A duplicate from long ago has no offset. */
+  void acknowledged(RecordBatch sent, long baseOffset) {
+    CommittedBatch committed = model.at(baseOffset);
+    List<Row> stored = committed == null ? List.of() : committed.rows();
+    List<Row> rows = Row.of(sent);
+    boolean isThere =
+        stored.size() == rows.size()
+            && stored.get(0).offset() == baseOffset
+            && IntStream.range(0, rows.size())
+                .allMatch(i -> rows.get(i).hasContentOf(stored.get(i)));
+    if (baseOffset >= 0 && !isThere) {
+      add(
+          Invariant.ACKNOWLEDGED_IS_COMMITTED,
+          "acknowledges %s at offset %d, where it is not committed"
+              .formatted(rows.get(0).keyText(), baseOffset));
+    }
+  }
+
+  /** A ListOffsets response. */
+  void offset(long target, boolean isReadCommitted, long offset, long timestamp) {
+    long visibleThen = isReadCommitted ? model.lastStableOffset(endOffsetThen) : endOffsetThen;
+    boolean holds = offset <= model.endOffset();
+    if (target == ListOffsetsRequest.LATEST_TIMESTAMP) {
+      holds &= offset >= visibleThen;
+    } else if (target == ListOffsetsRequest.EARLIEST_TIMESTAMP) {
+      holds &= offset <= model.deletableOffset();
+    } else if (target >= 0) {
+      holds &=
+          (offset < 0 || (timestamp >= target && hasRecord(offset, timestamp)))
+              && !keepsRecordFrom(target, offset < 0 ? visibleThen : offset);
+    } else if (target == ListOffsetsRequest.MAX_TIMESTAMP) {
+      holds &=
+          (offset < 0 || hasRecord(offset, timestamp))
+              && !keepsRecordFrom(timestamp + 1, visibleThen);
+    }
+    if (!holds) {
+      add(
+          Invariant.LISTED_OFFSET,
+          "gives offset %d with timestamp %d for the timestamp %d; %d was visible at the request"
+              .formatted(offset, timestamp, target, visibleThen));
+    }
+  }
+
+  private boolean hasRecord(long offset, long timestamp) {
+    CommittedBatch one = model.at(offset);
+    return one != null
+        && one.rows().stream()
+            .anyMatch(row -> row.offset() == offset && row.timestamp() == timestamp);
+  }
+
+  /** Whether every replica must still have a record of that time or later below an offset. */
+  private boolean keepsRecordFrom(long timestamp, long endOffset) {
+    long start = model.deletableOffset();
+    return model.between(start, endOffset).stream()
+        .filter(one -> one.batch.maxTimestamp() >= timestamp && !one.batch.isControlBatch())
+        .anyMatch(
+            one ->
+                one.rows().stream()
+                    .anyMatch(
+                        row ->
+                            row.offset() >= start
+                                && row.offset() < endOffset
+                                && row.timestamp() >= timestamp
+                                && !model.isRemovable(one, row)));
+  }
+}

@@ -1,0 +1,89 @@
+package dev.tidemark.sim.check;
+
+import dev.tidemark.log.PartitionLog;
+import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.virtual.StoredFiles;
+import dev.tidemark.virtual.VirtualDisk;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.Consumer;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.record.internal.Records;
+
+/**
+ * Reads the batches in a replica's files. Reading on from the last offset costs only what is new.
+ */
+final class SegmentReader {
+  private static final String SUFFIX = ".log";
+
+  private final VirtualDisk disk;
+  private final PartitionLog log;
+  private String segment = "";
+  private int position;
+  private int size;
+
+  SegmentReader(VirtualDisk disk, PartitionLog log) {
+    this.disk = disk;
+    this.log = log;
+  }
+
+  /** Passes on the batches whose last offsets lie in the range. Damage ends a segment. */
+  void read(long startOffset, long endOffset, Consumer<RecordBatch> reader) {
+    if (startOffset >= endOffset) {
+      return;
+    }
+    StoredFiles files = disk.peek(log.folder().path());
+    ByteBuffer next = files.read(segment, position, Long.BYTES);
+    boolean continues = next.remaining() == Long.BYTES && next.getLong() == startOffset;
+    long offset = continues ? readSegment(files, startOffset, endOffset, reader) : startOffset;
+    if (offset >= endOffset) {
+      return;
+    }
+    List<String> segments = files.names().stream().filter(name -> name.endsWith(SUFFIX)).toList();
+    for (int i = 0; i < segments.size() && offset < endOffset; i++) {
+      if (i + 1 == segments.size() || baseOffset(segments.get(i + 1)) > offset) {
+        segment = segments.get(i);
+        position = 0;
+        offset = readSegment(files, offset, endOffset, reader);
+      }
+    }
+  }
+
+  /** Whether the batch that is being passed on would survive a power loss. */
+  boolean isDurable() {
+    return disk.isDurable(log.folder().path() + "/" + segment, position, position + size);
+  }
+
+  /** Returns the offset to go on from. */
+  private long readSegment(
+      StoredFiles files, long startOffset, long endOffset, Consumer<RecordBatch> reader) {
+    BatchHeader header = new BatchHeader();
+    long offset = startOffset;
+    for (; offset < endOffset; position += size) {
+      ByteBuffer bytes = files.read(segment, position, BatchHeader.SIZE);
+      if (bytes.remaining() < BatchHeader.SIZE
+          || header.wrap(bytes, 0).sizeInBytes() < BatchHeader.SIZE
+          || bytes.get(Records.MAGIC_OFFSET) != RecordBatch.MAGIC_VALUE_V2) {
+        break;
+      }
+      if (header.lastOffset() >= endOffset) {
+        return endOffset;
+      }
+      size = (int) Math.min(Integer.MAX_VALUE - position, header.sizeInBytes());
+      if (header.lastOffset() >= offset) {
+        bytes = files.read(segment, position, size);
+        if (bytes.remaining() < size) {
+          break;
+        }
+        reader.accept(MemoryRecords.readableRecords(bytes).firstBatch());
+        offset = header.lastOffset() + 1;
+      }
+    }
+    return offset;
+  }
+
+  private static long baseOffset(String segment) {
+    return Long.parseLong(segment.substring(0, segment.length() - SUFFIX.length()));
+  }
+}

@@ -1,0 +1,124 @@
+package dev.tidemark.sim.load;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.tidemark.sim.SimulatedCluster;
+import dev.tidemark.sim.check.Violations;
+import dev.tidemark.virtual.SeededRandomness;
+import java.util.List;
+import java.util.Set;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sets and deletes keys, with a drawn version, codec, {@code acks} and set of partitions in each
+ * request. Its responses are judged on the wire.
+ */
+public final class DrawnProducer {
+  private static final int MAX_PAUSE_MS = 200;
+  private static final int MAX_RECORDS = 3;
+  private static final int PERCENT_TOMBSTONES = 35;
+  private static final int PERCENT_ACKS_1 = 15;
+  private static final int FIRST_ZSTD_VERSION = 7;
+
+  /** Keys are written for a while and then never again, so that a missed tombstone shows. */
+  private static final int RECENT_KEYS = 12;
+
+  /** Not gzip, whose bytes depend on the JVM's zlib. */
+  private static final List<CompressionType> CODECS =
+      List.of(CompressionType.LZ4, CompressionType.SNAPPY, CompressionType.ZSTD);
+
+  private final ClusterClient client;
+  private final SeededRandomness randomness;
+  private final int partitions;
+  private final boolean compresses;
+  private final Violations violations;
+  private int requests;
+  private boolean isStopped;
+
+  public DrawnProducer(
+      SimulatedCluster cluster,
+      String topic,
+      int partitions,
+      boolean compresses,
+      Violations violations) {
+    this.client = new ClusterClient(cluster, "to-" + topic, topic);
+    this.randomness = client.randomness();
+    this.partitions = partitions;
+    this.compresses = compresses;
+    this.violations = violations;
+    client.execute(this::next);
+  }
+
+  public void stop() {
+    isStopped = true;
+  }
+
+  private void next() {
+    Integer leader = client.leaderOf(randomness.nextInt(partitions));
+    if (isStopped) {
+      return;
+    }
+    if (leader == null) {
+      later(true);
+      return;
+    }
+    int version = client.anyVersion(ApiKeys.PRODUCE);
+    var topic = new ProduceRequestData.TopicProduceData();
+    if (version >= Requests.PRODUCE_BY_ID_VERSION) {
+      topic.setTopicId(client.topicId());
+    } else {
+      topic.setName(client.topic());
+    }
+    for (int partition = 0; partition < partitions; partition++) {
+      if (leader.equals(client.leaderOf(partition))) {
+        topic
+            .partitionData()
+            .add(
+                new ProduceRequestData.PartitionProduceData()
+                    .setIndex(partition)
+                    .setRecords(batch(version)));
+      }
+    }
+    var request =
+        new ProduceRequestData()
+            .setAcks((short) (randomness.chance(PERCENT_ACKS_1) ? 1 : Requests.ACKS_ALL))
+            .setTimeoutMs(Requests.WAIT_MS);
+    request.topicData().add(topic);
+    requests++;
+    client.call(leader, ApiKeys.PRODUCE, version, request, this::onResponse);
+  }
+
+  private MemoryRecords batch(int version) {
+    SimpleRecord[] records = new SimpleRecord[1 + randomness.nextInt(MAX_RECORDS)];
+    for (int i = 0; i < records.length; i++) {
+      byte[] key = ("k" + (requests + randomness.nextInt(RECENT_KEYS))).getBytes(UTF_8);
+      byte[] value =
+          randomness.chance(PERCENT_TOMBSTONES) ? null : ("v" + requests).getBytes(UTF_8);
+      // Timestamps are not in order.
+      records[i] = new SimpleRecord(client.wallMs() - randomness.nextInt(MAX_PAUSE_MS), key, value);
+    }
+    CompressionType codec =
+        compresses && randomness.chance(50)
+            ? CODECS.get(randomness.nextInt(CODECS.size() - (version < FIRST_ZSTD_VERSION ? 1 : 0)))
+            : CompressionType.NONE;
+    return MemoryRecords.withRecords(Compression.of(codec).build(), records);
+  }
+
+  private void onResponse(@Nullable ApiMessage response) {
+    later(ResponseErrors.any(client, response, Set.of(), violations));
+  }
+
+  private void later(boolean refreshes) {
+    if (refreshes) {
+      client.refresh();
+    }
+    client.after(1 + randomness.nextInt(MAX_PAUSE_MS), this::next);
+  }
+}

@@ -1,0 +1,34 @@
+package dev.tidemark.virtual;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/** A checker's view of a directory: it meets no fault, takes no time and leaves no trace. */
+public final class StoredFiles {
+  private final VirtualFolder folder;
+
+  /** A directory that does not exist is empty. */
+  StoredFiles(VirtualFolder root, String path) {
+    VirtualFolder found = root;
+    for (String name : path.split("/", -1)) {
+      found = found == null || name.isEmpty() ? found : found.folderIfAny(name);
+    }
+    this.folder = found == null ? new VirtualFolder() : found;
+  }
+
+  /** In ascending order. */
+  public List<String> names() {
+    return folder.names();
+  }
+
+  /** A copy of up to {@code length} bytes; empty if there is no such file. */
+  public ByteBuffer read(String name, int position, int length) {
+    Inode file = folder.fileIfAny(name);
+    if (file == null || position >= file.size()) {
+      return ByteBuffer.allocate(0);
+    }
+    ByteBuffer bytes = ByteBuffer.allocate(Math.min(length, file.size() - position));
+    int unused = file.read(bytes, position);
+    return bytes.flip();
+  }
+}
