@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Whether a log is open, failed or closed, and what it still allows. Owned by the log's shard. */
 final class LogStatus {
-  private static final String INTERNAL_ERROR = " failed with an internal error, ";
 
   private final PartitionLog log;
   private PartitionLog.@Nullable FailureListener listener;
@@ -15,6 +14,7 @@ final class LogStatus {
   private boolean damaged;
   private boolean condemned;
   private boolean inconsistent;
+  private boolean failedByBug;
   private boolean closed;
 
   LogStatus(PartitionLog log) {
@@ -105,12 +105,13 @@ final class LogStatus {
   /** The reason leaves out the exception's message, which may quote users' data. */
   RuntimeException failedUnexpectedly(String operation, RuntimeException cause) {
     inconsistent = true;
-    fail(operation + INTERNAL_ERROR + cause.getClass().getSimpleName());
+    failedByBug |= !isClosedOrFailed();
+    fail(operation + " failed with an internal error, " + cause.getClass().getSimpleName());
     return cause;
   }
 
   boolean hasFailedUnexpectedly() {
-    return failure != null && failure.contains(INTERNAL_ERROR);
+    return failedByBug;
   }
 
   void fail(String reason) {

@@ -419,7 +419,7 @@ public final class LogDirectory {
   /** Frees the name that a new replica needs. Throws if the directory is that replica's own. */
   public void setAsideLeftover(LogId id) throws IOException {
     if (id.topicId().equals(topicIdIn(id.folderName()))) {
-      throw new IOException("a directory has its name already; it is checked in a moment");
+      throw new IOException("its directory exists already, and is opened in a moment");
     }
     LOG.warn(
         "{}/{} does not have the id of the new topic; it is now {}, and stays until you delete it",

@@ -300,8 +300,8 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     if (debt == null) {
       handling.run();
     } else {
-      closeFor(
-          debt); // every client that expects a response retries after that, unlike after an error
+      // Every client that expects a response retries after this, unlike after an error.
+      closeFor(debt);
       request.answerNothing();
     }
   }

@@ -392,13 +392,14 @@ final class LogDirMove {
     replacing = true;
     PartitionLog source = replica.log();
     replica.stop();
-    from.remember(known());
-    to.remember(known());
+    LogDirCheckpoint.Entry entry = known();
+    from.remember(entry);
+    to.remember(entry);
     all.takeOffline(id, "it moves to " + to.directory().path());
-    // The log start offset is in no file of the log, so it has to be there before the copy counts.
+    // Only the checkpoint has the log start offset, so it is written before the copy is renamed.
     port.checkpoint(to)
         .add(
-            known(),
+            entry,
             failure ->
                 port.work(from)
                     .afterQueued(

@@ -129,7 +129,7 @@ final class OffsetLookups {
       return;
     }
     int epoch = replica.leaderEpoch();
-    Errors atTheEnd = notYet(replica, query, orNone(null));
+    Errors endError = notYet(replica, query, orNone(null));
     TimestampSearch.start(
         replica.log(),
         asked.timestamp(),
@@ -139,7 +139,7 @@ final class OffsetLookups {
           if (replicaFor(query) == replica && replica.leaderEpoch() == epoch) {
             TimestampedOffset result = orNone(found);
             done.accept(
-                respond(query, result, dependsOnEnd(query, result) ? atTheEnd : Errors.NONE));
+                respond(query, result, dependsOnEnd(query, result) ? endError : Errors.NONE));
           } else {
             onShard.run();
           }

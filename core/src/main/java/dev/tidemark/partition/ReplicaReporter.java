@@ -112,8 +112,7 @@ public final class ReplicaReporter implements MetadataListener {
         replica.log().failure() == null && !differs
             ? ReplicaReport.Status.ONLINE
             : ReplicaReport.Status.READ_ONLY;
-    // Once nobody counts on a replica that differs, its uncommitted tail must not win it an
-    // election.
+    // Outside ISR and ELR, a replica that differs must not be elected for its uncommitted tail.
     boolean isWithdrawn = differs && !logs.roles().isElectable(state);
     long endOffset = isWithdrawn ? replica.highWatermark() : replica.log().logEndOffset();
     return new ReplicaReport(

@@ -44,7 +44,7 @@ final class BatchSequence {
     }
     skipTo(batch.baseOffset());
     if (batch.checksum() != source.batch.checksum() && batch.isValid()) {
-      compareRecords(source, Row.of(batch));
+      compareRecords(source, DecodedRecord.of(batch));
     }
     nextOffset = batch.nextOffset();
     return source;
@@ -53,19 +53,19 @@ final class BatchSequence {
   /** The replica has nothing before this offset. */
   void skipTo(long offset) {
     for (CommittedBatch skipped : model.between(nextOffset, offset)) {
-      skipped.rows().stream()
-          .filter(row -> row.offset() < offset)
-          .forEach(row -> onMissing(skipped, row));
+      skipped.records().stream()
+          .filter(record -> record.offset() < offset)
+          .forEach(record -> onMissing(skipped, record));
     }
     nextOffset = Math.max(nextOffset, offset);
   }
 
-  private void compareRecords(CommittedBatch source, List<Row> rows) {
+  private void compareRecords(CommittedBatch source, List<DecodedRecord> records) {
     int next = 0;
-    for (Row committed : source.rows()) {
-      if (next == rows.size() || rows.get(next).offset() != committed.offset()) {
+    for (DecodedRecord committed : source.records()) {
+      if (next == records.size() || records.get(next).offset() != committed.offset()) {
         onMissing(source, committed);
-      } else if (!rows.get(next++).equals(committed) && !model.mayBeForged(committed.offset())) {
+      } else if (!records.get(next++).equals(committed) && !model.mayBeForged(committed.offset())) {
         add(
             Invariant.LOG_MATCHING,
             "has another record at offset %d than was committed".formatted(committed.offset()));
@@ -73,11 +73,11 @@ final class BatchSequence {
     }
   }
 
-  private void onMissing(CommittedBatch source, Row row) {
-    if (row.offset() >= nextOffset && !model.isRemovable(source, row)) {
+  private void onMissing(CommittedBatch source, DecodedRecord record) {
+    if (record.offset() >= nextOffset && !model.isRemovable(source, record)) {
       add(
           Invariant.NOTHING_SKIPPED,
-          "lacks %s at offset %d".formatted(row.keyText(), row.offset()));
+          "lacks %s at offset %d".formatted(record.keyText(), record.offset()));
     }
   }
 

@@ -15,7 +15,7 @@ final class CommittedBatch {
   /** In true time. */
   final long committedAtMs;
 
-  private @Nullable List<Row> rows;
+  private @Nullable List<DecodedRecord> records;
 
   CommittedBatch(RecordBatch batch, @Nullable TransactionSpan span, long committedAtMs) {
     this.batch = batch;
@@ -23,11 +23,11 @@ final class CommittedBatch {
     this.committedAtMs = committedAtMs;
   }
 
-  List<Row> rows() {
-    if (rows == null) {
-      rows = Row.of(batch);
+  List<DecodedRecord> records() {
+    if (records == null) {
+      records = DecodedRecord.of(batch);
     }
-    return rows;
+    return records;
   }
 
   /** Whether {@code other} is this batch, perhaps with fewer records. */

@@ -28,7 +28,7 @@ final class CommittedLog {
   private final Map<Long, TransactionSpan> openByProducer = new TreeMap<>();
 
   /** Of a compacted topic: each key's last record outside open and aborted transactions. */
-  private final Map<ByteBuffer, Row> newestByKey = new HashMap<>();
+  private final Map<ByteBuffer, DecodedRecord> newestByKey = new HashMap<>();
 
   /** By last offset, what an unclean election has taken; replicas serve it until they truncate. */
   private final Map<Long, List<CommittedBatch>> lost = new HashMap<>();
@@ -73,9 +73,9 @@ final class CommittedLog {
     if (span != null && marker != null) {
       end(span, batch.baseOffset(), marker == ControlRecordType.COMMIT);
     } else if (span != null) {
-      span.rows.addAll(committed.rows());
+      span.records.addAll(committed.records());
     } else if (isCompacted && !batch.isControlBatch()) {
-      committed.rows().forEach(this::noteKey);
+      committed.records().forEach(this::noteKey);
     }
   }
 
@@ -93,15 +93,15 @@ final class CommittedLog {
               .formatted(id, span, markerOffset));
     }
     if (commit && isCompacted) {
-      span.rows.forEach(this::noteKey);
+      span.records.forEach(this::noteKey);
     }
     onMarker.accept(span);
   }
 
-  private void noteKey(Row row) {
-    if (row.key() != null) {
+  private void noteKey(DecodedRecord record) {
+    if (record.key() != null) {
       newestByKey.merge(
-          row.key(), row, (one, other) -> one.offset() > other.offset() ? one : other);
+          record.key(), record, (one, other) -> one.offset() > other.offset() ? one : other);
     }
   }
 
@@ -210,7 +210,7 @@ final class CommittedLog {
     return isCompacted;
   }
 
-  @Nullable Row newest(ByteBuffer key) {
+  @Nullable DecodedRecord newest(ByteBuffer key) {
     return newestByKey.get(key);
   }
 
@@ -218,19 +218,19 @@ final class CommittedLog {
    * Whether compaction may remove a record. Tombstones and markers must also outlast what they
    * cancel.
    */
-  boolean isRemovable(CommittedBatch one, Row row) {
+  boolean isRemovable(CommittedBatch one, DecodedRecord record) {
     if (!isCompacted) {
       return false;
     }
     if (one.batch.isControlBatch()
-        || row.key() == null
+        || record.key() == null
         || (one.span != null && one.span.isAborted())) {
       return true;
     }
-    Row newest = newestByKey.get(row.key());
+    DecodedRecord newest = newestByKey.get(record.key());
     return newest != null
-        && (newest.offset() > row.offset()
-            || (newest.offset() == row.offset() && row.value() == null));
+        && (newest.offset() > record.offset()
+            || (newest.offset() == record.offset() && record.value() == null));
   }
 
   /** A log may start at any offset up to this one. */

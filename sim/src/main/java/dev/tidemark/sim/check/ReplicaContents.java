@@ -76,7 +76,7 @@ final class ReplicaContents {
   void checkAll(long highWatermark) {
     long start = log.logStartOffset();
     BatchSequence sequence = new BatchSequence(model, violations, this::name, start);
-    Map<ByteBuffer, Row> lastByKey = new LinkedHashMap<>();
+    Map<ByteBuffer, DecodedRecord> lastByKey = new LinkedHashMap<>();
     Map<TransactionSpan, Long> firstOffsets = new LinkedHashMap<>();
     Set<TransactionSpan> withMarker = new HashSet<>();
     reader()
@@ -94,15 +94,15 @@ final class ReplicaContents {
               if (model.isCompacted()
                   && !batch.isControlBatch()
                   && (span == null || Boolean.TRUE.equals(span.commits))) {
-                Row.of(batch).stream()
-                    .filter(row -> row.key() != null && row.offset() >= start)
-                    .forEach(row -> lastByKey.put(row.key(), row));
+                DecodedRecord.of(batch).stream()
+                    .filter(record -> record.key() != null && record.offset() >= start)
+                    .forEach(record -> lastByKey.put(record.key(), record));
               }
             });
     sequence.skipTo(highWatermark);
     lastByKey.forEach(
         (key, last) -> {
-          Row newest = model.newest(key);
+          DecodedRecord newest = model.newest(key);
           if (newest != null
               && newest.value() == null
               && newest.offset() < highWatermark
@@ -223,17 +223,18 @@ final class ReplicaContents {
     boolean isFull =
         settings.retentionBytes() >= 0 && log.sizeInBytes() >= settings.retentionBytes();
     long nowMs = node.machine().clock().wallMs();
-    Predicate<Row> isExpired =
-        row -> settings.retentionMs() >= 0 && nowMs - row.timestamp() > settings.retentionMs();
+    Predicate<DecodedRecord> isExpired =
+        record ->
+            settings.retentionMs() >= 0 && nowMs - record.timestamp() > settings.retentionMs();
     return model.between(start, end).stream()
         .allMatch(
             one ->
-                one.rows().stream()
+                one.records().stream()
                     .allMatch(
-                        row ->
-                            row.offset() < start
-                                || row.offset() >= end
-                                || model.isRemovable(one, row)
-                                || (settings.delete() && (isFull || isExpired.test(row)))));
+                        record ->
+                            record.offset() < start
+                                || record.offset() >= end
+                                || model.isRemovable(one, record)
+                                || (settings.delete() && (isFull || isExpired.test(record)))));
   }
 }

@@ -106,18 +106,18 @@ record ResponseRules(
   /** An {@code acks=all} write has succeeded. A duplicate from long ago has no offset. */
   void acknowledged(RecordBatch sent, long baseOffset) {
     CommittedBatch committed = model.at(baseOffset);
-    List<Row> stored = committed == null ? List.of() : committed.rows();
-    List<Row> rows = Row.of(sent);
+    List<DecodedRecord> stored = committed == null ? List.of() : committed.records();
+    List<DecodedRecord> records = DecodedRecord.of(sent);
     boolean isThere =
-        stored.size() == rows.size()
+        stored.size() == records.size()
             && stored.get(0).offset() == baseOffset
-            && IntStream.range(0, rows.size())
-                .allMatch(i -> rows.get(i).hasContentOf(stored.get(i)));
+            && IntStream.range(0, records.size())
+                .allMatch(i -> records.get(i).hasContentOf(stored.get(i)));
     if (baseOffset >= 0 && !isThere) {
       add(
           Invariant.ACKNOWLEDGED_IS_COMMITTED,
           "acknowledges %s at offset %d, where it is not committed"
-              .formatted(rows.get(0).keyText(), baseOffset));
+              .formatted(records.get(0).keyText(), baseOffset));
     }
   }
 
@@ -149,8 +149,8 @@ record ResponseRules(
   private boolean hasRecord(long offset, long timestamp) {
     CommittedBatch one = model.at(offset);
     return one != null
-        && one.rows().stream()
-            .anyMatch(row -> row.offset() == offset && row.timestamp() == timestamp);
+        && one.records().stream()
+            .anyMatch(record -> record.offset() == offset && record.timestamp() == timestamp);
   }
 
   /** Whether every replica must still have a record of that time or later below an offset. */
@@ -160,12 +160,12 @@ record ResponseRules(
         .filter(one -> one.batch.maxTimestamp() >= timestamp && !one.batch.isControlBatch())
         .anyMatch(
             one ->
-                one.rows().stream()
+                one.records().stream()
                     .anyMatch(
-                        row ->
-                            row.offset() >= start
-                                && row.offset() < endOffset
-                                && row.timestamp() >= timestamp
-                                && !model.isRemovable(one, row)));
+                        record ->
+                            record.offset() >= start
+                                && record.offset() < endOffset
+                                && record.timestamp() >= timestamp
+                                && !model.isRemovable(one, record)));
   }
 }

@@ -61,11 +61,11 @@ public final class TransactionHistory {
     String what =
         "the marker at %d of %s %s it"
             .formatted(span.markerOffset, id, commit ? "commits" : "aborts");
-    for (Row row : span.rows) {
-      Transaction transaction = find(row.valueText());
+    for (DecodedRecord record : span.records) {
+      Transaction transaction = find(record.valueText());
       transaction.observe(Transaction.Witness.MARKER, commit, what);
       if (commit) {
-        transaction.onCommittedRecord(row.keyText());
+        transaction.onCommittedRecord(record.keyText());
       }
     }
   }
@@ -90,21 +90,22 @@ public final class TransactionHistory {
         break;
       }
       boolean passes = filter.passes(batch);
-      for (Row row : batch.isControlBatch() ? List.<Row>of() : Row.of(batch)) {
-        if (row.offset() >= position) {
-          find(row.valueText())
+      for (DecodedRecord record :
+          batch.isControlBatch() ? List.<DecodedRecord>of() : DecodedRecord.of(batch)) {
+        if (record.offset() >= position) {
+          find(record.valueText())
               .observe(
                   Transaction.Witness.READER,
                   passes,
                   "a reader %s %d of %s-%d on node %d"
                       .formatted(
                           passes ? "got" : "dropped",
-                          row.offset(),
+                          record.offset(),
                           TOPIC,
                           data.partitionIndex(),
                           nodeId));
           if (passes) {
-            keys.add(row.keyText());
+            keys.add(record.keyText());
           }
         }
       }
@@ -124,7 +125,7 @@ public final class TransactionHistory {
    */
   public void onFenced(String transactionalId, long producerId, short epoch, String what) {
     ByteBuffer key = ByteBuffer.wrap(TransactionLog.keyToBytes(transactionalId));
-    Row state =
+    DecodedRecord state =
         coordinatorLogs.stream()
             .map(log -> log.newest(key))
             .filter(Objects::nonNull)
@@ -159,25 +160,27 @@ public final class TransactionHistory {
 
   /** Whether the group's offset is past every committed input. */
   public boolean isInputConsumed() {
-    return inputs().allMatch(row -> row.offset() < groupOffset);
+    return inputs().allMatch(record -> record.offset() < groupOffset);
   }
 
-  private Stream<Row> inputs() {
+  private Stream<DecodedRecord> inputs() {
     return committed(INPUT_PARTITION, INPUT);
   }
 
-  private Stream<Row> committed(int partition, String keyPrefix) {
+  private Stream<DecodedRecord> committed(int partition, String keyPrefix) {
     return requireNonNull(logs.get(partition)).spans().stream()
-        .flatMap(span -> span.rows.stream())
-        .filter(row -> row.keyText().startsWith(keyPrefix) && find(row.valueText()).isCommitted())
-        .sorted(Comparator.comparingLong(Row::offset));
+        .flatMap(span -> span.records.stream())
+        .filter(
+            record ->
+                record.keyText().startsWith(keyPrefix) && find(record.valueText()).isCommitted())
+        .sorted(Comparator.comparingLong(DecodedRecord::offset));
   }
 
   /** To be called when no transaction is open and all input is consumed. */
   public void verify() {
     transactions.values().forEach(Transaction::verify);
-    List<String> expected = inputs().map(row -> OUTPUT + row.keyText()).toList();
-    List<String> outputs = committed(OUTPUT_PARTITION, OUTPUT).map(Row::keyText).toList();
+    List<String> expected = inputs().map(record -> OUTPUT + record.keyText()).toList();
+    List<String> outputs = committed(OUTPUT_PARTITION, OUTPUT).map(DecodedRecord::keyText).toList();
     int at = Arrays.mismatch(expected.toArray(), outputs.toArray());
     if (at >= 0) {
       violations.add(

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 final class TransactionSpan {
   final long producerId;
   final long firstOffset;
-  final List<Row> rows = new ArrayList<>();
+  final List<DecodedRecord> records = new ArrayList<>();
 
   /** {@link Long#MAX_VALUE} until a marker is committed. */
   long markerOffset = Long.MAX_VALUE;

@@ -12,7 +12,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
 /** One record, comparable by its content. */
-record Row(
+record DecodedRecord(
     long offset,
     long timestamp,
     @Nullable ByteBuffer key,
@@ -20,19 +20,20 @@ record Row(
     List<Header> headers) {
 
   /** None if the batch fails its CRC, since a client would reject it. */
-  static List<Row> of(RecordBatch batch) {
-    List<Row> rows = new ArrayList<>();
+  static List<DecodedRecord> of(RecordBatch batch) {
+    List<DecodedRecord> records = new ArrayList<>();
     if (batch.isValid()) {
       for (Record one : batch) {
-        rows.add(
-            new Row(one.offset(), one.timestamp(), one.key(), one.value(), List.of(one.headers())));
+        records.add(
+            new DecodedRecord(
+                one.offset(), one.timestamp(), one.key(), one.value(), List.of(one.headers())));
       }
     }
-    return rows;
+    return records;
   }
 
   /** Leaves out what a broker assigns. */
-  boolean hasContentOf(Row other) {
+  boolean hasContentOf(DecodedRecord other) {
     return Objects.equals(key, other.key)
         && Objects.equals(value, other.value)
         && headers.equals(other.headers);
