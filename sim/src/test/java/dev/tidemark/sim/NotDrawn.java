@@ -33,8 +33,7 @@ final class NotDrawn {
               "It replaces all configs of a topic, also those that its workload needs"),
           Map.entry("DeleteAcls", "No model says from when on a broker has to allow a request"),
           Map.entry(
-              "UpdateRaftVoter UnregisterBroker",
-              "The checkers assume fixed nodes and addresses"),
+              "UpdateRaftVoter UnregisterBroker", "The checkers assume fixed nodes and addresses"),
           Map.entry("tidemark.leader.lease", "Off, it gives up a promise that is checked"),
           Map.entry("tidemark.data.shards", "The simulator gives each process its shards itself"),
           Map.entry(
