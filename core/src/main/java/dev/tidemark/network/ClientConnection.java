@@ -185,9 +185,10 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   }
 
   private void start(InboundFrame frame) {
-    long startedNs = metrics.nowNs();
+    long startedNs;
     ReceivedRequest received;
     try {
+      startedNs = metrics.nowNs();
       ReceivedRequest token = sasl == null ? null : sasl.admit(frame.buffer());
       if (token == null && LargeRequests.isLarge(frame.buffer())) {
         readInBackground(frame);

@@ -2,6 +2,7 @@ package dev.tidemark.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.env.Clock;
 import dev.tidemark.metrics.RequestMetrics;
 import dev.tidemark.virtual.FakeShard;
 import java.nio.ByteBuffer;
@@ -246,5 +247,34 @@ class ClientConnectionTest {
     frame.putShort(2, (short) 99);
     connection.onFrame(peer, peer.frame(frame));
     assertThat(peer.answered()).containsExactly(7);
+  }
+
+  @Test
+  void anExceptionBeforeTheRequestIsParsedReleasesItsFrame() {
+    boolean[] isBroken = {false};
+    Clock clock =
+        new Clock() {
+          @Override
+          public long wallMs() {
+            return 0;
+          }
+
+          @Override
+          public long monotonicNs() {
+            if (isBroken[0]) {
+              throw new IllegalStateException("for this test");
+            }
+            return 0;
+          }
+        };
+    ClientConnection failing =
+        new ClientConnection(
+            peer, shard, handlers, new RequestMetrics(clock), mistakes, null, null);
+    isBroken[0] = true;
+
+    failing.onFrame(peer, peer.frame(metadata(), 1));
+
+    assertThat(peer.framesInUse).isZero();
+    assertThat(peer.closed).isTrue();
   }
 }
