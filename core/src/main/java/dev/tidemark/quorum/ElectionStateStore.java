@@ -4,6 +4,7 @@ import dev.tidemark.env.Directory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.raft.ElectionState;
 import org.apache.kafka.raft.NamedQuorumStateStore;
 import org.apache.kafka.raft.generated.QuorumStateData;
@@ -14,16 +15,19 @@ final class ElectionStateStore extends NamedQuorumStateStore {
   private static final short DATA_VERSION = 1;
 
   private final Directory folder;
+  private final int nodeId;
 
-  ElectionStateStore(Directory folder) {
+  ElectionStateStore(Directory folder, int nodeId) {
     super(QuorumStateFile.FILE);
     this.folder = folder;
+    this.nodeId = nodeId;
   }
 
   @Override
   public Optional<ElectionState> readElectionState() {
     try {
       return QuorumStateFile.read(folder)
+          .map(this::withoutFailedCandidacy)
           .map(
               content ->
                   ElectionState.fromQuorumStateData(
@@ -35,6 +39,18 @@ final class ElectionStateStore extends NamedQuorumStateStore {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /**
+   * Kafka's client resumes as a candidate if it has voted for itself, and throws if the node has
+   * since been removed from the voters. Such a vote counted only for a candidacy that the restart
+   * has ended, so it is safe to forget.
+   */
+  private QuorumStateFile.Content withoutFailedCandidacy(QuorumStateFile.Content stored) {
+    return stored.votedId() == nodeId && stored.leaderId() != nodeId
+        ? new QuorumStateFile.Content(
+            stored.leaderId(), stored.epoch(), QuorumStateFile.NONE, Uuid.ZERO_UUID)
+        : stored;
   }
 
   @Override

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class QuorumStateFile {
   static final String FILE = "quorum-state";
 
-  private static final int NONE = -1;
+  static final int NONE = -1;
 
   private QuorumStateFile() {}
 

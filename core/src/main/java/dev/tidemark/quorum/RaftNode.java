@@ -144,7 +144,7 @@ final class RaftNode {
     try {
       client.initialize(
           RaftSettings.staticVoters(settings),
-          new ElectionStateStore(folder),
+          new ElectionStateStore(folder, settings.nodeId()),
           metrics,
           ignored -> {});
     } catch (UncheckedIOException e) {

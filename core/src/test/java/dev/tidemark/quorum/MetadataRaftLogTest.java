@@ -410,7 +410,7 @@ class MetadataRaftLogTest {
     MetadataRaftLog log = open();
     assertThat(topics(log)).containsExactly("a", "b");
     assertThat(log.lastFetchedEpoch()).isEqualTo(1);
-    assertThat(new ElectionStateStore(folder()).readElectionState())
+    assertThat(new ElectionStateStore(folder(), 1).readElectionState())
         .hasValueSatisfying(
             state -> {
               assertThat(state.epoch()).isEqualTo(1);

@@ -2,6 +2,7 @@ package dev.tidemark.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.env.Directory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -352,5 +353,35 @@ class QuorumTest {
     voter.start();
     assertThat(grants(cluster, voter, 3)).as("a second vote in one epoch").isFalse();
     assertThat(grants(cluster, voter, 2)).as("the same vote again").isTrue();
+  }
+
+  @Test
+  void aRemovedVoterRestartsInAnEpochInWhichItWasACandidate() throws IOException {
+    QuorumCluster cluster = new QuorumCluster(15, 3, 0);
+    cluster.startAll();
+    QuorumMember active = cluster.awaitActive();
+    QuorumMember loser = cluster.member(active.id() % 3 + 1);
+    appendSome(cluster, active, 5);
+    RemoveRaftVoterRequestData removal =
+        new RemoveRaftVoterRequestData()
+            .setClusterId("cluster")
+            .setVoterId(loser.id())
+            .setVoterDirectoryId(QuorumMember.directoryId(loser.id()));
+    assertThat(ask(cluster, active, 0, removal)).isZero();
+    appendSome(cluster, active, 5);
+    assertThat(cluster.awaitTopics(topics)).isTrue();
+    loser.kill();
+    Directory folder = loser.folder().directory("__cluster_metadata-0");
+    QuorumStateFile.Content state = QuorumStateFile.read(folder).orElseThrow();
+    QuorumStateFile.write(
+        folder,
+        new QuorumStateFile.Content(
+            active.id(), state.epoch(), loser.id(), QuorumMember.directoryId(loser.id())));
+
+    loser.start();
+
+    appendSome(cluster, active, 5);
+    assertThat(loser.couldNotStart()).isFalse();
+    assertThat(cluster.awaitTopics(topics)).isTrue();
   }
 }

@@ -23,6 +23,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
@@ -52,6 +53,7 @@ public final class ClusterNode {
   private final InitialVoters voters;
   private final Map<String, String> properties = new TreeMap<>();
   private final List<String> failures = new ArrayList<>();
+  private @Nullable String lastReasonToGiveUp;
   private List<String> onlineLogDirs;
   private NodeWatch watch = NodeWatch.NONE;
   private Runnable afterEvents = () -> {};
@@ -329,6 +331,7 @@ public final class ClusterNode {
       return;
     }
     gaveUp += machine.hasThrown() ? 0 : 1;
+    lastReasonToGiveUp = why;
     kill();
     int endedLife = life;
     var unused =
@@ -348,6 +351,12 @@ public final class ClusterNode {
   /** From now on a process that gives up is started again, until it is stopped by others. */
   public void supervise() {
     supervised = true;
+  }
+
+  /** Why it is not ready, if it has given up under supervision. */
+  public Optional<String> whyDown() {
+    return Optional.ofNullable(ready ? null : lastReasonToGiveUp)
+        .map(why -> "node %d gave up: %s".formatted(id, why));
   }
 
   /** How often it gave up, other than after an injected exception. */

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -128,7 +129,11 @@ final class Convergence {
   boolean reached(Supplier<String> what, BooleanSupplier condition) {
     for (long ms = 0; !condition.getAsBoolean(); ms += LOOK_MS) {
       if (ms > WITHIN_MS) {
-        violations.add("waited in vain for " + what.get());
+        String down =
+            cluster.all().stream()
+                .flatMap(node -> node.whyDown().stream())
+                .collect(Collectors.joining("; "));
+        violations.add("waited in vain for " + what.get() + (down.isEmpty() ? "" : "; " + down));
         return false;
       }
       cluster.scheduler.runForMs(LOOK_MS);
