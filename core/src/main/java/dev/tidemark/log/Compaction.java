@@ -108,6 +108,8 @@ public final class Compaction {
       return swapIn(cleaned);
     } catch (IOException e) {
       throw status.failedHalfway("compaction", e);
+    } catch (RuntimeException e) {
+      throw status.failedUnexpectedly("compaction", e);
     }
   }
 

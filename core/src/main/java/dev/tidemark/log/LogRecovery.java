@@ -26,6 +26,9 @@ final class LogRecovery {
   private final LogFolder files;
   private final HeaderDamage headers;
 
+  /** Segments below the recovery point whose indexes were rebuilt. */
+  private final List<Segment> reindexed = new ArrayList<>();
+
   private boolean epochsContradictBatches;
 
   private LogRecovery(LogState state, LogOpening opening, LogFolder files) {
@@ -121,6 +124,7 @@ final class LogRecovery {
     settleOffsets();
     settleEpochs();
     settleProducers();
+    syncReindexed();
     releaseFiles();
   }
 
@@ -210,6 +214,10 @@ final class LogRecovery {
   private boolean rebuild(int index, boolean synced) throws IOException {
     Segment segment = state.segments.get(index);
     int bytes = segment.size();
+    if (synced) {
+      TxnIndexChecksum.beginRebuild(state.folder, segment.baseOffset());
+      reindexed.add(segment);
+    }
     segment.startRebuild();
     long next = segment.baseOffset();
     LogFile file = segment.file();
@@ -407,6 +415,21 @@ final class LogRecovery {
     state.snapshots.deleteAbove(state.logEndOffset);
     new ProducerReplay(state, true).run(state.logEndOffset);
     state.snapshots.deleteStray(state.segments);
+  }
+
+  /** No flush may be due for long, and the cleaner stops at an unsynced segment. */
+  private void syncReindexed() throws IOException {
+    for (Segment segment : reindexed) {
+      if (state.segments.first().baseOffset() <= segment.baseOffset()) { // unless it was emptied
+        for (LogFile file : segment.takeUnsynced()) {
+          file.sync();
+        }
+        segment.unpin();
+      }
+    }
+    if (!reindexed.isEmpty()) {
+      state.folder.sync();
+    }
   }
 
   private void releaseFiles() throws IOException {

@@ -85,14 +85,24 @@ final class LogState {
     if (batch.hasProducerId()) {
       AbortedTxn aborted = noteProducer(batch, buffer);
       if (aborted != null) {
-        if (active.txnIndex().startsGrowing()) {
-          TxnIndexChecksum.begin(folder, active.baseOffset());
-        }
-        active.txnIndex().append(aborted);
-        if (active.txnIndex().count() % TxnIndexChecksum.MAX_LAG_ENTRIES == 0) {
-          TxnIndexChecksum.catchUp(folder, active.baseOffset());
-        }
+        index(active, aborted);
       }
+    }
+  }
+
+  private void index(Segment active, AbortedTxn aborted) throws IOException {
+    try {
+      if (active.txnIndex().startsGrowing()) {
+        TxnIndexChecksum.begin(folder, active.baseOffset());
+      }
+      active.txnIndex().append(aborted);
+    } catch (IOException | RuntimeException e) {
+      // The marker is in the log and may be committed, and a failed log still serves reads.
+      producers.keepUnstable(aborted);
+      throw e;
+    }
+    if (active.txnIndex().count() % TxnIndexChecksum.MAX_LAG_ENTRIES == 0) {
+      TxnIndexChecksum.catchUp(folder, active.baseOffset());
     }
   }
 

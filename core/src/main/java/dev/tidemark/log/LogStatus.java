@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Whether a log is open, failed or closed, and what it still allows. Owned by the log's shard. */
 final class LogStatus {
-
   private final PartitionLog log;
   private PartitionLog.@Nullable FailureListener listener;
   private @Nullable String failure;
@@ -63,6 +62,15 @@ final class LogStatus {
   void requireOpen() throws IOException {
     if (closed) {
       throw new IOException("The log " + log.id() + " is closed");
+    }
+  }
+
+  /** After a change that stopped halfway, the segment list may not match the files. */
+  void requireConsistent() throws IOException {
+    if (inconsistent) {
+      throw new IOException(
+          "The log %s serves no read_committed consumer until it is reopened: %s"
+              .formatted(log.id(), failure));
     }
   }
 

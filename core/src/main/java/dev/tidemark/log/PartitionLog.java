@@ -287,6 +287,7 @@ public final class PartitionLog implements AutoCloseable {
   public List<AbortedTxn> abortedTransactions(long startOffset, long endOffsetExclusive)
       throws IOException {
     requireOpen();
+    status.requireConsistent(); // a missing index would pass for an empty one
     return reader().abortedTransactions(startOffset, endOffsetExclusive);
   }
 

@@ -220,6 +220,11 @@ public final class ProducerState {
         : new AbortedTxn(batch.producerId(), firstOffset, markerOffset, stable);
   }
 
+  /** Keeps the last stable offset below a transaction that has just ended. */
+  void keepUnstable(AbortedTxn txn) {
+    ended.put(txn.firstOffset(), Long.MAX_VALUE);
+  }
+
   /**
    * The first offset that a read of committed data must not reach: that of the oldest transaction
    * that is open, or whose end is not below the high watermark.

@@ -72,6 +72,17 @@ final class TxnIndexChecksum {
     }
   }
 
+  /**
+   * Before recovery empties the index of a synced segment. Without a checksum, the next start would
+   * trust what an interrupted recovery has left. Blocks.
+   */
+  static void beginRebuild(Directory folder, long baseOffset) throws IOException {
+    if (!folder.exists(name(baseOffset))) {
+      folder.open(name(baseOffset), Directory.OpenMode.READ_WRITE).close();
+      folder.sync();
+    }
+  }
+
   /** Covers the entries that a growing index has gained. */
   static void catchUp(Directory folder, long baseOffset) {
     record(folder, baseOffset, null, true);
@@ -173,8 +184,11 @@ final class TxnIndexChecksum {
   static void updateAll(LogState state) {
     try {
       for (long baseOffset : unconfirmed(state.folder, state.folder.list())) {
-        delete(state.folder, baseOffset);
-        update(state.folder, baseOffset);
+        if (state.folder.exists(FileNames.of(baseOffset, FileNames.TXN_INDEX))) {
+          update(state.folder, baseOffset, compute(state.folder, baseOffset));
+        } else {
+          delete(state.folder, baseOffset);
+        }
       }
     } catch (IOException e) {
       warn(state.folder, e);

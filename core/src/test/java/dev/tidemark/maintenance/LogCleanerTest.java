@@ -134,6 +134,7 @@ class LogCleanerTest {
   void aLogIsReopenedIfAnExceptionInterruptsTheSwapOfItsSegments(int fileOperation) {
     client().create("compacted", COMPACT);
     write("compacted", 50);
+    long full = size("compacted");
     int[] left = {fileOperation};
     disk.faults()
         .failWhere(
@@ -150,6 +151,8 @@ class LogCleanerTest {
 
     assertThat(client().fetchError("compacted")).isEqualTo(Errors.NONE);
     assertThat(client().latest("compacted")).isEqualTo(500);
+    broker.advanceMs(5 * SOON_MS); // the cleaner leaves it out for a minute
+    assertThat(size("compacted")).isLessThan(full / 5);
     assertThat(client().produce("compacted", 1)).isEqualTo(Errors.NONE);
   }
 

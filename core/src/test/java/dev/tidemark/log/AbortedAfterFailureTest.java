@@ -1,0 +1,129 @@
+package dev.tidemark.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.virtual.DiskFaults.PowerWentOff;
+import java.io.IOException;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An aborted record is never readable as committed, wherever a change to its log has stopped. */
+class AbortedAfterFailureTest {
+  private static final int PRODUCER = 7;
+
+  private LogFixture fixture = new LogFixture();
+
+  /** A log whose first record belongs to an open transaction. */
+  private PartitionLog begin() throws Exception {
+    fixture = new LogFixture();
+    fixture.settings = fixture.settings.withCompact(true);
+    PartitionLog log = fixture.open();
+    log.append(Batches.keyed(PRODUCER, 0, 0, true, 1, "k", "aborted"), 1, AppendOrigin.COORDINATOR);
+    return log;
+  }
+
+  private static void abort(PartitionLog log) throws Exception {
+    log.append(Batches.marker(PRODUCER, 0, false, 0, 1), 1, AppendOrigin.COORDINATOR);
+  }
+
+  private void failAt(int fileOperation, boolean isBug) {
+    int[] left = {fileOperation};
+    fixture
+        .disk
+        .faults()
+        .failWhere(
+            path -> {
+              boolean fails = left[0]-- == 0;
+              if (fails && isBug) {
+                throw new IllegalStateException("a bug");
+              }
+              return fails;
+            });
+  }
+
+  /** As a consumer with read_committed sees it, once the whole log is committed. */
+  private static boolean servesTheAbortedRecord(PartitionLog log) throws OffsetOutOfRange {
+    try {
+      LogRead read = log.read(0, 1, true, log.lastStableOffset(log.logEndOffset()));
+      return !read.isEmpty()
+          && new BatchHeader().wrap(read.copyAndRelease(1 << 20), 0).recordCount() > 0
+          && log.abortedTransactions(0, read.nextOffset()).isEmpty();
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void whenTheAppendOfItsMarkerFails(boolean isBug) throws Exception {
+    for (int step = 0; ; step++) {
+      PartitionLog log = begin();
+      failAt(step, isBug);
+      if (catchThrowable(() -> abort(log)) == null) {
+        assertThat(step).isGreaterThan(2);
+        return;
+      }
+      assertThat(servesTheAbortedRecord(log)).as("step %d", step).isFalse();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void whenTheSwapOfCompactedSegmentsFails(boolean isBug) throws Exception {
+    for (int step = 0; ; step++) {
+      PartitionLog log = begin();
+      log.roll();
+      abort(log);
+      log.roll();
+      log.flushAndWait();
+      DirtySection section = log.compaction().dirtySection(-1, log.logEndOffset());
+      Cleaner cleaner = log.compaction().clean(section, new CleanerBounds(1 << 16, 0.9, 1 << 12));
+      for (int i = 0; cleaner.step(1 << 20) != Cleaner.Progress.SEGMENT_READY; i++) {
+        assertThat(i).isLessThan(100);
+      }
+      failAt(step, isBug);
+      if (catchThrowable(() -> log.compaction().adopt(cleaner.takeReady())) == null) {
+        assertThat(step).isGreaterThan(10);
+        return;
+      }
+      assertThat(servesTheAbortedRecord(log)).as("step %d", step).isFalse();
+    }
+  }
+
+  /** Earlier releases wrote no checksum, and an interrupted swap leaves none. */
+  @ParameterizedTest
+  @ValueSource(strings = {"no checksum,kill", "no checksum,power loss", "power loss"})
+  void whenTheRecoveryThatRebuildsItsIndexIsInterrupted(String faults) throws Exception {
+    boolean isInterrupted = true;
+    for (int change = 0; isInterrupted; change++) {
+      for (int seed = 0; seed < (faults.endsWith("kill") ? 1 : 20); seed++) {
+        PartitionLog log = begin();
+        abort(log);
+        log.roll();
+        log.append(Batches.keyed(-1, 0, 0, false, 1, "k", "v"), 1, AppendOrigin.COORDINATOR);
+        log.close(true);
+        if (faults.startsWith("no checksum")) {
+          fixture.folder().delete("tidemark-txnindex-00000000000000000000");
+        }
+        fixture.folder().delete(FileNames.of(0, FileNames.TIME_INDEX));
+        fixture.disk.writeBack();
+        LogOpening opening = new LogOpening(false, 2, 0);
+
+        fixture.disk.faults().powerOffAt(fixture.disk.faults().changes() + change);
+        isInterrupted = catchThrowable(() -> fixture.open(opening)) instanceof PowerWentOff;
+        fixture.disk.faults().powerOffAt(-1);
+        if (faults.endsWith("kill")) {
+          fixture.disk.processKill();
+        } else {
+          fixture.disk.powerLoss(seed);
+        }
+
+        assertThat(fixture.open(opening).abortedTransactions(0, 1))
+            .as("change %d, seed %d", change, seed)
+            .hasSize(1);
+      }
+    }
+  }
+}
