@@ -10,21 +10,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * Recognizes damage to the header fields that no CRC covers, in a recovery. Without this, a raised
  * base offset passes as a gap of compaction, a changed leader epoch rewrites the log's epochs, and
- * a changed length or magic passes as an interrupted write.
+ * a changed length or magic passes as an interrupted write. A raised offset or epoch in the last
+ * batch would also win an election that compares logs.
  */
 final class HeaderDamage {
   private final LogState state;
   private final LogOpening opening;
   private int lastEpoch = LeaderEpochs.NONE;
 
+  /** The index of the last segment in which the next batch has confirmed a gap. */
+  private int lastWithGap = -1;
+
   HeaderDamage(LogState state, LogOpening opening) {
     this.state = state;
     this.opening = opening;
-  }
-
-  /** Where only a guess is possible, it is made only if another replica can supply the records. */
-  private boolean isReplicated() {
-    return opening.marking() != LogOpening.Marking.NONE;
   }
 
   /**
@@ -49,14 +48,20 @@ final class HeaderDamage {
     }
     if (size - scanner.nextPosition() >= BatchHeader.SIZE) {
       long following = baseOffsetAt(segment.file(), scanner.nextPosition());
-      return following > expectedOffset && following <= lastOffset;
+      if (following > lastOffset) {
+        lastWithGap = index;
+        return false;
+      } else if (following > expectedOffset) {
+        return true;
+      }
     }
-    // If its topic was compacted once, a follower may end on a real gap. It fetches the batch
-    // again.
+    // No batch confirms this gap. An earlier release may have copied it without leaving a marker,
+    // so the batch goes only if nothing speaks for it and another replica can supply it.
     return isActive
-        && isReplicated()
-        && !state.settings.compact()
-        && lastOffset >= opening.recoveryPoint();
+        && opening.isReplicated()
+        && lastOffset > opening.recoveryPoint()
+        && lastWithGap != index
+        && !SegmentMarkers.isSparse(state.folder, segment.baseOffset());
   }
 
   /**
@@ -93,7 +98,12 @@ final class HeaderDamage {
    */
   @Nullable String checkEpoch(BatchHeader batch) {
     int epoch = batch.leaderEpoch();
-    if (isReplicated() && epoch != LeaderEpochs.NONE && epoch < lastEpoch) {
+    // Metadata that were restored may be older than a healthy log, whose epochs then say so.
+    if (epoch > opening.maxLeaderEpoch() && epoch > state.epochs.latest()) {
+      return "holds a batch of leader epoch %d, though the last leader had epoch %d"
+          .formatted(epoch, opening.maxLeaderEpoch());
+    }
+    if (opening.isReplicated() && epoch != LeaderEpochs.NONE && epoch < lastEpoch) {
       return "holds a batch of leader epoch %d after one of epoch %d".formatted(epoch, lastEpoch);
     }
     lastEpoch = Math.max(lastEpoch, epoch);

@@ -78,7 +78,7 @@ final class LogAppender {
     }
     long base = state.logEndOffset;
     long last = assign(batches, leaderEpoch, origin);
-    writeRun(batches, start, end, base, last, header.maxTimestampMs());
+    writeRun(batches, start, end, base, last, header.maxTimestampMs(), false);
     long appendTimeMs =
         origin == AppendOrigin.CLIENT && state.settings.logAppendTime()
             ? header.maxTimestampMs()
@@ -172,6 +172,7 @@ final class LogAppender {
     int runStart = start;
     long runBase = -1;
     long runNewestMs = -1;
+    boolean runHasGap = false;
     long last = -1;
     int at = start;
     while (isWhole(records, at)) {
@@ -184,18 +185,20 @@ final class LogAppender {
         runBase = header.baseOffset();
       } else if (at + size - runStart > state.settings.segmentBytes()
           || header.lastOffset() - runBase > Integer.MAX_VALUE) {
-        writeRun(records, runStart, at, runBase, last, runNewestMs);
+        writeRun(records, runStart, at, runBase, last, runNewestMs, runHasGap);
+        runHasGap = false;
         header.wrap(records, at);
         runStart = at;
         runBase = header.baseOffset();
         runNewestMs = -1;
       }
+      runHasGap |= header.baseOffset() > (last < 0 ? state.logEndOffset : last + 1);
       last = header.lastOffset();
       runNewestMs = Math.max(runNewestMs, header.maxTimestampMs());
       at += size;
     }
     if (at > runStart) {
-      writeRun(records, runStart, at, runBase, last, runNewestMs);
+      writeRun(records, runStart, at, runBase, last, runNewestMs, runHasGap);
     }
     records.limit(end).position(start);
     return new AppendResult(base, last, -1, state.logStartOffset, false);
@@ -243,7 +246,8 @@ final class LogAppender {
   }
 
   /** Writes batches that go into one segment, then takes them in. */
-  private void writeRun(ByteBuffer batches, int from, int to, long base, long last, long newestMs)
+  private void writeRun(
+      ByteBuffer batches, int from, int to, long base, long last, long newestMs, boolean hasGap)
       throws IOException {
     Segment active = state.segments.active();
     if (active.mustRoll(to - from, last, newestMs, state.settings, state.clock.wallMs())) {
@@ -253,6 +257,9 @@ final class LogAppender {
     if (!active.exists()) {
       active.create();
       state.unsynced.noteNamesChanged();
+    }
+    if (hasGap) {
+      SegmentMarkers.markSparse(state, active.baseOffset());
     }
     int position = batches.position();
     int limit = batches.limit();

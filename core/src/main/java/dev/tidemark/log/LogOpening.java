@@ -13,6 +13,8 @@ package dev.tidemark.log;
  *     all from the recovery point on is written once more
  * @param marking which truncations leave an {@link ExpectedEndMarker} first
  * @param writesSurvived true when unsynced writes cannot be missing, as after a kill
+ * @param maxLeaderEpoch the last epoch in which the partition can have had a leader; {@link
+ *     #ANY_EPOCH} if it is not known or the log has no other replica
  */
 public record LogOpening(
     boolean cleanStop,
@@ -21,7 +23,9 @@ public record LogOpening(
     boolean appendsSynced,
     boolean afterFailure,
     Marking marking,
-    boolean writesSurvived) {
+    boolean writesSurvived,
+    int maxLeaderEpoch) {
+  public static final int ANY_EPOCH = Integer.MAX_VALUE;
 
   /** Which truncations in a recovery may remove records that other replicas count on. */
   public enum Marking {
@@ -41,13 +45,27 @@ public record LogOpening(
       boolean appendsSynced,
       boolean afterFailure) {
     this(
-        cleanStop, recoveryPoint, logStartOffset, appendsSynced, afterFailure, Marking.NONE, false);
+        cleanStop,
+        recoveryPoint,
+        logStartOffset,
+        appendsSynced,
+        afterFailure,
+        Marking.NONE,
+        false,
+        ANY_EPOCH);
   }
 
   /** The same for a log that had failed when its process was killed. */
   public LogOpening rewriting() {
     return new LogOpening(
-        cleanStop, recoveryPoint, logStartOffset, appendsSynced, true, marking, false);
+        cleanStop,
+        recoveryPoint,
+        logStartOffset,
+        appendsSynced,
+        true,
+        marking,
+        false,
+        maxLeaderEpoch);
   }
 
   /** The same for a log that other replicas may have to follow. */
@@ -59,13 +77,34 @@ public record LogOpening(
         appendsSynced,
         afterFailure,
         pageCacheSurvived ? Marking.ALL : Marking.INVALID_BATCH,
-        writesSurvived);
+        writesSurvived,
+        maxLeaderEpoch);
+  }
+
+  /** The same for a replicated partition that has had no leader after this epoch. */
+  public LogOpening upToLeaderEpoch(int leaderEpoch) {
+    return new LogOpening(
+        cleanStop,
+        recoveryPoint,
+        logStartOffset,
+        appendsSynced,
+        afterFailure,
+        marking,
+        writesSurvived,
+        leaderEpoch);
   }
 
   /** The same for a log whose unsynced writes are all in the page cache or on the disk. */
   public LogOpening withAllWrites() {
     return new LogOpening(
-        cleanStop, recoveryPoint, logStartOffset, appendsSynced, afterFailure, marking, true);
+        cleanStop,
+        recoveryPoint,
+        logStartOffset,
+        appendsSynced,
+        afterFailure,
+        marking,
+        true,
+        maxLeaderEpoch);
   }
 
   /** For a log whose appends are synced now and then. */
@@ -91,6 +130,10 @@ public record LogOpening(
   /** For a log that was open when its disk failed, or may have been. */
   public static LogOpening afterFailure(long recoveryPoint, long logStartOffset) {
     return new LogOpening(false, recoveryPoint, logStartOffset, false, true);
+  }
+
+  boolean isReplicated() {
+    return marking != Marking.NONE || maxLeaderEpoch != ANY_EPOCH;
   }
 
   boolean marksTruncation(boolean ofCompleteBatch) {

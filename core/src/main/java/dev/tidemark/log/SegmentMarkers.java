@@ -25,6 +25,11 @@ final class SegmentMarkers {
   /** Before a base offset: found too short after a kill. A later start might blame a power loss. */
   static final String SHORT = FileNames.TIDEMARKS + "short-";
 
+  /**
+   * Before a base offset: the offsets in this segment may have gaps, also before its last batch.
+   */
+  private static final String SPARSE = FileNames.TIDEMARKS + "sparse-";
+
   private SegmentMarkers() {}
 
   static String name(String kind, long baseOffset) {
@@ -38,6 +43,19 @@ final class SegmentMarkers {
   static void delete(Directory folder, long baseOffset) throws IOException {
     folder.delete(name(SEGMENT, baseOffset));
     folder.delete(name(GAP, baseOffset));
+    folder.delete(name(SPARSE, baseOffset));
+  }
+
+  /** Before the active segment gets a gap, which recovery would otherwise take for damage. */
+  static void markSparse(LogState state, long baseOffset) throws IOException {
+    if (!isSparse(state.folder, baseOffset)) {
+      create(state.folder, SPARSE, baseOffset);
+      state.unsynced.noteNamesChanged();
+    }
+  }
+
+  static boolean isSparse(Directory folder, long baseOffset) throws IOException {
+    return folder.exists(name(SPARSE, baseOffset));
   }
 
   /** The base offsets of the markers of one kind. */

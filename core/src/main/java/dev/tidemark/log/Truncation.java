@@ -46,6 +46,11 @@ final class Truncation {
         state.folder.path(),
         offset);
     state.snapshots.deleteAbove(offset);
+    if (state.settings.compact() && state.segments.active().baseOffset() > offset) {
+      // A segment that may be compacted becomes the active one.
+      SegmentMarkers.markSparse(
+          state, state.segments.get(state.segments.floor(offset)).baseOffset());
+    }
     boolean dropped = false;
     while (state.segments.active().baseOffset() > offset) {
       dropLast();

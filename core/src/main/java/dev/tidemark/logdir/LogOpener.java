@@ -53,8 +53,11 @@ public final class LogOpener {
    * Opens a log at once where that needs no files, else notes it.
    *
    * @param isReplicated other replicas may follow this one, so its files are always checked
+   * @param leaderEpoch the last that can have records, by metadata that hold this broker's
+   *     registration
    */
-  public void add(AssignedLog assigned, LogDirectory folder, boolean isReplicated) {
+  public void add(
+      AssignedLog assigned, LogDirectory folder, boolean isReplicated, int leaderEpoch) {
     Directory directory = folder.directory().directory(assigned.id().folderName());
     LogDirCheckpoint.Entry known = folder.known(assigned.id());
     LogSummary left = known == null ? null : known.summary();
@@ -84,7 +87,9 @@ public final class LogOpener {
             ? new Opening(
                 assigned,
                 directory,
-                opening.markingDamage(folder.isSameBoot() || folder.cleanStop()),
+                opening
+                    .markingDamage(folder.isSameBoot() || folder.cleanStop())
+                    .upToLeaderEpoch(leaderEpoch),
                 summary,
                 expectedEnd)
             : new Opening(assigned, directory, opening, summary, 0));

@@ -313,7 +313,7 @@ public final class HostedLogs implements MetadataListener {
           partitions.await(one);
         } else {
           folder.added(one.id());
-          opener.add(one, folder, roles.isReplicated(one.id()));
+          opener.add(one, folder, roles.isReplicated(one.id()), roles.lastLedEpoch(one.id()));
           corrections.found(one, folder);
         }
       } catch (MissingLogDirectoryException e) {

@@ -37,9 +37,12 @@ final class HostedRepair implements FailedPartitions.Port {
     LogSettings settings = logs.settings(id.topic());
     Directory directory = folder.directory().directory(id.folderName());
     AssignedLog assigned = new AssignedLog(id, folder.directoryId(), settings);
+    ReplicaRoles roles = logs.roles();
+    LogOpening checked =
+        roles.isReplicated(id) ? opening.upToLeaderEpoch(roles.lastLedEpoch(id)) : opening;
     return () -> {
       folder.directory().sync(); // or a power loss takes the name that a move has just given it
-      return LogOpener.openChecked(assigned, directory, opening, clock);
+      return LogOpener.openChecked(assigned, directory, checked, clock);
     };
   }
 

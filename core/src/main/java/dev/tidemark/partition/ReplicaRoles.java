@@ -1,6 +1,7 @@
 package dev.tidemark.partition;
 
 import dev.tidemark.log.LogId;
+import dev.tidemark.log.LogOpening;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.membership.PlannedHandovers;
 import dev.tidemark.metadata.CommitConfig;
@@ -65,6 +66,15 @@ public final class ReplicaRoles {
   boolean isReplicated(LogId id) {
     PartitionRegistration state = state(id);
     return state != null && state.replicas.length > 1;
+  }
+
+  /** The highest leader epoch that can have records. One without a leader has none. */
+  int lastLedEpoch(LogId id) {
+    PartitionRegistration state = state(id);
+    if (state == null) {
+      return LogOpening.ANY_EPOCH;
+    }
+    return state.hasLeader() ? state.leaderEpoch : state.leaderEpoch - 1;
   }
 
   /** Whether this broker is to lead. */

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Recovery of a replica with damage in the fields of a batch that its CRC does not cover. */
 class DamagedHeaderTest {
@@ -91,6 +92,72 @@ class DamagedHeaderTest {
     fixture.settings = fixture.settings.withCompact(true);
     log.appendReplicated(fixture.replicated(20, 5, "last"));
     assertThat(recover(0).logEndOffset()).isEqualTo(21);
+  }
+
+  /** A topic that was compacted once keeps its gaps. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFollowerThatEndsOnACopiedGapKeepsItsLastBatch(boolean isSynced) throws Exception {
+    PartitionLog log = recover(0);
+    log.appendReplicated(fixture.replicated(10, 5, "after a gap"));
+    if (isSynced) {
+      log.flushAndWait();
+    }
+
+    assertThat(recover(log.recoveryPoint()).logEndOffset()).isEqualTo(11);
+    assertThat(ExpectedEndMarker.read(fixture.folder())).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"synced", "two gaps"})
+  void soDoesOneOfAnEarlierRelease(String evidence) throws Exception {
+    PartitionLog log = recover(0);
+    if (evidence.equals("two gaps")) {
+      log.appendReplicated(fixture.replicated(8, 5, "after a gap"));
+    }
+    log.appendReplicated(fixture.replicated(10, 5, "after a gap"));
+    if (evidence.equals("synced")) {
+      log.flushAndWait();
+    }
+    fixture.folder().delete("tidemark-sparse-00000000000000000003");
+
+    assertThat(recover(log.recoveryPoint()).logEndOffset()).isEqualTo(11);
+  }
+
+  @Test
+  void aLogThatIsTruncatedIntoAGapOfItsOwnCleanerKeepsItsNextBatch() throws Exception {
+    fixture.settings = fixture.settings.withCompact(true);
+    PartitionLog log = recover(0);
+    fixture.compact(log); // of records without a key, only the first and the last header stay
+    log.truncateTo(3);
+    log.appendReplicated(fixture.replicated(3, 6, "next"));
+
+    assertThat(LogFixture.bases(recover(0))).containsExactly(0L, 3L);
+  }
+
+  @Test
+  void aRaisedBaseOffsetInTheLastBatchOfACompactedLogIsTruncated() throws Exception {
+    fixture.settings = fixture.settings.withCompact(true);
+    overwrite(5, 0, ByteBuffer.allocate(Long.BYTES).putLong(69).array());
+
+    assertThat(recover(0).logEndOffset()).isEqualTo(5);
+    assertThat(ExpectedEndMarker.read(fixture.folder())).isEqualTo(ExpectedEndMarker.UNKNOWN);
+  }
+
+  @Test
+  void aLeaderEpochAboveThePartitionsIsReported() throws Exception {
+    overwrite(5, EPOCH_AT, ByteBuffer.allocate(Integer.BYTES).putInt(7).array());
+
+    assertThatThrownBy(() -> fixture.open(LogOpening.afterFailure(0, 0).upToLeaderEpoch(6)))
+        .isInstanceOf(CorruptLog.class)
+        .hasMessageContaining("leader epoch 7, though the last leader had epoch 6");
+  }
+
+  @Test
+  void aLogThatIsNewerThanRestoredMetadataOpens() throws Exception {
+    recover(0).close(true);
+
+    assertThat(fixture.open(LogOpening.unknown().upToLeaderEpoch(4)).logEndOffset()).isEqualTo(6);
   }
 
   @ParameterizedTest
