@@ -73,14 +73,15 @@ final class TxnIndexChecksum {
   }
 
   /**
-   * Before recovery empties the index of a synced segment. Without a checksum, the next start would
-   * trust what an interrupted recovery has left. Blocks.
+   * Before recovery empties the index of a synced segment. With no checksum or a stale one, the
+   * next start could trust what an interrupted recovery has left. Blocks.
    */
   static void beginRebuild(Directory folder, long baseOffset) throws IOException {
-    if (!folder.exists(name(baseOffset))) {
-      folder.open(name(baseOffset), Directory.OpenMode.READ_WRITE).close();
-      folder.sync();
+    try (LogFile file = folder.open(name(baseOffset), Directory.OpenMode.READ_WRITE)) {
+      file.truncate(0);
+      file.sync();
     }
+    folder.sync();
   }
 
   /** Covers the entries that a growing index has gained. */

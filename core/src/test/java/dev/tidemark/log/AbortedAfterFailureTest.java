@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** An aborted record is never readable as committed, wherever a change to its log has stopped. */
 class AbortedAfterFailureTest {
   private static final int PRODUCER = 7;
+  private static final String CHECKSUM = "tidemark-txnindex-00000000000000000000";
 
   private LogFixture fixture = new LogFixture();
 
@@ -92,9 +93,10 @@ class AbortedAfterFailureTest {
     }
   }
 
-  /** Earlier releases wrote no checksum, and an interrupted swap leaves none. */
+  /** Earlier releases and an interrupted swap leave no checksum, and a power loss a stale one. */
   @ParameterizedTest
-  @ValueSource(strings = {"no checksum,kill", "no checksum,power loss", "power loss"})
+  @ValueSource(
+      strings = {"no checksum,kill", "no checksum,power loss", "stale checksum,kill", "power loss"})
   void whenTheRecoveryThatRebuildsItsIndexIsInterrupted(String faults) throws Exception {
     boolean isInterrupted = true;
     for (int change = 0; isInterrupted; change++) {
@@ -105,7 +107,9 @@ class AbortedAfterFailureTest {
         log.append(Batches.keyed(-1, 0, 0, false, 1, "k", "v"), 1, AppendOrigin.COORDINATOR);
         log.close(true);
         if (faults.startsWith("no checksum")) {
-          fixture.folder().delete("tidemark-txnindex-00000000000000000000");
+          fixture.folder().delete(CHECKSUM);
+        } else if (faults.startsWith("stale checksum")) {
+          fixture.overwrite(CHECKSUM, 0, new byte[12]); // that of an empty index
         }
         fixture.folder().delete(FileNames.of(0, FileNames.TIME_INDEX));
         fixture.disk.writeBack();
