@@ -69,18 +69,21 @@ final class HeaderDamage {
    * its CRC matches the bytes up to some end. A length of 0 is a page that a power loss has taken.
    */
   boolean wasWrittenInFull(LogFile file, long position, int size) throws IOException {
-    ByteBuffer bytes =
-        ByteBuffer.allocate((int) Math.min(size - position, state.settings.maxMessageBytes()));
-    int read = file.read(bytes, position);
-    if (read < BatchHeader.SIZE || bytes.getInt(Long.BYTES) == 0) {
+    ByteBuffer bytes = ByteBuffer.allocate(BatchHeader.SIZE);
+    if (file.read(bytes, position) < BatchHeader.SIZE || bytes.getInt(Long.BYTES) == 0) {
       return false;
     }
     int stored = new BatchHeader().wrap(bytes, 0).crc();
+    long end = Math.min(size, position + state.settings.maxMessageBytes());
+    ByteBuffer part = ByteBuffer.allocate(BatchScanner.FAR_BYTES);
     CRC32C crc = new CRC32C();
-    for (int at = BatchHeader.CRC_COVERS_FROM; at < read; at++) {
-      crc.update(bytes.get(at));
-      if ((int) crc.getValue() == stored) {
-        return true;
+    for (long at = position + BatchHeader.CRC_COVERS_FROM; at < end; at += part.capacity()) {
+      int read = file.read(part.clear().limit((int) Math.min(part.capacity(), end - at)), at);
+      for (int i = 0; i < read; i++) {
+        crc.update(part.get(i));
+        if ((int) crc.getValue() == stored) {
+          return true;
+        }
       }
     }
     return false;

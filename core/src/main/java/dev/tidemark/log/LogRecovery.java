@@ -161,9 +161,7 @@ final class LogRecovery {
     state.logEndOffset = state.segments.get(first).baseOffset();
     for (int i = first; i < state.segments.count(); i++) {
       Segment segment = state.segments.get(i);
-      if (segment.baseOffset() != state.logEndOffset
-          && (state.logEndOffset >= opening.recoveryPoint()
-              || segment.baseOffset() < state.logEndOffset)) {
+      if (!followsOn(segment)) {
         requireUnsynced(segment, 0, "begins at another offset than its predecessor ends");
         if (opening.marksTruncation(false)) {
           ExpectedEndMarker.raise(state.folder, ExpectedEndMarker.UNKNOWN);
@@ -187,6 +185,16 @@ final class LogRecovery {
         state.flushes.noteSealed();
       }
     }
+  }
+
+  /** A gap before a segment is a loss, unless it was synced or the roll has marked it. */
+  private boolean followsOn(Segment segment) throws IOException {
+    long baseOffset = segment.baseOffset();
+    if (baseOffset <= state.logEndOffset) {
+      return baseOffset == state.logEndOffset;
+    }
+    return state.logEndOffset < opening.recoveryPoint()
+        || state.folder.exists(SegmentMarkers.name(SegmentMarkers.GAP, baseOffset));
   }
 
   private void dropFrom(int index, Segment where, int position, String why) throws IOException {

@@ -3,7 +3,11 @@ package dev.tidemark.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.tidemark.env.Directory.OpenMode;
+import dev.tidemark.env.LogFile;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -133,6 +137,50 @@ class DamagedHeaderTest {
     log.appendReplicated(fixture.replicated(3, 6, "next"));
 
     assertThat(LogFixture.bases(recover(0))).containsExactly(0L, 3L);
+  }
+
+  @Test
+  void aSegmentThatWasRolledInsideAGapKeepsItsSuccessors() throws Exception {
+    PartitionLog log = recover(0);
+    log.appendReplicated(fixture.replicated(10, 5, "after a gap"));
+    log.truncateTo(8);
+    log.roll();
+    log.appendReplicated(fixture.replicated(8, 6, "next"));
+    log.flushAndWait();
+
+    assertThat(recover(0).logEndOffset()).isEqualTo(9);
+  }
+
+  @Test
+  void aRecoveryReadsALongTailInSmallParts() throws Exception {
+    fixture.settings = fixture.settings.withMaxMessageBytes(Integer.MAX_VALUE);
+    overwrite(4, 16, (byte) 0);
+    fixture.overwrite(FileNames.of(PER_SEGMENT, FileNames.LOG), 8 << 20, (byte) 1);
+    int[] largest = {0};
+    LogFile file = fixture.folder().open(FileNames.of(PER_SEGMENT, FileNames.LOG), OpenMode.READ);
+    InvocationHandler measuring =
+        (proxy, method, args) -> {
+          largest[0] = Math.max(largest[0], ((ByteBuffer) args[0]).capacity());
+          return method.invoke(file, args);
+        };
+    var measured =
+        (LogFile)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {LogFile.class}, measuring);
+    LogState state = new LogState(LogFixture.ID, fixture.folder(), fixture.settings, fixture.clock);
+    HeaderDamage headers = new HeaderDamage(state, LogOpening.unknown());
+
+    assertThat(headers.wasWrittenInFull(measured, batchBytes, (int) file.size())).isTrue();
+    assertThat(largest[0]).isLessThan(1 << 20);
+  }
+
+  @Test
+  void aDamagedMagicIsRecognizedInABatchOfSeveralReads() throws Exception {
+    fixture.append(recover(0), 5, "x".repeat(BatchScanner.FAR_BYTES));
+    fixture.overwrite(FileNames.of(PER_SEGMENT, FileNames.LOG), 3 * batchBytes + 16, (byte) 0);
+
+    assertThat(recoverFromPowerLoss().logEndOffset()).isEqualTo(6);
+    assertThat(ExpectedEndMarker.read(fixture.folder())).isEqualTo(ExpectedEndMarker.UNKNOWN);
   }
 
   @Test
