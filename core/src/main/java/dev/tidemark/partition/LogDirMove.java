@@ -509,7 +509,9 @@ final class LogDirMove {
     finish();
     if (deletion == null) {
       port.serve(log, replica.highWatermark());
-      to.forget(id);
+      if (!all.isStopped()) { // else it stays offline, and the last checkpoint needs its entry
+        to.forget(id);
+      }
       LOG.info("{} has moved to {}", id, to.directory().path());
     } else {
       LogCloser.closeUnneeded(log);

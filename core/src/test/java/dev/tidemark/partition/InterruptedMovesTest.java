@@ -15,6 +15,8 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Moves of a partition from folder b to folder c, with something else happening after each of their
@@ -239,15 +241,21 @@ class InterruptedMovesTest {
     }
   }
 
-  @Test
-  void deletedRecordsStayDeletedAfterAKillAtAnyStep() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void deletedRecordsStayDeletedAfterAKillOrShutdownAtAnyStep(boolean isClean) throws Exception {
     atEachStepOfAMove(
         () -> {
           // The copy starts with a whole batch, so its files do not tell where the log starts.
           client().produce(TOPIC, 0, Batches.plain(clock.wallMs(), "deleted", "kept"));
           client().deleteRecordsBelow(TOPIC, RECORDS + 1);
         },
-        () -> disk.processKill(),
+        () -> {
+          if (isClean) {
+            broker.stop();
+          }
+          disk.processKill();
+        },
         () -> {
           broker = SimBroker.started(disk, clock, FOLDERS);
           assertThat(client().earliest(TOPIC)).isEqualTo(RECORDS + 1);
