@@ -49,6 +49,11 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   /** Frames that wait in memory before the peer is no longer read from. */
   private static final int MAX_QUEUED = 8;
 
+  /** While more large frames wait to be read, those with acks=0 do not outlive their socket. */
+  private static final int MAX_BACKLOG = 256;
+
+  private record LargeFrame(InboundFrame frame, UnreadFrames.Reading turn) {}
+
   private static final Pattern BROKER_CLIENT_ID =
       Pattern.compile("broker-\\d+-(fetcher|transactions)");
 
@@ -70,7 +75,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   private boolean draining;
   private boolean startScheduled;
   private boolean takingLonger;
-  private boolean reading; // a large frame, in the background
+  private @Nullable LargeFrame reading; // in the background
   private Runnable whenEnded = () -> {};
 
   /** {@code saslListener} is required if the connection's protocol has SASL. */
@@ -170,7 +175,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   }
 
   private boolean mayStart(InboundFrame frame) {
-    if (reading || takingLonger || isMuted()) {
+    if (reading != null || takingLonger || isMuted()) {
       return false;
     }
     if (started.isEmpty()) {
@@ -205,24 +210,33 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
 
   private void readInBackground(InboundFrame frame) {
     ByteBuffer bytes = frame.buffer().duplicate();
-    reading = true;
-    shard
-        .background()
-        .run(
-            LargeRequests.QUEUE,
-            () -> LargeRequests.read(bytes),
-            (received, failure) -> {
-              reading = false;
-              if (received != null && !closed && (!peerClosed || outlivesPeer(frame))) {
-                start(frame, received, metrics.nowNs());
-              } else {
-                frame.release();
-                if (failure != null) {
-                  reject(failure);
-                }
-              }
-              drainOnce(true);
-            });
+    UnreadFrames.Reading turn =
+        handlers
+            .queueFor(client, LargeRequests.clientIdOf(bytes))
+            .add(
+                bytes, shard.background(), (received, failure) -> onRead(frame, received, failure));
+    reading = new LargeFrame(frame, turn);
+  }
+
+  private void onRead(
+      InboundFrame frame, @Nullable ReceivedRequest received, @Nullable Throwable failure) {
+    reading = null;
+    if (received != null && !closed && (!peerClosed || outlivesPeer(frame))) {
+      start(frame, received, metrics.nowNs());
+    } else {
+      frame.release();
+      if (failure != null) {
+        reject(failure);
+      }
+    }
+    drainOnce(true);
+  }
+
+  private void cancelReading() {
+    if (reading != null && reading.turn().cancel()) {
+      reading.frame().release();
+      reading = null;
+    }
   }
 
   /** For a frame that has not become a request. */
@@ -425,7 +439,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     if (closed) {
       started.forEach(Request::abandon);
       started.clear();
-    } else if (peerClosed && !reading && started.isEmpty() && queued.isEmpty()) {
+    } else if (peerClosed && reading == null && started.isEmpty() && queued.isEmpty()) {
       release();
     } else {
       updateReading();
@@ -501,6 +515,13 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     if (throttle != null) {
       throttle.onPeerClosed();
     }
+    if (reading != null && !outlivesPeer(reading.frame())) {
+      cancelReading();
+    } else if (reading != null && reading.turn().backlog() > MAX_BACKLOG) {
+      closeFor(
+          "it left a Produce with acks=0 behind more than %d large requests; use acks=1"
+              .formatted(MAX_BACKLOG));
+    }
     for (Iterator<InboundFrame> frames = queued.iterator(); frames.hasNext(); ) {
       InboundFrame frame = frames.next();
       if (!outlivesPeer(frame)) {
@@ -526,6 +547,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     if (throttle != null) {
       throttle.close();
     }
+    cancelReading();
     queued.forEach(InboundFrame::release);
     queued.clear();
     if (!draining) {

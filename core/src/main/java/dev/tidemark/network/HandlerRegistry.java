@@ -3,8 +3,13 @@ package dev.tidemark.network;
 import dev.tidemark.acl.Authorization;
 import dev.tidemark.acl.Permissions;
 import dev.tidemark.env.Shard;
+import dev.tidemark.protocol.LargeRequests;
+import dev.tidemark.protocol.RequestSlices;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.AuthorizerNotReadyException;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersionCollection;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -15,9 +20,13 @@ import org.jspecify.annotations.Nullable;
  * advertises.
  */
 public final class HandlerRegistry {
+  private static final Pattern NODE_CLIENT_ID = Pattern.compile("raft-\\d+|broker-\\d+-[a-z]+");
+
   private final Map<ApiKeys, RequestHandler> handlers = new EnumMap<>(ApiKeys.class);
   private final Map<ApiKeys, Short> maxVersions = new EnumMap<>(ApiKeys.class);
   private final SlicedRequest.HeldResponses held = new SlicedRequest.HeldResponses();
+  private final UnreadFrames ofClients = new UnreadFrames(LargeRequests.QUEUE);
+  private final UnreadFrames ofNodes = new UnreadFrames(LargeRequests.QUEUE_OF_NODES);
   private final @Nullable Authorization authorization;
 
   /** {@code authorization} is null on a node without an authorizer, which evaluates no rule. */
@@ -87,7 +96,30 @@ public final class HandlerRegistry {
 
   /** Passes a request to one of these handlers on {@code shard}, in slices if it has any. */
   void pass(Request request, RequestHandler handler, Shard shard) {
-    SlicedRequest.handle(request, handler, shard.background(), held);
+    RequestSlices slices = request.slices();
+    if (slices == null) {
+      handler.handle(request);
+    } else {
+      String queue = queueFor(request.client(), request.header().clientId()).queue();
+      new SlicedRequest(request, slices, handler, shard, queue, held).begin();
+    }
+  }
+
+  /** Where a client's large requests wait. With an authorizer, a node's name is not enough. */
+  UnreadFrames queueFor(ClientContext client, @Nullable String clientId) {
+    if (clientId == null || !NODE_CLIENT_ID.matcher(clientId).matches()) {
+      return ofClients;
+    }
+    try {
+      return authorization == null
+              || authorization
+                  .of(client.principal(), client.address(), clientId)
+                  .hasOnCluster(AclOperation.CLUSTER_ACTION)
+          ? ofNodes
+          : ofClients;
+    } catch (AuthorizerNotReadyException e) {
+      return ofClients; // the request's access rule reports it
+    }
   }
 
   /** True if the API is answered in that version. */

@@ -1,7 +1,9 @@
 package dev.tidemark.network;
 
 import dev.tidemark.env.Background;
+import dev.tidemark.env.InboundFrame;
 import dev.tidemark.env.OutboundFrame;
+import dev.tidemark.env.Shard;
 import dev.tidemark.protocol.JoinedResponse;
 import dev.tidemark.protocol.LargeRequests;
 import dev.tidemark.protocol.ReceivedRequest;
@@ -9,157 +11,233 @@ import dev.tidemark.protocol.RequestLimitException;
 import dev.tidemark.protocol.RequestSlices;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.common.network.ClientInformation;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Handles a request's slices one after the other, each in an event of its own, and answers with
  * their joined responses. See {@link LargeRequests}.
+ *
+ * <p>A slice starts when the one before has its response. Only those of Produce and DeleteRecords
+ * start before, so that a partition with a slow follower delays no other.
  */
 final class SlicedRequest implements RequestOwner {
   private final Request whole;
   private final RequestSlices slices;
   private final RequestHandler handler;
-  private final Background background;
+  private final Shard shard;
+  private final String queue;
   private final HeldResponses held;
-  private final List<ByteBuffer> responses = new ArrayList<>();
+  private final Map<Request, Integer> unanswered = new LinkedHashMap<>();
+  private final Map<Integer, ByteBuffer> responses = new TreeMap<>();
   private final List<BooleanSupplier> sendConditions = new ArrayList<>();
-  private @Nullable Request current; // null while the background has the turn
+  private @Nullable Request current; // the slice that the next one waits for
   private @Nullable String whyClosed;
-  private int next;
+  private int started;
+  private int answered;
   private long heldBytes;
+  private boolean ended;
 
-  /** The bytes of a shard's responses that wait for their request's later slices. */
+  /** A shard's responses that wait for their request's other slices. */
   static final class HeldResponses {
     /** As much as the transport keeps of responses that are not read. */
     static final int MAX_BYTES = 48 << 20;
 
+    private final Set<SlicedRequest> holders = new LinkedHashSet<>();
     private long bytes;
+
+    /** Beyond the limit, the request that holds the most is rejected. */
+    private void add(SlicedRequest holder, int more) {
+      holders.add(holder);
+      holder.heldBytes += more;
+      bytes += more;
+      while (bytes > MAX_BYTES) {
+        Collections.max(holders, Comparator.comparingLong(one -> one.heldBytes)).reject();
+      }
+    }
+
+    private void remove(SlicedRequest holder) {
+      bytes -= holders.remove(holder) ? holder.heldBytes : 0;
+    }
   }
 
-  private SlicedRequest(
+  /** A slice's use of the whole request's frame, which has its records. */
+  private record FrameShare(Request whole) implements InboundFrame {
+    @Override
+    public ByteBuffer buffer() {
+      throw new UnsupportedOperationException("a slice is already parsed");
+    }
+
+    @Override
+    public void release() {
+      whole.releaseFrame();
+    }
+  }
+
+  SlicedRequest(
       Request whole,
       RequestSlices slices,
       RequestHandler handler,
-      Background background,
+      Shard shard,
+      String queue,
       HeldResponses held) {
     this.whole = whole;
     this.slices = slices;
     this.handler = handler;
-    this.background = background;
+    this.shard = shard;
+    this.queue = queue;
     this.held = held;
   }
 
-  /** Passes a request to its handler, in slices if it has any. */
-  static void handle(
-      Request request, RequestHandler handler, Background background, HeldResponses held) {
-    RequestSlices slices = request.slices();
-    if (slices == null) {
-      handler.handle(request);
-    } else {
-      SlicedRequest sliced = new SlicedRequest(request, slices, handler, background, held);
-      request.takesLonger();
-      request.whenAbandoned(sliced::onAbandoned);
-      sliced.readNext();
-    }
+  void begin() {
+    whole.takesLonger();
+    whole.whenAbandoned(() -> end(() -> {}));
+    readNext();
   }
 
   private void readNext() {
-    int index = next++;
-    inBackground(() -> slices.read(index), this::start);
+    int index = started;
+    whole.retainFrame();
+    inBackground(() -> slices.read(index), this::start, whole::releaseFrame);
   }
 
-  private <T> void inBackground(Background.Work<T> work, Consumer<T> then) {
-    background.run(
-        LargeRequests.QUEUE,
-        work,
-        (result, failure) -> {
-          if (whole.isAbandoned()) {
-            end(whole::answerNothing);
-          } else if (result != null) {
-            then.accept(result);
-          } else if (failure instanceof RequestLimitException limit) {
-            end(() -> whole.fail(limit));
-          } else {
-            // An error response could name only the first slice's entries.
-            whole.logFailure(whole, failure == null ? new IllegalStateException() : failure);
-            whyClosed = "its %s cannot be handled in slices".formatted(whole.api().name);
-            end(whole::answerNothing);
-          }
-        });
+  private <T> void inBackground(Background.Work<T> work, Consumer<T> then, Runnable otherwise) {
+    shard
+        .background()
+        .run(
+            queue,
+            work,
+            (result, failure) -> {
+              if (result != null && !ended && !whole.isAbandoned()) {
+                then.accept(result);
+              } else {
+                otherwise.run();
+                end(() -> fail(failure));
+              }
+            });
+  }
+
+  /** {@code failure} is null if the client is gone. */
+  private void fail(@Nullable Throwable failure) {
+    if (failure instanceof RequestLimitException) {
+      whole.fail(failure);
+      return;
+    }
+    if (failure != null) {
+      // An error response could name only the first slice's entries.
+      whole.logFailure(whole, failure);
+      whole.closeConnection("its %s cannot be handled in slices".formatted(whole.api().name));
+    }
+    whole.answerNothing();
   }
 
   private void start(ReceivedRequest received) {
     Request slice = whole.slice(received, this);
+    unanswered.put(slice, started++);
     slice.goOn(() -> handler.handle(slice));
-    slice.blockIfTakingLonger();
-    current = slice;
-    if (whole.isAbandoned()) {
-      onAbandoned();
+    if (!slice.keep(new FrameShare(whole))) {
+      whole.releaseFrame();
+    }
+    if (ended) {
+      slice.abandon(); // again, for what its handler has begun since
     } else {
+      current = slice;
       continueIfDone();
     }
   }
 
   private void continueIfDone() {
     Request slice = current;
-    if (slice == null || !slice.isAnswered() || slice.isTakingLonger()) {
+    boolean overlaps = whole.api() == ApiKeys.PRODUCE || whole.api() == ApiKeys.DELETE_RECORDS;
+    if (slice == null || slice.isTakingLonger() || !(overlaps || slice.isAnswered())) {
       return;
     }
     current = null;
-    OutboundFrame frame = slice.frame();
-    if (frame != null) {
-      responses.add(EnvelopedRequest.copy(frame));
-      sendConditions.add(slice.sendCondition());
-      heldBytes += frame.length();
-      held.bytes += frame.length();
-    }
-    if (frame != null && held.bytes > HeldResponses.MAX_BYTES) {
-      String why =
-          "the responses to large requests exceed %d bytes; send several requests"
-              .formatted(HeldResponses.MAX_BYTES);
-      end(() -> whole.fail(new RequestLimitException(why)));
-    } else if (next < slices.count() && (frame != null || whole.hasNoAcks())) {
+    if (started < slices.count()) {
       readNext();
-    } else if (responses.size() < slices.count()) {
-      end(whole::answerNothing);
     } else {
-      whole.leavesOnlyWhile(() -> sendConditions.stream().allMatch(BooleanSupplier::getAsBoolean));
-      List<ByteBuffer> all = List.copyOf(responses);
-      inBackground(
-          () -> JoinedResponse.of(whole.header(), all),
-          joined -> end(() -> whole.answerFrame(joined)));
+      whole.tookIn();
     }
-  }
-
-  /** While the background reads the frame, its completion ends the request. */
-  private void onAbandoned() {
-    Request slice = current;
-    if (slice != null) {
-      current = null;
-      slice.abandon();
-      end(() -> {});
-    }
-  }
-
-  private void end(Runnable answer) {
-    held.bytes -= heldBytes;
-    heldBytes = 0;
-    responses.clear();
-    if (whyClosed != null) {
-      whole.closeConnection(whyClosed);
-    }
-    answer.run();
-    whole.tookIn();
   }
 
   @Override
   public void onAnswered(Request slice) {
+    Integer index = unanswered.remove(slice);
+    if (index == null) {
+      return; // the request has ended
+    }
+    OutboundFrame frame = slice.frame();
+    if (frame != null) {
+      responses.put(index, EnvelopedRequest.copy(frame));
+      sendConditions.add(slice.sendCondition());
+      held.add(this, frame.length());
+    }
+    if (++answered == slices.count() && frame != null && !ended) {
+      respond();
+    } else if (frame == null && (answered == slices.count() || !whole.hasNoAcks())) {
+      end(whole::answerNothing);
+    }
     continueIfDone();
+  }
+
+  private void respond() {
+    whole.leavesOnlyWhile(() -> sendConditions.stream().allMatch(BooleanSupplier::getAsBoolean));
+    List<ByteBuffer> all = List.copyOf(responses.values());
+    inBackground(
+        () -> JoinedResponse.of(whole.header(), all),
+        joined -> end(() -> whole.answerFrame(joined)),
+        () -> {});
+  }
+
+  private void reject() {
+    String why =
+        "the responses to large requests exceed %d bytes; send several requests"
+            .formatted(HeldResponses.MAX_BYTES);
+    end(() -> whole.fail(new RequestLimitException(why)));
+  }
+
+  /** A forwarded request that has changed nothing yet is rejected as if it had no slices. */
+  @Override
+  public boolean takesFailure(Request slice, Throwable cause) {
+    boolean taken = started == 1 && whole.owner().takesFailure(whole, cause);
+    if (taken) {
+      end(() -> {});
+    }
+    return taken;
+  }
+
+  private void end(Runnable answer) {
+    if (ended) {
+      return;
+    }
+    ended = true;
+    current = null;
+    held.remove(this);
+    responses.clear();
+    List<Request> unwanted = List.copyOf(unanswered.keySet());
+    unanswered.clear();
+    // The caller may be a leader, which the connection's next request must not enter.
+    shard.execute(
+        () -> {
+          if (whyClosed != null) {
+            whole.closeConnection(whyClosed);
+          }
+          answer.run();
+          whole.tookIn();
+        });
+    unwanted.forEach(Request::abandon);
   }
 
   @Override

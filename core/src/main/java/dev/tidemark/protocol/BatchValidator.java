@@ -162,6 +162,9 @@ public final class BatchValidator {
 
   private @Nullable BatchViolation checkRecords(
       ByteBuffer records, BatchRules rules, long nowMs, InflationBudget budget) {
+    if (!budget.admit(header)) {
+      return BatchViolation.INFLATES_TOO_FAR;
+    }
     if (header.compressionId() == 0 && plain.areWellFormed(records, header)) {
       boolean timesFit =
           rules.logAppendTime()
@@ -202,7 +205,9 @@ public final class BatchValidator {
         }
         if (checkTime && timestampMs != NO_TIMESTAMP && outOfRange(timestampMs, rules, nowMs)) {
           timeError = true;
-          errors = add(errors, i, timestampText(timestampMs, rules, nowMs));
+          if (errors.size() < MAX_RECORD_ERRORS) { // the text costs more than the check
+            errors = add(errors, i, timestampText(timestampMs, rules, nowMs));
+          }
         }
       }
       boolean atEnd = cursor.atEnd();

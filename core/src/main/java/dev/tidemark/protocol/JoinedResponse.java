@@ -3,9 +3,9 @@ package dev.tidemark.protocol;
 import dev.tidemark.env.OutboundFrame;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apache.kafka.common.message.ResponseHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -18,7 +18,8 @@ import org.apache.kafka.common.requests.RequestHeader;
  */
 public final class JoinedResponse {
   private final List<JoinedResponse> entries = new ArrayList<>();
-  private final Map<ByteBuffer, JoinedResponse> byHead = new HashMap<>();
+  // Clients choose these keys, and a hash map compares colliding buffers one by one.
+  private final Map<ByteBuffer, JoinedResponse> byHead = new TreeMap<>();
   private Outline struct;
 
   private JoinedResponse(Outline first) {

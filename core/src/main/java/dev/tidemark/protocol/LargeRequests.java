@@ -1,6 +1,7 @@
 package dev.tidemark.protocol;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -23,10 +24,16 @@ public final class LargeRequests {
   /** The background queue. One per shard, so that large requests take one core at most. */
   public static final String QUEUE = "large-requests";
 
+  /** The same for other nodes, so that clients cannot delay replication. */
+  public static final String QUEUE_OF_NODES = "large-node-requests";
+
+  /** After the API key, its version and the correlation id. */
+  private static final int CLIENT_ID_AT = 8;
+
   private static final int MAX_CHARS_ON_SHARD = 1 << 20;
 
   /** Kafka's limit on the metadata records of one request, which its slices must not multiply. */
-  private static final int MAX_CHANGES = 10_000;
+  static final int MAX_CHANGES = 10_000;
 
   private LargeRequests() {}
 
@@ -49,6 +56,27 @@ public final class LargeRequests {
       return false;
     } catch (RuntimeException e) {
       return true; // also if it is malformed, since Kafka's reader may get further
+    }
+  }
+
+  /** Of a frame that {@link #isLarge}; null if it has none, or is malformed. */
+  public static @Nullable String clientIdOf(ByteBuffer frame) {
+    int at = frame.position() + CLIENT_ID_AT + Short.BYTES;
+    int length = frame.getShort(at - Short.BYTES);
+    return length < 0 || length > frame.limit() - at
+        ? null
+        : StandardCharsets.UTF_8.decode(frame.slice(at, length)).toString();
+  }
+
+  /**
+   * Throws if the header has too many tagged fields for Kafka's reader. {@link #isLarge} does not
+   * look at the frames of unknown versions.
+   */
+  static void checkHeader(ByteBuffer frame) {
+    if (frame.remaining() > RequestSlices.MAX_ENTRIES
+        && ApiKeys.hasId(frame.getShort(frame.position()))
+        && !isKnown(frame)) {
+      var unused = afterHeader(frame.duplicate());
     }
   }
 
@@ -103,14 +131,22 @@ public final class LargeRequests {
 
   private static ReceivedRequest readSlices(
       RequestHeader header, ByteBuffer frameBody, int sizeInBytes) {
-    Outline body = outline(header, frameBody);
+    DetachedRecords records = null;
+    Outline body;
+    if (header.apiKey() == ApiKeys.PRODUCE) {
+      records = new DetachedRecords(outline(header, frameBody), header.headerVersion() >= 2);
+      body = outline(header, records.rest());
+    } else {
+      RequestSlices.checkBytes(frameBody.remaining());
+      body = outline(header, frameBody);
+    }
     if (!RepeatedKeys.KEYED_APIS.contains(header.apiKey())) {
       // Across all slices. Reading a request without keys takes only linear time.
       var data = ReceivedRequest.withoutRepetitions(header, frameBody);
       var distinct = MessageUtil.toByteBufferAccessor(data, header.apiVersion()).buffer();
       body = outline(header, distinct);
     }
-    RequestSlices slices = RequestSlices.of(header, body);
+    RequestSlices slices = RequestSlices.of(header, body, records);
     Errors tooMany = errorForTooManyChanges(header.apiKey());
     if (tooMany != null && changes(header, body, slices) > MAX_CHANGES) {
       slices =
@@ -138,7 +174,6 @@ public final class LargeRequests {
           INCREMENTAL_ALTER_CONFIGS,
           ALTER_CLIENT_QUOTAS ->
           Errors.POLICY_VIOLATION;
-      case CREATE_ACLS, DELETE_ACLS -> Errors.INVALID_REQUEST;
       default -> null;
     };
   }
@@ -168,7 +203,7 @@ public final class LargeRequests {
 
   private static OutlineReader afterHeader(ByteBuffer frame) {
     Schema header = headerSchema(frame);
-    OutlineReader reader = new OutlineReader(frame, RequestSlices.MAX_ENTRIES, Long.MAX_VALUE);
+    OutlineReader reader = new OutlineReader(frame, RequestSlices.MAX_ENTRIES, MAX_CHARS_ON_SHARD);
     reader.skipStruct(header);
     return reader;
   }

@@ -125,13 +125,17 @@ final class OutlineReader {
       return null;
     }
     Object value = type.read(bytes);
-    chars += value instanceof String text ? text.length() : 0;
+    countChars(value instanceof String text ? text.length() : 0);
+    return value;
+  }
+
+  private void countChars(int more) {
+    chars += more;
     if (chars > maxChars) {
       throw new RequestLimitException(
-          "the request's strings have more than %d characters; send several requests"
+          "the request's strings and tagged fields have more than %d characters; send several requests"
               .formatted(maxChars));
     }
-    return value;
   }
 
   private void skipEntries(Type array, @Nullable Object outer) {
@@ -154,6 +158,7 @@ final class OutlineReader {
         throw new IllegalArgumentException("a tagged field has a negative size");
       }
       bytes.position(bytes.position() + size);
+      countChars(size);
     }
   }
 

@@ -106,8 +106,13 @@ public record ReceivedRequest(
     return new ReceivedRequest(header, body, unsupportedVersion, sizeInBytes, cause, slices);
   }
 
+  ReceivedRequest withSize(int bytes) {
+    return new ReceivedRequest(header, body, unsupportedVersion, bytes, excess, slices);
+  }
+
   static RequestHeader parseHeader(ByteBuffer frame) {
     try {
+      LargeRequests.checkHeader(frame);
       RequestHeader header = RequestHeader.parse(frame);
       String unused = RequestText.encodable(header.clientId());
       return header;

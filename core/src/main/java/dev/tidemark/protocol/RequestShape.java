@@ -41,8 +41,6 @@ record RequestShape(int sliceDepth, int sliceEntries, int maxEntries) {
           DELETE_TOPICS,
           DESCRIBE_TRANSACTIONS,
           DESCRIBE_CONFIGS,
-          CREATE_ACLS,
-          DELETE_ACLS,
           ALTER_CLIENT_QUOTAS ->
           new RequestShape(1, FEW);
       case PRODUCE,
@@ -68,6 +66,8 @@ record RequestShape(int sliceDepth, int sliceEntries, int maxEntries) {
       // A broker names all that it hosts. FetchHandler has a limit for consumers.
       case FETCH, ALTER_PARTITION, ASSIGN_REPLICAS_TO_DIRS ->
           new RequestShape(0, CountedReadable.MAX_FIELDS);
+      // A part could open what the rest denies, or take the caller's permission for the rest.
+      case CREATE_ACLS, DELETE_ACLS -> new RequestShape(0, LargeRequests.MAX_CHANGES);
       case ALTER_USER_SCRAM_CREDENTIALS -> new RequestShape(0, CREDENTIALS);
       default -> new RequestShape(0, FEW);
     };

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.jspecify.annotations.Nullable;
 
@@ -15,20 +16,35 @@ public final class RequestSlices {
   /** What a shard handles in one event, unless {@link RequestShape} says less. */
   static final int MAX_ENTRIES = 1_000;
 
+  /** Of a request without its records, since the heap holds that several times. */
   static final int MAX_BYTES = 16 << 20;
 
   private final RequestHeader header;
   private final List<Piece> slices;
+  private final @Nullable DetachedRecords records;
   private final @Nullable ApiException excess;
 
-  private RequestSlices(RequestHeader header, List<Piece> slices, @Nullable ApiException excess) {
+  private RequestSlices(
+      RequestHeader header,
+      List<Piece> slices,
+      @Nullable DetachedRecords records,
+      @Nullable ApiException excess) {
     this.header = header;
     this.slices = slices;
+    this.records = records;
     this.excess = excess;
   }
 
-  /** Throws {@link RequestLimitException}. */
-  static RequestSlices of(RequestHeader header, Outline body) {
+  static void checkBytes(int withoutRecords) {
+    if (withoutRecords > MAX_BYTES) {
+      throw new RequestLimitException(
+          "the request has more than %d bytes that are not records; send several requests"
+              .formatted(MAX_BYTES));
+    }
+  }
+
+  /** Throws {@link RequestLimitException}. Only Produce has {@code records}. */
+  static RequestSlices of(RequestHeader header, Outline body, @Nullable DetachedRecords records) {
     List<Piece> slices =
         cut(body, RequestShape.of(header.apiKey()).sliceEntries(), header.headerVersion() >= 2);
     long repeatedBytes = slices.stream().mapToLong(one -> one.bytes).sum() - body.all().remaining();
@@ -37,12 +53,12 @@ public final class RequestSlices {
           "the fields that the request's slices share have more than %d bytes; send several requests"
               .formatted(MAX_BYTES));
     }
-    return new RequestSlices(header, slices, null);
+    return new RequestSlices(header, slices, records, null);
   }
 
   /** The same slices, each of which fails with {@code cause}. */
   RequestSlices failingWith(ApiException cause) {
-    return new RequestSlices(header, slices, cause);
+    return new RequestSlices(header, slices, records, cause);
   }
 
   public int count() {
@@ -61,6 +77,10 @@ public final class RequestSlices {
       body.flip();
     }
     ReceivedRequest received = ReceivedRequest.parseBody(header, body, slice.bytes);
+    if (records != null) {
+      int recordBytes = records.attachTo((ProduceRequestData) received.body().data());
+      received = received.withSize(slice.bytes + recordBytes);
+    }
     int maxEntries = RequestShape.of(header.apiKey()).maxEntries();
     if (excess == null && slice.entries - 1 > maxEntries) {
       return received.failingWith(RequestLimitException.tooManyEntries(maxEntries).forEachEntry());
@@ -72,7 +92,7 @@ public final class RequestSlices {
     Piece whole = new Piece();
     whole.append(struct.all(), true);
     whole.entries = struct.entries();
-    if (struct.children().isEmpty() || (whole.entries <= maxEntries && whole.bytes <= MAX_BYTES)) {
+    if (struct.children().isEmpty() || whole.entries <= maxEntries) {
       return List.of(whole);
     }
     int ownEntries = struct.entries() - struct.children().stream().mapToInt(Outline::entries).sum();
@@ -80,7 +100,7 @@ public final class RequestSlices {
     Piece run = new Piece();
     for (Outline child : struct.children()) {
       for (Piece next : cut(child, maxEntries, flexible)) {
-        if (run.length > 0 && !run.hasRoomFor(next, maxEntries)) {
+        if (run.length > 0 && run.entries + next.entries > maxEntries) {
           pieces.add(run.within(struct, ownEntries, flexible));
           run = new Piece();
         }
@@ -98,10 +118,6 @@ public final class RequestSlices {
     private int bytes;
     private int entries;
     private int length;
-
-    boolean hasRoomFor(Piece next, int maxEntries) {
-      return entries + next.entries <= maxEntries && bytes + next.bytes <= MAX_BYTES;
-    }
 
     void addEntry(Piece entry) {
       entry.parts.forEach(part -> append(part, entry.parts.size() == 1));

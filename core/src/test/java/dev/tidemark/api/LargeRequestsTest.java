@@ -9,14 +9,21 @@ import dev.tidemark.node.SimClient;
 import dev.tidemark.node.SimExchange;
 import dev.tidemark.protocol.KeyedCollections;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
@@ -37,7 +44,13 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.CreateAclsRequest;
+import org.apache.kafka.common.requests.DeleteAclsRequest;
 import org.apache.kafka.common.requests.DeleteRecordsRequest;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -222,6 +235,60 @@ class LargeRequestsTest {
     assertThat(response.topics()).hasSize(1_100);
     assertThat(response.brokers()).hasSize(1);
     assertThat(node.image().topics().topicsById()).hasSize(1_000);
+  }
+
+  /** The first ACL takes the caller's permission, and the last one gives it back. */
+  @Test
+  void theAclsOfARequestChangeTogether() {
+    node =
+        SimBroker.create(
+            Map.of(
+                "authorizer.class.name",
+                AuthorizerConfigs.STANDARD_AUTHORIZER,
+                "allow.everyone.if.no.acl.found",
+                "true"));
+    var creation = new CreateAclsRequestData();
+    var deletion = new DeleteAclsRequestData();
+    for (int i = 0; i < MANY; i++) {
+      var acl =
+          new AclBinding(
+              new ResourcePattern(ResourceType.CLUSTER, Resource.CLUSTER_NAME, PatternType.LITERAL),
+              new AccessControlEntry(
+                  i == MANY - 1 ? "User:ANONYMOUS" : "User:u" + i,
+                  "*",
+                  AclOperation.ALL,
+                  AclPermissionType.ALLOW));
+      creation.creations().add(CreateAclsRequest.aclCreation(acl));
+      deletion.filters().add(DeleteAclsRequest.deleteAclsFilter(acl.toFilter()));
+    }
+    Collections.reverse(deletion.filters());
+
+    assertThat(call(creation, 3).errorCounts()).isEqualTo(Map.of(Errors.NONE, MANY));
+    assertThat(call(deletion, 3).errorCounts()).containsOnlyKeys(Errors.NONE);
+    assertThat(node.image().acls().acls()).isEmpty();
+  }
+
+  @Test
+  void manyRecordsAreValidatedInTheBackground() {
+    client.create("t", 4);
+    var records = new SimpleRecord[80_000];
+    Arrays.fill(records, new SimpleRecord(node.clock().wallMs(), new byte[0]));
+    var batch = MemoryRecords.withRecords(Compression.NONE, records);
+    var topic = new ProduceRequestData.TopicProduceData().setName("t");
+    for (int i = 0; i < 4; i++) {
+      topic
+          .partitionData()
+          .add(new ProduceRequestData.PartitionProduceData().setIndex(i).setRecords(batch));
+    }
+    var produce = new ProduceRequestData().setAcks((short) 1);
+    produce.topicData().add(topic);
+    node.hold("validation");
+
+    SimExchange large = node.send(request(produce, 12));
+
+    assertThat(List.of(endOffset(0), endOffset(3))).containsExactly(80_000L, 0L);
+    node.release();
+    assertThat(large.answer().errorCounts()).isEqualTo(Map.of(Errors.NONE, 4));
   }
 
   @Test

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The batches of one Produce request on their way into the logs. Those of other shards are handed
  * over first; those of this shard are appended one after the other. Where one takes long to check,
- * because it inflates far or changes its codec, that is done in the background and the connection's
- * later batches wait for it; nobody else does.
+ * because it inflates far, changes its codec or follows very many records, that is done in the
+ * background and the connection's later batches wait for it; nobody else does.
  */
 final class ProduceRun {
   private static final short FIRST_VERSION_WITH_ZSTD = 7;
@@ -64,7 +64,7 @@ final class ProduceRun {
             acks,
             ADMIN_CLIENT_ID.equals(request.header().clientId()),
             request.version() >= FIRST_VERSION_WITH_ZSTD,
-            InflationBudget.of(Math.min(SHARD_AT_MOST_BYTES, shardBytes)),
+            InflationBudget.onShard(Math.min(SHARD_AT_MOST_BYTES, shardBytes)),
             InflationBudget.ofRequest(request.sizeInBytes()));
   }
 

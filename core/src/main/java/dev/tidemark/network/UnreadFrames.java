@@ -1,0 +1,76 @@
+package dev.tidemark.network;
+
+import dev.tidemark.env.Background;
+import dev.tidemark.protocol.LargeRequests;
+import dev.tidemark.protocol.ReceivedRequest;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/**
+ * The large frames that one background queue of a shard reads, one at a time. The others wait here,
+ * where a connection that ends can take its frame back.
+ */
+final class UnreadFrames {
+  private final String queue;
+  private final Set<Reading> waiting = new LinkedHashSet<>();
+  private boolean busy;
+
+  UnreadFrames(String queue) {
+    this.queue = queue;
+  }
+
+  String queue() {
+    return queue;
+  }
+
+  Reading add(
+      ByteBuffer frame, Background background, Background.Completion<ReceivedRequest> completion) {
+    Reading reading = new Reading(frame, background, completion);
+    waiting.add(reading);
+    readNext();
+    return reading;
+  }
+
+  private void readNext() {
+    if (busy || waiting.isEmpty()) {
+      return;
+    }
+    Reading next = waiting.iterator().next();
+    waiting.remove(next);
+    busy = true;
+    next.background.run(
+        queue,
+        () -> LargeRequests.read(next.frame),
+        (received, failure) -> {
+          busy = false;
+          readNext();
+          next.completion.onDone(received, failure);
+        });
+  }
+
+  final class Reading {
+    private final ByteBuffer frame;
+    private final Background background;
+    private final Background.Completion<ReceivedRequest> completion;
+
+    private Reading(
+        ByteBuffer frame,
+        Background background,
+        Background.Completion<ReceivedRequest> completion) {
+      this.frame = frame;
+      this.background = background;
+      this.completion = completion;
+    }
+
+    /** The frames that wait, including this one unless it is being read. */
+    int backlog() {
+      return waiting.size();
+    }
+
+    /** False if the frame is being read. Otherwise its completion never runs. */
+    boolean cancel() {
+      return waiting.remove(this);
+    }
+  }
+}
