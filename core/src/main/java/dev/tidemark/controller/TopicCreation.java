@@ -54,6 +54,7 @@ final class TopicCreation {
     Set<String> twice = new HashSet<>();
     request.topics().forEach(topic -> markSeen(topic.name(), seen, twice));
     Map<String, String> unified = new HashMap<>();
+    TopicHashes hashes = new TopicHashes(image, request);
     boolean tooMany = askedPartitions(request) > MAX_PARTITIONS_PER_REQUEST;
     for (CreatableTopic topic : request.topics()) {
       if (response.topics().find(topic.name()) != null) {
@@ -70,7 +71,9 @@ final class TopicCreation {
                   .formatted(MAX_PARTITIONS_PER_REQUEST));
         }
         checkName(image, topic.name(), unified);
+        hashes.check(topic.name());
         Created created = create(image, topic);
+        hashes.onCreated(topic.name());
         unified.put(Topic.unifyCollisionChars(topic.name()), topic.name());
         records.addAll(created.records);
         if (topic.replicationFactor() == -1

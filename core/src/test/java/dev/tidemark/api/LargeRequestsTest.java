@@ -336,6 +336,24 @@ class LargeRequestsTest {
   }
 
   @Test
+  void onlySoManyTopicsMayHaveTheSameHashCode() {
+    List<Map<Errors, Integer>> results = new ArrayList<>();
+    for (int first : List.of(0, 50)) {
+      var creation = new CreateTopicsRequestData();
+      for (int i = first; i < first + 50; i++) {
+        String name = Integer.toBinaryString(128 + i).replace("0", "Aa").replace("1", "BB");
+        var topic = new CreateTopicsRequestData.CreatableTopic().setName(name);
+        creation.topics().add(topic.setNumPartitions(1).setReplicationFactor((short) 1));
+      }
+      results.add(call(creation, 7).errorCounts());
+    }
+
+    assertThat(results)
+        .containsExactly(
+            Map.of(Errors.NONE, 50), Map.of(Errors.NONE, 14, Errors.POLICY_VIOLATION, 36));
+  }
+
+  @Test
   void numberedTopicsWithManyPartitionsDoNotCountAsColliding() {
     var dirs = new DescribeLogDirsRequestData();
     List<Integer> partitions = IntStream.range(0, 100).boxed().toList();
