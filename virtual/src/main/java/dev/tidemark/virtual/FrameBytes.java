@@ -33,12 +33,9 @@ public final class FrameBytes {
   static void readSlicesAgain(List<OutboundFrame.Part> parts, ByteBuffer frame) {
     int position = 0;
     for (OutboundFrame.Part part : parts) {
-      if (part instanceof OutboundFrame.Slice slice) {
-        try {
-          int unused = slice.slice().read(frame.slice(position, slice.length()), 0);
-        } catch (IOException e) {
-          throw new UncheckedIOException(e);
-        }
+      if (part instanceof OutboundFrame.Slice sent
+          && sent.slice() instanceof VirtualFile.Slice slice) {
+        int unused = slice.readPages(frame.slice(position, slice.length()), 0);
       }
       position += part.length();
     }

@@ -3,31 +3,32 @@ package dev.tidemark.virtual;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
-/** The frames that servers have received and not released yet. */
+/** The frames that servers have received, and the file slices they have taken, until released. */
 public final class HeldFrames {
   private static final long NS_PER_MS = 1_000_000;
 
-  private record Holder(SimShard shard, String connection, long sinceNs) {}
+  private record Holder(BooleanSupplier isAlive, String source, long sinceNs) {}
 
-  private final Map<VirtualFrame, Holder> frames = new LinkedHashMap<>();
+  private final Map<Object, Holder> frames = new LinkedHashMap<>();
 
   HeldFrames() {}
 
-  void add(VirtualFrame frame, SimShard shard, String connection) {
-    frames.put(frame, new Holder(shard, connection, shard.node().scheduler().nowNs()));
+  void add(Object held, BooleanSupplier isAlive, String source, long nowNs) {
+    frames.put(held, new Holder(isAlive, source, nowNs));
   }
 
-  void remove(VirtualFrame frame) {
-    frames.remove(frame);
+  void remove(Object held) {
+    frames.remove(held);
   }
 
   /** Describes those that a living process has held since before {@code beforeNs}. */
   public List<String> since(long beforeNs) {
-    frames.values().removeIf(one -> !one.shard.isAlive());
+    frames.values().removeIf(one -> !one.isAlive.getAsBoolean());
     return frames.values().stream()
         .filter(one -> one.sinceNs < beforeNs)
-        .map(one -> "%s at %,d ms".formatted(one.connection, one.sinceNs / NS_PER_MS))
+        .map(one -> "%s at %,d ms".formatted(one.source, one.sinceNs / NS_PER_MS))
         .toList();
   }
 }

@@ -1,5 +1,6 @@
 package dev.tidemark.virtual;
 
+import dev.tidemark.env.FileSlice;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -60,7 +61,14 @@ public final class SimNode {
     disk.useClock(clock::wallMs);
     disk.faults().onSync(this::onSync);
     disk.showLatentRotWhile(() -> showsRot);
+    disk.trackSlices(this::onSliceTaken, network.heldFrames()::remove);
     disk.faults().onUse(() -> onPortCall(PortCall.FILE));
+  }
+
+  private void onSliceTaken(FileSlice slice, String path) {
+    if (process != null && working) {
+      network.heldFrames().add(slice, process::isAlive, path, scheduler.nowNs());
+    }
   }
 
   private void onSync(String path) {

@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One end of a connection. Frames are copied when they are sent, so that a late write is seen.
- * Between servers their file slices are read again on arrival, as sendfile passes pages by
- * reference.
+ * Their file slices are read again on arrival, as sendfile passes pages by reference.
  */
 final class VirtualConnection implements Connection {
   private static final int LENGTH_BYTES = 4;
@@ -175,6 +174,8 @@ final class VirtualConnection implements Connection {
 
               if (!closed && network.hasListened(peerHost)) {
                 shard.node().transferToPeer(() -> FrameBytes.readSlicesAgain(parts, bytes));
+              } else if (!closed) {
+                FrameBytes.readSlicesAgain(parts, bytes);
               }
               other.onArrived(other.frameOf(bytes.position(LENGTH_BYTES), departure));
             });

@@ -3,13 +3,16 @@ package dev.tidemark.virtual;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.env.Directory;
+import dev.tidemark.env.FileSlice;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +32,8 @@ public final class VirtualDisk {
   private @Nullable String evictingPrefix;
   private LongSupplier wallMs = () -> 0;
   private BooleanSupplier showsLatentRot = () -> true;
+  private BiConsumer<FileSlice, String> onSliceTaken = (slice, path) -> {};
+  private Consumer<FileSlice> onSliceReleased = slice -> {};
   private int life;
   private boolean ignoresCase;
   private int openFiles;
@@ -167,11 +172,19 @@ public final class VirtualDisk {
     return slicesInUse;
   }
 
-  void sliceTaken() {
-    slicesInUse++;
+  /** {@code onTaken} also gets the path of the slice's file. */
+  void trackSlices(BiConsumer<FileSlice, String> onTaken, Consumer<FileSlice> onReleased) {
+    onSliceTaken = onTaken;
+    onSliceReleased = onReleased;
   }
 
-  void sliceReleased(int inLife) {
+  void sliceTaken(FileSlice slice, String path) {
+    slicesInUse++;
+    onSliceTaken.accept(slice, path);
+  }
+
+  void sliceReleased(FileSlice slice, int inLife) {
+    onSliceReleased.accept(slice);
     if (inLife == life) {
       slicesInUse--;
     }

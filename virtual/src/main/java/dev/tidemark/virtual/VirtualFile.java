@@ -119,8 +119,9 @@ final class VirtualFile implements LogFile {
       throw new IOException(
           path + " has " + inode.size() + " bytes, not " + length + " at " + position);
     }
-    disk.sliceTaken();
-    return new Slice(disk, life, inode, position, length);
+    Slice slice = new Slice(position, length);
+    disk.sliceTaken(slice, path);
+    return slice;
   }
 
   @Override
@@ -131,11 +132,31 @@ final class VirtualFile implements LogFile {
     }
   }
 
-  private record Slice(VirtualDisk disk, int life, Inode inode, long position, int length)
-      implements FileSlice {
+  /** It keeps the file readable, also after that is closed. */
+  final class Slice implements FileSlice {
+    private final long position;
+    private final int length;
+    private boolean isReleased;
+
+    private Slice(long position, int length) {
+      this.position = position;
+      this.length = length;
+    }
+
+    @Override
+    public int length() {
+      return length;
+    }
+
     @Override
     public int read(ByteBuffer target, int offset) {
       disk.faults().beforeUse();
+      requireHeld();
+      return readPages(target, offset);
+    }
+
+    /** As the kernel, which still has the pages of a slice that was sent and released. */
+    int readPages(ByteBuffer target, int offset) {
       int wanted = Math.max(0, Math.min(target.remaining(), length - offset));
       ByteBuffer part = target.slice(target.position(), wanted);
       int read = disk.read(inode, part, position + offset);
@@ -144,8 +165,22 @@ final class VirtualFile implements LogFile {
     }
 
     @Override
+    public void load() {
+      disk.faults().beforeUse();
+      requireHeld();
+    }
+
+    @Override
     public void release() {
-      disk.sliceReleased(life);
+      requireHeld();
+      isReleased = true;
+      disk.sliceReleased(this, life);
+    }
+
+    private void requireHeld() {
+      if (isReleased) {
+        throw new AssertionError("A slice of " + path + " is used after its release");
+      }
     }
   }
 }

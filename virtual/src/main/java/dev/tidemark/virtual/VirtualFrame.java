@@ -36,7 +36,7 @@ final class VirtualFrame implements InboundFrame {
   /** Its listener has returned from the delivery. */
   void afterDelivery(String connection) {
     if (held != null && !isReleased) {
-      held.add(this, shard, connection);
+      held.add(this, shard::isAlive, connection, shard.node().scheduler().nowNs());
     }
   }
 
