@@ -15,6 +15,8 @@ public enum Feature {
   UNCLEAN_TOPIC,
   TRANSACTIONS,
   COMPACTED_TRANSACTIONS,
+  /** Partitions forget transactional producers between their transactions. */
+  EXPIRING_PRODUCERS,
   /** A compacted topic whose tombstones expire. */
   TOMBSTONES,
   /** A topic whose old segments are deleted by time or size. */

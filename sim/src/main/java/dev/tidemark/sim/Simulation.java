@@ -132,7 +132,8 @@ public final class Simulation {
             cluster.randomness("surroundings"),
             cluster.randomness("defaults").chance(PERCENT_DEFAULTS),
             plan.faults.keySet().equals(Set.of(FaultKind.POWER_LOSS_ALL)));
-    this.transactionSetup = TransactionSetup.draw(cluster.randomness("transactions"));
+    this.transactionSetup =
+        TransactionSetup.draw(cluster.randomness("transactions"), surroundings.hasDefaults());
     this.transactions = new TransactionHistory(violations);
     this.checks = new ClusterChecks(violations, transactions);
     this.group = new GroupHistory(violations);
@@ -226,6 +227,7 @@ public final class Simulation {
     reach.note(Feature.TRANSACTIONS, transactionSetup != null);
     reach.note(
         Feature.COMPACTED_TRANSACTIONS, transactionSetup != null && transactionSetup.compacted());
+    reach.note(Feature.EXPIRING_PRODUCERS, expiresProducers());
     NodeFeatures features = new NodeFeatures(cluster, reach, plan.layout);
     List<String> roles = (votersApart ? plan.layout.withVotersApart() : plan.layout).roles();
     cluster.formatted(
@@ -254,6 +256,9 @@ public final class Simulation {
     Workload load =
         new Workload(
             cluster, TOPIC, histories, group, checks.reads(), plan.layout.recordsPerSecond());
+    if (expiresProducers()) {
+      load.keepWritersFromExpiring();
+    }
     SeededRandomness loose = cluster.randomness(ClusterChecks.LOOSE_TOPIC);
     PartitionHistory looseHistory =
         new PartitionHistory(0, one -> violations.add(ClusterChecks.LOOSE_TOPIC + ", " + one));
@@ -341,6 +346,10 @@ public final class Simulation {
     return faults;
   }
 
+  private boolean expiresProducers() {
+    return transactionSetup != null && transactionSetup.expiresProducers();
+  }
+
   private boolean isBroken() {
     return !violations.all().isEmpty();
   }
@@ -359,6 +368,9 @@ public final class Simulation {
       int boundMs = reads.chance(30) ? 0 : reads.nextInt(3_000);
       configs.put(ReadConfig.MAX_STALENESS_MS, String.valueOf(boundMs));
       configs.put(ReadConfig.CONFIRM, reads.chance(15) ? "round" : "lease");
+    }
+    if (expiresProducers()) {
+      configs.put("message.timestamp.type", "CreateTime"); // see keepWritersFromExpiring
     }
     create(TOPIC, histories.size(), replicas, configs);
   }

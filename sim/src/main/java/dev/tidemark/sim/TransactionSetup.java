@@ -19,33 +19,46 @@ import org.jspecify.annotations.Nullable;
  *
  * @param compacted whether the cleaner works on the clients' topic and on the coordinators' log
  * @param version2 whether the cluster stays at {@code transaction.version} 2
+ * @param producerExpirationMs {@code producer.id.expiration.ms}; 0 for the default
  */
-record TransactionSetup(boolean compacted, boolean version2) {
+record TransactionSetup(boolean compacted, boolean version2, int producerExpirationMs) {
   private static final int PERCENT_OF_RUNS = 35;
   private static final int PERCENT_COMPACTED = 35;
   private static final int PERCENT_VERSION_2 = 75;
+  private static final int PERCENT_EXPIRING = 50;
+  private static final int MAX_EXPIRATION_MS = 3_000;
   private static final int STATE_PARTITIONS = 2;
   private static final int REPLICAS = 3;
   private static final int MAX_DELETE_RETENTION_MS = 10_000;
   private static final String SHORT_SEGMENT_BYTES = "2000";
 
   /** Null for a run without transactions. */
-  static @Nullable TransactionSetup draw(SeededRandomness randomness) {
-    return randomness.chance(PERCENT_OF_RUNS)
-        ? new TransactionSetup(
-            randomness.chance(PERCENT_COMPACTED), randomness.chance(PERCENT_VERSION_2))
-        : null;
+  static @Nullable TransactionSetup draw(SeededRandomness randomness, boolean hasDefaults) {
+    if (!randomness.chance(PERCENT_OF_RUNS)) {
+      return null;
+    }
+    return new TransactionSetup(
+        randomness.chance(PERCENT_COMPACTED),
+        randomness.chance(PERCENT_VERSION_2),
+        !hasDefaults && randomness.chance(PERCENT_EXPIRING)
+            ? 1 + randomness.nextInt(MAX_EXPIRATION_MS)
+            : 0);
+  }
+
+  boolean expiresProducers() {
+    return producerExpirationMs > 0;
   }
 
   /** Additions to the nodes' {@code server.properties}. */
   Map<String, String> settings() {
-    return Map.of(
-        "transaction.state.log.num.partitions",
-        String.valueOf(STATE_PARTITIONS),
-        "transaction.abort.timed.out.transaction.cleanup.interval.ms",
-        "500",
-        "log.cleaner.backoff.ms",
-        "2000");
+    Map<String, String> settings = new TreeMap<>();
+    settings.put("transaction.state.log.num.partitions", String.valueOf(STATE_PARTITIONS));
+    settings.put("transaction.abort.timed.out.transaction.cleanup.interval.ms", "500");
+    settings.put("log.cleaner.backoff.ms", "2000");
+    if (expiresProducers()) {
+      settings.put("producer.id.expiration.ms", String.valueOf(producerExpirationMs));
+    }
+    return settings;
   }
 
   /** Creates the topics and starts the clients. */
@@ -72,7 +85,11 @@ record TransactionSetup(boolean compacted, boolean version2) {
     if (!version2) {
       downgrade(cluster, cluster.randomness("transaction.version").nextInt(2));
     }
-    return new TransactionWorkload(cluster, history, version2);
+    TransactionWorkload clients = new TransactionWorkload(cluster, history, version2);
+    if (expiresProducers()) {
+      clients.expectExpiry();
+    }
+    return clients;
   }
 
   private static void downgrade(SimulatedCluster cluster, int level) {

@@ -7,6 +7,7 @@ import dev.tidemark.sim.check.Invariant;
 import dev.tidemark.sim.check.PartitionHistory;
 import dev.tidemark.virtual.Departure;
 import dev.tidemark.virtual.SeededRandomness;
+import dev.tidemark.virtual.SimNode;
 import dev.tidemark.virtual.SimShard;
 import dev.tidemark.virtual.VirtualDialer;
 import dev.tidemark.virtual.VirtualNetwork;
@@ -39,6 +40,7 @@ final class ClusterClient {
   private static final short METADATA_VERSION = 12;
   private static final int PORT = ClusterNode.PORT;
 
+  private final SimNode machine;
   private final SimShard shard;
   private final VirtualNetwork network;
   private final String name;
@@ -55,7 +57,8 @@ final class ClusterClient {
   private record Leader(int nodeId, int epoch) {}
 
   ClusterClient(SimulatedCluster cluster, String name, String topic) {
-    this.shard = cluster.newMachine(name).newShard("client");
+    this.machine = cluster.newMachine(name);
+    this.shard = machine.newShard("client");
     this.name = name;
     this.topic = topic;
     this.nodes = cluster.brokers();
@@ -78,6 +81,10 @@ final class ClusterClient {
   /** Zero until a leader is known. */
   Uuid topicId() {
     return topicId;
+  }
+
+  void setClockAhead(int ms) {
+    machine.clock().setWallOffsetMs(ms);
   }
 
   long wallMs() {

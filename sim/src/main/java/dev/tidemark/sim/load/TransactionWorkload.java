@@ -29,6 +29,12 @@ public final class TransactionWorkload {
     cluster.network.tap(repeater);
   }
 
+  /** Partitions may forget a producer between its transactions. */
+  public void expectExpiry() {
+    writers.forEach(TransactionalApp::expectExpiry);
+    processor.expectExpiry();
+  }
+
   /** Clients stop misbehaving, and the writers come to an end. */
   public void calmDown() {
     writers.forEach(TransactionalApp::calmDown);

@@ -28,6 +28,7 @@ abstract class TransactionalApp {
   private @Nullable Transactor current;
   private short newestEpoch = -1;
   private boolean calm;
+  private boolean mayExpire;
 
   TransactionalApp(
       SimulatedCluster cluster, String id, boolean version2, TransactionHistory history) {
@@ -44,6 +45,15 @@ abstract class TransactionalApp {
   /** From now on no instance crashes or stalls, and no request is delayed or repeated. */
   final void calmDown() {
     calm = true;
+  }
+
+  final void expectExpiry() {
+    mayExpire = true;
+  }
+
+  /** Whether a partition may forget its sequence numbers between two transactions. */
+  final boolean mayExpire() {
+    return mayExpire;
   }
 
   final boolean isCalm() {

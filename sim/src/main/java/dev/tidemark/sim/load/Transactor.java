@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Before transaction version 2 the epoch outlives a transaction, so a client's own late request
  * can enter its next one (KAFKA-17754). Such a producer therefore bumps its epoch after a
  * transaction in which a request may still be under way. Produce is exempt once it has succeeded,
- * since its sequence identifies a copy.
+ * since its sequence identifies a copy, unless producers expire.
  */
 final class Transactor {
   static final int MAX_LATE_MS = 3_000;
@@ -178,7 +178,7 @@ final class Transactor {
   private void mayStillArrive(Call call) {
     needsInit |=
         !requests.isVersion2()
-            && call.api() != ApiKeys.PRODUCE
+            && (call.api() != ApiKeys.PRODUCE || app.mayExpire())
             && call.api() != ApiKeys.OFFSET_FETCH;
   }
 

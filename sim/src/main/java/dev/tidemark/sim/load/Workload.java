@@ -21,6 +21,8 @@ public final class Workload {
   /** Nobody writes to this partition towards the end: what is wrong there stays. */
   private static final int LEFT_PARTITION = 2;
 
+  private static final int AHEAD_MS = 40 * 60_000;
+
   private final SimulatedCluster cluster;
   private final List<Writer> writers = new ArrayList<>();
   private final List<OnceWriter> onceWriters = new ArrayList<>();
@@ -59,6 +61,14 @@ public final class Workload {
     for (ClusterNode node : cluster.brokers()) {
       new PatientReader(cluster, node, topic, histories);
     }
+  }
+
+  /**
+   * A producer expires by its records' timestamps, and then its retry may be stored twice. So the
+   * idempotent writers' clocks run ahead of any broker's, by less than a topic accepts.
+   */
+  public void keepWritersFromExpiring() {
+    writers.forEach(writer -> writer.setClockAhead(AHEAD_MS));
   }
 
   /** Writes as well to a topic of one partition that may lose what was acknowledged. */

@@ -119,6 +119,10 @@ public final class Writer {
     }
   }
 
+  void setClockAhead(int ms) {
+    client.setClockAhead(ms);
+  }
+
   /** All lanes have come to the end of what this producer id writes. */
   private void goOnAnew() {
     if (!stopping && lanes.stream().allMatch(lane -> lane.idle && !lane.failed)) {
