@@ -252,6 +252,7 @@ public final class Simulation {
     cluster.startAll();
     features.setRates();
     features.denyOneTopic(violations);
+    Surroundings.delayNewTopics(cluster);
     createMainTopic();
     Workload load =
         new Workload(

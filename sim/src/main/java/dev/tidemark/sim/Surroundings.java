@@ -46,6 +46,9 @@ record Surroundings(
   private static final int PERCENT_COLD_DISKS = 25;
   private static final int MAX_CACHE_MISS_PERCENT = 40;
   private static final int HEARTBEATS_IN_A_SESSION = 5;
+  private static final int PERCENT_LATE_TOPICS = 50;
+  private static final int MAX_TOPIC_DELAY_MS = 600;
+  private static final long TOPIC_DELAY_LASTS_NS = 1_000_000_000;
 
   static Surroundings draw(SeededRandomness randomness, boolean hasDefaults, boolean mustSync) {
     // With little in each answer a follower that is far away would never catch up.
@@ -97,6 +100,21 @@ record Surroundings(
   /** The configs of the topic that clients use. */
   Map<String, String> topicConfigs() {
     return hasDefaults ? Map.of() : Map.of("internal.segment.bytes", String.valueOf(segmentBytes));
+  }
+
+  /** In some runs, clients know of a new topic before one of its leaders does. */
+  static void delayNewTopics(SimulatedCluster cluster) {
+    SeededRandomness randomness = cluster.randomness("new topics");
+    if (randomness.chance(PERCENT_LATE_TOPICS)) {
+      ClusterNode node = cluster.node(2); // topics are created through node 1
+      node.delayMetadata(1 + randomness.nextInt(MAX_TOPIC_DELAY_MS));
+      var unused =
+          cluster.scheduler.after(
+              TOPIC_DELAY_LASTS_NS,
+              node.host(),
+              "metadata comes in time",
+              () -> node.delayMetadata(0));
+    }
   }
 
   /** Gives each link a length, each clock an error, and some disks a page cache that misses. */

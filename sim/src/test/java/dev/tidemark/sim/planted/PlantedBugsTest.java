@@ -34,7 +34,7 @@ class PlantedBugsTest {
 
   private static final Path BUGS = Path.of("src", "test", "resources", "planted");
 
-  static List<PlantedBug> all() throws IOException {
+  private static List<PlantedBug> all() throws IOException {
     List<PlantedBug> bugs = new ArrayList<>();
     try (var files = Files.newDirectoryStream(BUGS, "*.txt")) {
       TreeMap<String, Path> sorted = new TreeMap<>();
@@ -46,6 +46,19 @@ class PlantedBugsTest {
     return bugs;
   }
 
+  private static List<PlantedBug> allWithReleased() throws IOException {
+    List<PlantedBug> bugs = all();
+    bugs.addAll(PlantedBug.read(BUGS.resolve("released.plant")));
+    return bugs;
+  }
+
+  static PlantedBug named(String name) throws IOException {
+    return allWithReleased().stream()
+        .filter(bug -> bug.name().equals(name))
+        .findAny()
+        .orElseThrow();
+  }
+
   private static boolean isLookedFor(PlantedBug bug) {
     if (ONLY != null) {
       return bug.name().matches(ONLY);
@@ -55,7 +68,7 @@ class PlantedBugsTest {
 
   @Test
   void eachFitsTheCodeOfToday(@TempDir Path folder) throws IOException {
-    List<PlantedBug> bugs = all();
+    List<PlantedBug> bugs = allWithReleased();
     List<String> faults = new ArrayList<>();
     for (int i = 0; i < bugs.size(); i++) {
       try {
@@ -90,12 +103,7 @@ class PlantedBugsTest {
 
   @Test
   void theCommandTellsWhatBrokeAndHowToRepeatIt(@TempDir Path classes) throws Exception {
-    String name = "the high watermark is the leader's log end";
-    all().stream()
-        .filter(bug -> bug.name().equals(name))
-        .findAny()
-        .orElseThrow()
-        .compileInto(classes);
+    named("the high watermark is the leader's log end").compileInto(classes);
     Object command =
         new PlantedClasses(classes)
             .loadClass(SimCommand.class.getName())
@@ -127,6 +135,8 @@ class PlantedBugsTest {
     for (String scenario : bug.scenarios()) {
       outcomes.add(classes.play(scenario));
     }
-    return outcomes.isEmpty() ? List.of(classes.run(SEEDS, bug.needsTransactions())) : outcomes;
+    return outcomes.isEmpty()
+        ? List.of(classes.run(SEEDS, bug.needsTransactions(), true))
+        : outcomes;
   }
 }

@@ -21,11 +21,12 @@ final class PlantedClasses extends ClassLoader {
   }
 
   /** As {@link PlantedRun}, with these classes. */
-  String run(int seeds, boolean needsTransactions) throws ReflectiveOperationException {
+  String run(int seeds, boolean needsTransactions, boolean comparesReplicas)
+      throws ReflectiveOperationException {
     Object run =
         loadClass(PlantedRun.class.getName())
-            .getConstructor(boolean.class)
-            .newInstance(needsTransactions);
+            .getConstructor(boolean.class, boolean.class)
+            .newInstance(needsTransactions, comparesReplicas);
     return String.valueOf(((IntFunction<?>) run).apply(seeds));
   }
 

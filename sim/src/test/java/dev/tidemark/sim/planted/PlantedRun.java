@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.function.IntFunction;
 
 /** Simulations until one of them breaks a promise; loaded beside the classes of a planted bug. */
-public record PlantedRun(boolean needsTransactions) implements IntFunction<String> {
+public record PlantedRun(boolean needsTransactions, boolean comparesReplicas)
+    implements IntFunction<String> {
   static final String CAUGHT = "caught by ";
 
   /** The runs that {@code SimulationTest} finds clean without the bug. */
@@ -22,19 +23,23 @@ public record PlantedRun(boolean needsTransactions) implements IntFunction<Strin
   @Override
   public String apply(int last) {
     for (int seed = 1; seed <= last; seed++) {
-      Simulation simulation = new Simulation(seed, PLAN, null);
+      Simulation simulation = simulation(seed, PLAN);
       if (needsTransactions && !simulation.hasTransactions()) {
         continue;
       }
       List<String> violations = simulation.run().violations();
       if (violations.isEmpty() && !needsTransactions && seed % VOTERS_APART_EVERY == 0) {
-        violations =
-            new Simulation(seed / VOTERS_APART_EVERY, VOTERS_APART, null).run().violations();
+        violations = simulation(seed / VOTERS_APART_EVERY, VOTERS_APART).run().violations();
       }
       if (!violations.isEmpty()) {
         return CAUGHT + "seed " + seed + ": " + violations.get(0).lines().findFirst().orElse("");
       }
     }
     return "not caught by seeds 1 to " + last;
+  }
+
+  private Simulation simulation(int seed, Simulation.Plan plan) {
+    Simulation simulation = new Simulation(seed, plan, null);
+    return comparesReplicas ? simulation : simulation.withoutComparison();
   }
 }

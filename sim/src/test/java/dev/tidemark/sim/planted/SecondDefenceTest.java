@@ -17,7 +17,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("slow")
 class SecondDefenceTest {
-  private static final Path MOVE = Path.of("src", "test", "resources", "planted", "move.plant");
 
   static Stream<Arguments> faults() {
     return Stream.of(
@@ -145,11 +144,7 @@ class SecondDefenceTest {
   @MethodSource("faults")
   void theReplicaIsRepairedOnlyWithTheComparison(String bug, String story, @TempDir Path classes)
       throws Exception {
-    Stream.concat(PlantedBugsTest.all().stream(), PlantedBug.read(MOVE).stream())
-        .filter(one -> one.name().equals(bug))
-        .findAny()
-        .orElseThrow()
-        .compileInto(classes);
+    PlantedBugsTest.named(bug).compileInto(classes);
     @SuppressWarnings("unchecked") // it is a DivergenceRun of another class loader
     Function<Long, String> run =
         (Function<Long, String>)
