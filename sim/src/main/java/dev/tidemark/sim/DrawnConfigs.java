@@ -13,6 +13,7 @@ final class DrawnConfigs {
   private static final List<String> OF_NODES =
       List.of(
           "leader.imbalance.check.interval.seconds 2 10",
+          "log.cleaner.dedupe.buffer.size 2000",
           "log.cleaner.io.buffer.size 512",
           "log.segment.delete.delay.ms 0 500",
           "max.incremental.fetch.session.cache.slots 0 1",

@@ -2,9 +2,11 @@ package dev.tidemark.sim;
 
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.ReadConfig;
+import dev.tidemark.sim.check.ReadChecks;
 import dev.tidemark.sim.check.Violations;
 import dev.tidemark.sim.load.DrawnConsumer;
 import dev.tidemark.sim.load.DrawnProducer;
+import dev.tidemark.sim.load.LevelReader;
 import dev.tidemark.virtual.SeededRandomness;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,7 +100,7 @@ final class DrawnTopics {
   }
 
   /** Creates the topics and starts their clients. */
-  void start(Violations violations) {
+  void start(Violations violations, ReadChecks reads) {
     for (Topic topic : topics) {
       Errors created = cluster.create(1, topic.name, topic.partitions, REPLICAS, topic.configs);
       if (created != Errors.NONE) {
@@ -107,6 +109,7 @@ final class DrawnTopics {
       producers.add(
           new DrawnProducer(cluster, topic.name, topic.partitions, topic.isCompressed, violations));
       new DrawnConsumer(cluster, topic.name, topic.partitions, violations);
+      new LevelReader(cluster, topic.name, topic.partitions, reads);
     }
   }
 

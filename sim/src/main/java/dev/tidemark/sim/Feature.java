@@ -29,6 +29,12 @@ public enum Feature {
   /** Every request is authorized, and ACLs deny one topic. */
   AUTHORIZER,
   CLIENT_QUOTAS,
+  /** Leaders send consumers to a replica in their rack. */
+  RACKS,
+  /** A client sends admin requests of all kinds. */
+  OPERATOR,
+  /** Coordinators forget idle transactional ids. */
+  EXPIRING_TRANSACTIONAL_IDS,
   THROTTLED_REPLICATION;
 
   /** As in reports: lower case, with dashes. */

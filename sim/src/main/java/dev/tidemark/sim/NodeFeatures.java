@@ -1,6 +1,7 @@
 package dev.tidemark.sim;
 
 import dev.tidemark.config.AuthorizerConfigs;
+import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.sim.check.Violations;
 import dev.tidemark.sim.load.DeniedClient;
 import dev.tidemark.virtual.SeededRandomness;
@@ -44,6 +45,7 @@ final class NodeFeatures {
     draw(Feature.LOG_DIRS, PERCENT_LOG_DIRS);
     draw(Feature.AUTHORIZER, PERCENT_OTHERS);
     draw(Feature.CLIENT_QUOTAS, PERCENT_OTHERS);
+    draw(Feature.RACKS, PERCENT_OTHERS);
     draw(Feature.THROTTLED_REPLICATION, PERCENT_OTHERS);
   }
 
@@ -65,6 +67,10 @@ final class NodeFeatures {
     if (has(Feature.LOG_DIRS) && roles.contains("broker")) {
       configs.put(
           "log.dirs", String.join(",", LOG_DIRS.subList(0, 1 + own.nextInt(LOG_DIRS.size()))));
+    }
+    if (has(Feature.RACKS) && roles.contains("broker")) {
+      configs.put("broker.rack", own.fork("rack").chance(50) ? "east" : "west");
+      configs.put("replica.selector.class", SupportedConfigs.RACK_AWARE_REPLICA_SELECTOR);
     }
     if (has(Feature.AUTHORIZER)) {
       configs.put("authorizer.class.name", AuthorizerConfigs.STANDARD_AUTHORIZER);

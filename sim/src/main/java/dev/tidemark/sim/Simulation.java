@@ -13,6 +13,8 @@ import dev.tidemark.sim.fault.FaultKind;
 import dev.tidemark.sim.fault.FaultMix;
 import dev.tidemark.sim.fault.FaultShape;
 import dev.tidemark.sim.load.DrawnConsumer;
+import dev.tidemark.sim.load.LevelReader;
+import dev.tidemark.sim.load.Operator;
 import dev.tidemark.sim.load.TransactionWorkload;
 import dev.tidemark.sim.load.Workload;
 import dev.tidemark.virtual.Scheduler;
@@ -48,6 +50,7 @@ public final class Simulation {
   static final int PERCENT_QUORUM = 35;
   private static final int PERCENT_BOUNDED = 20;
   private static final int PERCENT_SHARDED = 50;
+  private static final int PERCENT_OPERATOR = 40;
   private static final int MAX_SHARDS = 4;
   private static final long MS_PER_S = 1_000;
   private static final long NS_PER_MS = 1_000_000;
@@ -228,6 +231,9 @@ public final class Simulation {
     reach.note(
         Feature.COMPACTED_TRANSACTIONS, transactionSetup != null && transactionSetup.compacted());
     reach.note(Feature.EXPIRING_PRODUCERS, expiresProducers());
+    reach.note(
+        Feature.EXPIRING_TRANSACTIONAL_IDS,
+        transactionSetup != null && transactionSetup.idExpirationMs() > 0);
     NodeFeatures features = new NodeFeatures(cluster, reach, plan.layout);
     List<String> roles = (votersApart ? plan.layout.withVotersApart() : plan.layout).roles();
     cluster.formatted(
@@ -265,9 +271,11 @@ public final class Simulation {
         new PartitionHistory(0, one -> violations.add(ClusterChecks.LOOSE_TOPIC + ", " + one));
     checks.reportEpochs(ClusterChecks.LOOSE_TOPIC, 0, looseHistory);
     boolean hasLoose = loose.chance(surroundings.syncs() ? 2 * PERCENT_LOOSE : PERCENT_LOOSE);
+    List<String> lossy = List.of();
     if (reach.note(Feature.UNCLEAN_TOPIC, hasLoose)) {
-      Map<String, String> configs =
-          new TreeMap<>(looseConfigs(!surroundings.syncs() || loose.chance(50)));
+      boolean anyLeads = !surroundings.syncs() || loose.chance(50);
+      lossy = anyLeads ? List.of(ClusterChecks.LOOSE_TOPIC) : lossy;
+      Map<String, String> configs = new TreeMap<>(looseConfigs(anyLeads));
       if (loose.chance(PERCENT_QUORUM)) {
         configs.put("min.insync.replicas", "2");
         configs.put(CommitConfig.SLACK, "1");
@@ -280,14 +288,23 @@ public final class Simulation {
         transactionSetup == null
             ? null
             : transactionSetup.start(cluster, surroundings, transactions);
-    drawn.start(violations);
+    drawn.start(violations, checks.reads());
     drawn.plainlyCompacted().ifPresent(comparison::start);
     new DrawnConsumer(cluster, TOPIC, histories.size(), violations);
     if (transactional != null) {
       new DrawnConsumer(
           cluster, TransactionHistory.TOPIC, TransactionHistory.PARTITIONS, violations);
+      new LevelReader(
+          cluster, TransactionHistory.TOPIC, TransactionHistory.PARTITIONS, checks.reads());
     }
+    Operator operator =
+        reach.note(Feature.OPERATOR, cluster.randomness("operator").chance(PERCENT_OPERATOR))
+            ? new Operator(cluster, List.of(TOPIC, TransactionHistory.TOPIC), lossy, violations)
+            : null;
     FaultMix faults = runFaults(load);
+    if (operator != null) {
+      operator.stop();
+    }
     comparison.calmDown();
     drawn.calmDown();
     if (transactional != null) {

@@ -20,12 +20,15 @@ import org.jspecify.annotations.Nullable;
  * @param compacted whether the cleaner works on the clients' topic and on the coordinators' log
  * @param version2 whether the cluster stays at {@code transaction.version} 2
  * @param producerExpirationMs {@code producer.id.expiration.ms}; 0 for the default
+ * @param idExpirationMs {@code transactional.id.expiration.ms}; 0 for the default
  */
-record TransactionSetup(boolean compacted, boolean version2, int producerExpirationMs) {
+record TransactionSetup(
+    boolean compacted, boolean version2, int producerExpirationMs, int idExpirationMs) {
   private static final int PERCENT_OF_RUNS = 35;
   private static final int PERCENT_COMPACTED = 35;
   private static final int PERCENT_VERSION_2 = 75;
   private static final int PERCENT_EXPIRING = 50;
+  private static final int MIN_EXPIRATION_MS = 300;
   private static final int MAX_EXPIRATION_MS = 3_000;
   private static final int STATE_PARTITIONS = 2;
   private static final int REPLICAS = 3;
@@ -40,9 +43,14 @@ record TransactionSetup(boolean compacted, boolean version2, int producerExpirat
     return new TransactionSetup(
         randomness.chance(PERCENT_COMPACTED),
         randomness.chance(PERCENT_VERSION_2),
-        !hasDefaults && randomness.chance(PERCENT_EXPIRING)
-            ? 1 + randomness.nextInt(MAX_EXPIRATION_MS)
-            : 0);
+        hasDefaults ? 0 : drawExpirationMs(randomness),
+        hasDefaults ? 0 : drawExpirationMs(randomness));
+  }
+
+  private static int drawExpirationMs(SeededRandomness randomness) {
+    return randomness.chance(PERCENT_EXPIRING)
+        ? MIN_EXPIRATION_MS + randomness.nextInt(MAX_EXPIRATION_MS - MIN_EXPIRATION_MS)
+        : 0;
   }
 
   boolean expiresProducers() {
@@ -57,6 +65,10 @@ record TransactionSetup(boolean compacted, boolean version2, int producerExpirat
     settings.put("log.cleaner.backoff.ms", "2000");
     if (expiresProducers()) {
       settings.put("producer.id.expiration.ms", String.valueOf(producerExpirationMs));
+    }
+    if (idExpirationMs > 0) {
+      settings.put("transactional.id.expiration.ms", String.valueOf(idExpirationMs));
+      settings.put("transaction.remove.expired.transaction.cleanup.interval.ms", "500");
     }
     return settings;
   }

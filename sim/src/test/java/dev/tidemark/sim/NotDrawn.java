@@ -14,26 +14,18 @@ final class NotDrawn {
   private static final Map<String, String> REASONS =
       Map.ofEntries(
           Map.entry(
-              "ApiVersions SaslHandshake SaslAuthenticate AlterUserScramCredentials tidemark\\.(http|ssl|sasl)\\..*",
+              "ApiVersions SaslHandshake SaslAuthenticate tidemark\\.(http|ssl|sasl)\\..*",
               "The simulated network has no TLS, SASL or HTTP, and its clients know the versions"),
           Map.entry(
               "(Share|InitializeShare|ReadShare|WriteShare|DeleteShare|DescribeShare|AlterShare|Streams)\\w* \\w*DelegationToken \\w*Telemetry\\w* UnregisterController ControllerRegistration LeaderAndIsr StopReplica UpdateMetadata ControlledShutdown",
               "Tidemark does not serve it, or only rejects it"),
           Map.entry(
-              "Describe(Groups|Acls|Configs|ClientQuotas|UserScramCredentials|Quorum|Cluster|Producers|Transactions|TopicPartitions) ConsumerGroupDescribe List(Groups|PartitionReassignments|Transactions|ConfigResources)",
+              "Describe(Groups|Acls|Quorum) ListConfigResources",
               "It changes nothing, and no model predicts its response"),
           Map.entry(
               "JoinGroup SyncGroup Heartbeat LeaveGroup DeleteGroups OffsetDelete",
               "The only group uses the consumer protocol, and its model assumes that offsets stay"),
-          Map.entry(
-              "OffsetForLeaderEpoch",
-              "Followers and simulated consumers use the diverging epoch of Fetch"),
-          Map.entry(
-              "AlterConfigs",
-              "It replaces all configs of a topic, also those that its workload needs"),
-          Map.entry("DeleteAcls", "No model says from when on a broker has to allow a request"),
-          Map.entry(
-              "UpdateRaftVoter UnregisterBroker", "The checkers assume fixed nodes and addresses"),
+          Map.entry("UpdateRaftVoter", "The checkers assume fixed nodes and addresses"),
           Map.entry("tidemark.leader.lease", "Off, it gives up a promise that is checked"),
           Map.entry("tidemark.data.shards", "The simulator gives each process its shards itself"),
           Map.entry(

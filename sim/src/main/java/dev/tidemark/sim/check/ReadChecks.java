@@ -59,19 +59,23 @@ public final class ReadChecks {
     }
   }
 
-  /** Checks the requested bound, the stated staleness and both tokens. */
+  /** Checks the records, the requested bound, the stated staleness and both tokens. */
   public void onServed(String host, Arrival arrival, ContractRead read, Served served) {
     requireFresh(host, arrival, read.maxStalenessMs(), served.highWatermark());
     requireFresh(host, arrival, served.stalenessMs(), served.highWatermark());
     CommittedLog truth = of(arrival.partition());
     Position token = read.token();
     Position next = served.position();
+    long visibleEnd =
+        read.readCommitted() ? served.stable().lastStableOffset() : served.highWatermark();
+    new ResponseRules(truth, violations, host, arrival.atMs(), arrival.committedEndOffset(), -1)
+        .served(read.readCommitted(), served);
     boolean holds =
         served.highWatermark() <= truth.endOffset()
             && (next == null || isCommitted(truth, next))
             && (token == null
                 || (isCommitted(truth, token)
-                    && token.offset() < served.highWatermark()
+                    && token.offset() < visibleEnd
                     && next != null
                     && next.offset() >= token.offset()));
     if (!holds) {
@@ -81,12 +85,7 @@ public final class ReadChecks {
   }
 
   /** Checks that a negative verdict is true. */
-  public void onRejected(
-      String host,
-      Arrival arrival,
-      Position token,
-      TokenRejected rejected,
-      PartitionHistory history) {
+  public void onRejected(String host, Arrival arrival, Position token, TokenRejected rejected) {
     CommittedLog truth = of(arrival.partition());
     boolean holds =
         switch (rejected.verdict()) {
@@ -94,7 +93,7 @@ public final class ReadChecks {
           case LOST -> canNeverCommit(truth, token);
           case LOST_FOR_NOW ->
               token.offset() >= arrival.committedEndOffset() || !isCommitted(truth, token);
-          case EXPIRED -> history.mayBeDeleted(token.offset());
+          case EXPIRED -> token.offset() < truth.deletableOffset() || truth.isCompacted();
           case VERIFIED, TOPIC_REPLACED -> false;
         };
     if (!holds || (rejected.current() != null && !isCommitted(truth, rejected.current()))) {

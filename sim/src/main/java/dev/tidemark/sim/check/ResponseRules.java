@@ -1,9 +1,12 @@
 package dev.tidemark.sim.check;
 
+import dev.tidemark.freshness.RecordResult.Served;
+import dev.tidemark.log.AbortedTxn;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
@@ -53,6 +56,31 @@ record ResponseRules(
           "ends at %d, but %d was committed %d ms before the request"
               .formatted(highWatermark, fresh, maxStalenessMs));
     }
+    long unused = checkRecords(offset, isReadCommitted, data);
+  }
+
+  /** A read at a consistency level obeys the rules of a Fetch, and says where to go on. */
+  void served(boolean isReadCommitted, Served served) {
+    var data =
+        new FetchResponseData.PartitionData()
+            .setHighWatermark(served.highWatermark())
+            .setLastStableOffset(served.stable().lastStableOffset())
+            .setRecords(MemoryRecords.readableRecords(served.batches().duplicate()));
+    for (AbortedTxn aborted : served.stable().aborted()) {
+      data.abortedTransactions()
+          .add(
+              new FetchResponseData.AbortedTransaction()
+                  .setProducerId(aborted.producerId())
+                  .setFirstOffset(aborted.firstOffset()));
+    }
+    long end = checkRecords(served.startOffset(), isReadCommitted, data);
+    new BatchSequence(model, violations, this::where, end).skipTo(served.nextOffset());
+  }
+
+  /** Returns the offset that the consumer goes on from. */
+  private long checkRecords(
+      long offset, boolean isReadCommitted, FetchResponseData.PartitionData data) {
+    long highWatermark = data.highWatermark();
     if (highWatermark > model.endOffset() && !model.hasLostRecords()) {
       add(
           Invariant.HIGH_WATERMARK_WITHIN_LOG,
@@ -70,9 +98,9 @@ record ResponseRules(
     if (isReadCommitted) {
       checkOrder(data.abortedTransactions());
     }
+    return end;
   }
 
-  /** Returns the offset that the consumer goes on from. */
   private long checkBatches(
       long offset, boolean isReadCommitted, FetchResponseData.PartitionData data) {
     BatchSequence sequence = new BatchSequence(model, violations, this::where, offset);

@@ -125,6 +125,10 @@ final class ClusterClient {
         + randomness.nextInt(1 + api.latestVersion(false) - api.oldestVersion());
   }
 
+  <T> T pick(List<T> choices) {
+    return choices.get(randomness.nextInt(choices.size()));
+  }
+
   int anyNode() {
     return nodes.get(randomness.nextInt(nodes.size())).id();
   }

@@ -84,6 +84,7 @@ public final class DrawnConsumer {
     }
     var request =
         new FetchRequestData()
+            .setRackId(client.pick(List.of("", "east", "west")))
             .setIsolationLevel((byte) randomness.nextInt(2))
             .setMaxWaitMs(randomness.nextInt(MAX_WAIT_MS))
             .setMinBytes(randomness.nextInt(MAX_BYTES))

@@ -10,11 +10,10 @@ import java.util.Set;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Sets and deletes keys, with a drawn version, codec, {@code acks} and set of partitions in each
@@ -26,6 +25,10 @@ public final class DrawnProducer {
   private static final int PERCENT_TOMBSTONES = 35;
   private static final int PERCENT_ACKS_1 = 15;
   private static final int FIRST_ZSTD_VERSION = 7;
+  private static final int LARGE_EVERY = 150;
+
+  /** Brokers validate a batch that inflates to this size in the background. */
+  private static final int LARGE_BYTES = 300_000;
 
   /** Keys are written for a while and then never again, so that a missed tombstone shows. */
   private static final int RECENT_KEYS = 12;
@@ -70,6 +73,8 @@ public final class DrawnProducer {
       return;
     }
     int version = client.anyVersion(ApiKeys.PRODUCE);
+    boolean isLarge =
+        compresses && version >= FIRST_ZSTD_VERSION && randomness.nextInt(LARGE_EVERY) == 0;
     var topic = new ProduceRequestData.TopicProduceData();
     if (version >= Requests.PRODUCE_BY_ID_VERSION) {
       topic.setTopicId(client.topicId());
@@ -83,7 +88,7 @@ public final class DrawnProducer {
             .add(
                 new ProduceRequestData.PartitionProduceData()
                     .setIndex(partition)
-                    .setRecords(batch(version)));
+                    .setRecords(isLarge ? largeBatch() : batch(version)));
       }
     }
     var request =
@@ -92,7 +97,13 @@ public final class DrawnProducer {
             .setTimeoutMs(Requests.WAIT_MS);
     request.topicData().add(topic);
     requests++;
-    client.call(leader, ApiKeys.PRODUCE, version, request, this::onResponse);
+    Set<Errors> expected = isLarge ? Set.of(Errors.RECORD_LIST_TOO_LARGE) : Set.of();
+    client.call(
+        leader,
+        ApiKeys.PRODUCE,
+        version,
+        request,
+        response -> later(ResponseErrors.any(client, response, expected, violations)));
   }
 
   private MemoryRecords batch(int version) {
@@ -111,8 +122,11 @@ public final class DrawnProducer {
     return MemoryRecords.withRecords(Compression.of(codec).build(), records);
   }
 
-  private void onResponse(@Nullable ApiMessage response) {
-    later(ResponseErrors.any(client, response, Set.of(), violations));
+  /** It fits into a segment unless the topic's codec compresses it less. */
+  private MemoryRecords largeBatch() {
+    byte[] key = ("k" + requests).getBytes(UTF_8);
+    return MemoryRecords.withRecords(
+        Compression.zstd().build(), new SimpleRecord(client.wallMs(), key, new byte[LARGE_BYTES]));
   }
 
   private void later(boolean refreshes) {

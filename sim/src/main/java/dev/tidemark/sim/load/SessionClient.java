@@ -74,7 +74,7 @@ public final class SessionClient {
   }
 
   private void next() {
-    ClusterNode node = pick(client.nodes());
+    ClusterNode node = client.pick(client.nodes());
     if (node.isReady()) {
       if (!calm && random.chance(35)) {
         write(node);
@@ -83,10 +83,6 @@ public final class SessionClient {
       }
     }
     client.after(1 + random.nextInt(MAX_PAUSE_MS), this::next);
-  }
-
-  private <T> T pick(List<T> all) {
-    return all.get(random.nextInt(all.size()));
   }
 
   private void write(ClusterNode node) {
@@ -134,10 +130,11 @@ public final class SessionClient {
     Position token =
         tokens.isEmpty() || random.chance(50)
             ? null
-            : random.chance(30) ? tokens.get(tokens.size() - 1) : pick(tokens);
+            : random.chance(30) ? tokens.get(tokens.size() - 1) : client.pick(tokens);
     int partition = token == null ? random.nextInt(histories.size()) : token.partition();
     long offset = token == null || random.chance(30) ? ContractRead.LATEST : token.offset();
-    long boundMs = token != null && random.chance(70) ? ContractRead.UNBOUNDED : pick(BOUNDS_MS);
+    long boundMs =
+        token != null && random.chance(70) ? ContractRead.UNBOUNDED : client.pick(BOUNDS_MS);
     ContractRead read =
         new ContractRead(
             client.topic(),
@@ -174,7 +171,7 @@ public final class SessionClient {
         remember(served.position());
       }
     } else if (result instanceof TokenRejected rejected) {
-      checks.onRejected(host, arrival, Objects.requireNonNull(read.token()), rejected, history);
+      checks.onRejected(host, arrival, Objects.requireNonNull(read.token()), rejected);
     } else if (result instanceof RecordResult.Rejected rejected
         && rejected.error() == Errors.UNKNOWN_SERVER_ERROR
         && !EventExceptions.haveOccurred(client.nodes())) {

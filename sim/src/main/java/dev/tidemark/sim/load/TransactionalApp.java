@@ -5,6 +5,7 @@ import dev.tidemark.sim.TransactionRequests;
 import dev.tidemark.sim.TransactionRequests.Call;
 import dev.tidemark.sim.check.TransactionHistory;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -25,8 +26,9 @@ abstract class TransactionalApp {
   final int timeoutMs;
   private final boolean version2;
   private final Map<CoordinatorType, Integer> coordinators = new EnumMap<>(CoordinatorType.class);
+  private final Map<Long, Short> newestEpochs = new HashMap<>();
   private @Nullable Transactor current;
-  private short newestEpoch = -1;
+
   private boolean calm;
   private boolean mayExpire;
 
@@ -76,12 +78,12 @@ abstract class TransactionalApp {
     return instance == current;
   }
 
-  final void onInitialized(short epoch) {
-    newestEpoch = (short) Math.max(newestEpoch, epoch);
+  final void onInitialized(long producerId, short epoch) {
+    newestEpochs.merge(producerId, epoch, (one, other) -> one > other ? one : other);
   }
 
-  final boolean isFenced(short epoch) {
-    return epoch < newestEpoch;
+  final boolean isFenced(long producerId, short epoch) {
+    return epoch < newestEpochs.getOrDefault(producerId, epoch);
   }
 
   /** The node that a request goes to; null while it is looked up. The group has the id's name. */

@@ -38,11 +38,12 @@ final class Transactor {
   private static final int PERCENT_REPEATED = 6;
   private static final int PERCENT_ACKS_1 = 20;
 
-  /** What a fenced producer, or one whose transaction has timed out, is told. */
+  /** What a fenced producer, or one whose transaction or id has expired, is told. */
   private static final Set<Errors> ENDS_TRANSACTION =
       Set.of(
           Errors.PRODUCER_FENCED,
           Errors.INVALID_PRODUCER_EPOCH,
+          Errors.INVALID_PRODUCER_ID_MAPPING,
           Errors.INVALID_TXN_STATE,
           Errors.TRANSACTION_ABORTABLE);
 
@@ -73,7 +74,7 @@ final class Transactor {
 
   private void onInitialized() {
     needsInit = false;
-    app.onInitialized(requests.epoch());
+    app.onInitialized(requests.producerId(), requests.epoch());
     app.transact(this);
   }
 
@@ -117,7 +118,7 @@ final class Transactor {
 
   void end(Transaction transaction, boolean commit, Runnable whenEnded) {
     if (commit) {
-      transaction.onCommitRequested(app.isFenced(requests.epoch()));
+      transaction.onCommitRequested(app.isFenced(requests.producerId(), requests.epoch()));
     }
     attempt(
         requests.end(commit),

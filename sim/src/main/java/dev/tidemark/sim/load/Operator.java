@@ -1,0 +1,91 @@
+package dev.tidemark.sim.load;
+
+import dev.tidemark.sim.SimulatedCluster;
+import dev.tidemark.sim.check.Invariant;
+import dev.tidemark.sim.check.Violations;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends admin requests to any broker, right and wrong ones, in drawn versions. The invariants must
+ * hold whatever they change, and none may get an internal error.
+ */
+public final class Operator {
+  private static final int MAX_PAUSE_MS = 400;
+
+  private final ClusterClient client;
+  private final Violations violations;
+  private final List<Supplier<ApiMessage>> requests = new ArrayList<>();
+  private boolean isStopped;
+
+  /**
+   * Starts to send.
+   *
+   * @param topics those of other clients, which it looks at and elects preferred leaders of
+   * @param lossyTopics those that allow unclean elections
+   */
+  public Operator(
+      SimulatedCluster cluster,
+      List<String> topics,
+      List<String> lossyTopics,
+      Violations violations) {
+    this.client = new ClusterClient(cluster, "operator", TopicRequests.OWN.get(0));
+    this.violations = violations;
+    requests.addAll(new TopicRequests(client, topics, lossyTopics).all());
+    requests.addAll(new SettingRequests(client).all());
+    requests.addAll(new DescribeRequests(client, topics).all());
+    client.execute(this::next);
+  }
+
+  public void stop() {
+    isStopped = true;
+  }
+
+  private void next() {
+    if (isStopped) {
+      return;
+    }
+    ApiMessage request = client.pick(requests).get();
+    ApiKeys api = ApiKeys.forId(request.apiKey());
+    short version = versionFor(api, request);
+    client.callApart(
+        client.anyNode(),
+        api,
+        version,
+        request,
+        ClusterClient.TIMEOUT_MS,
+        response -> judge(api, version, request, response));
+    client.after(1 + client.randomness().nextInt(MAX_PAUSE_MS), this::next);
+  }
+
+  /** Any version, or the latest if the drawn one lacks a field that the request uses. */
+  private short versionFor(ApiKeys api, ApiMessage request) {
+    short version = (short) client.anyVersion(api);
+    try {
+      var unused = MessageUtil.toByteBufferAccessor(request, version);
+      return version;
+    } catch (UnsupportedVersionException | NullPointerException e) {
+      return api.latestVersion(false); // Kafka's writers throw the latter for a null field
+    }
+  }
+
+  private void judge(
+      ApiKeys api, short version, ApiMessage request, @Nullable ApiMessage response) {
+    if (response != null
+        && AbstractResponse.parseResponse(
+                api, MessageUtil.toByteBufferAccessor(response, version), version)
+            .errorCounts()
+            .containsKey(Errors.UNKNOWN_SERVER_ERROR)) {
+      violations.add(
+          Invariant.WRONG_ERROR, "%s for version %d of %s".formatted(response, version, request));
+    }
+  }
+}
