@@ -2,6 +2,7 @@ package dev.tidemark.network;
 
 import dev.tidemark.env.OutboundFrame;
 import java.nio.ByteBuffer;
+import org.apache.kafka.common.errors.AuthorizerNotReadyException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.message.EnvelopeResponseData;
@@ -51,10 +52,13 @@ final class EnvelopedRequest implements RequestOwner {
     return all.flip();
   }
 
-  /** The broker asks again whoever decides then; nothing was done here. */
+  /**
+   * The broker asks again whoever decides then; nothing was done here. A controller that is still
+   * loading its ACLs has just restarted, and the broker takes it for the active one that it was.
+   */
   @Override
   public boolean takesFailure(Request request, Throwable cause) {
-    if (cause instanceof NotControllerException) {
+    if (cause instanceof NotControllerException || cause instanceof AuthorizerNotReadyException) {
       refuse(Errors.NOT_CONTROLLER);
       return true;
     }
