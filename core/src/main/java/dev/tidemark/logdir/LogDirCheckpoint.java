@@ -121,6 +121,12 @@ public final class LogDirCheckpoint {
           id, recoveryPoint, logStartOffset, highWatermark, null, verifiedOffset, differenceOffset);
     }
 
+    /** The same for a copy of the log, which no comparison has read. */
+    public Entry unverified() {
+      return new Entry(
+          id, recoveryPoint, logStartOffset, highWatermark, summary, 0, differenceOffset);
+    }
+
     /** What still holds of it once the log ends at {@code endOffset}. */
     Entry limitedTo(long endOffset) {
       return new Entry(

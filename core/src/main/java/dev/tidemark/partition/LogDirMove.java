@@ -392,8 +392,8 @@ final class LogDirMove {
     replacing = true;
     PartitionLog source = replica.log();
     replica.stop();
-    LogDirCheckpoint.Entry entry = known();
-    from.remember(entry);
+    from.remember(knownIn(from));
+    LogDirCheckpoint.Entry entry = knownIn(to);
     to.remember(entry);
     all.takeOffline(id, "it moves to " + to.directory().path());
     // Only the checkpoint has the log start offset, so it is written before the copy is renamed.
@@ -406,8 +406,9 @@ final class LogDirMove {
                         PartitionReplica.SYNCS, () -> replace(into, source, attempt, failure)));
   }
 
-  private LogDirCheckpoint.Entry known() {
-    return LogDirCheckpoint.Entry.of(replica, null);
+  private LogDirCheckpoint.Entry knownIn(LogDirectory home) {
+    LogDirCheckpoint.Entry entry = LogDirCheckpoint.Entry.of(replica, null);
+    return home.equals(from) ? entry : entry.unverified();
   }
 
   private void replace(
@@ -534,7 +535,7 @@ final class LogDirMove {
     if (!home.equals(from) && !hasLeft) {
       all.leaveLater(id, from);
     }
-    home.remember(known());
+    home.remember(knownIn(home));
     port.interrupted(home, id);
   }
 
