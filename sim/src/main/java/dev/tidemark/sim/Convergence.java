@@ -115,7 +115,8 @@ final class Convergence {
       return true;
     }
     cluster.scheduler.runForMs(TAKES_EFFECT_MS);
-    Availability availability = new Availability(cluster, checks, fault.suspects());
+    Availability availability =
+        new Availability(cluster, checks, fault.suspects(), fault.isOutage());
     if (!reached(
         () -> "service while " + fault.description() + ": " + availability.unavailable(),
         () -> availability.unavailable().isEmpty())) {

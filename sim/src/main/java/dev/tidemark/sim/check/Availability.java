@@ -19,18 +19,22 @@ import org.apache.kafka.metadata.PartitionRegistration;
 public final class Availability {
   private final SimulatedCluster cluster;
   private final ClusterChecks checks;
-
   private final List<Integer> suspects;
+  private final boolean isAfterOutage;
 
   /** By partition, the offset that the high watermark has to reach. */
   private final Map<TopicPartition, Long> targets = new HashMap<>();
 
   /** The cluster may have to do without one of {@code suspects}. */
-  public Availability(SimulatedCluster cluster, ClusterChecks checks, List<Integer> suspects) {
+  public Availability(
+      SimulatedCluster cluster,
+      ClusterChecks checks,
+      List<Integer> suspects,
+      boolean isAfterOutage) {
     this.cluster = cluster;
     this.checks = checks;
-
     this.suspects = suspects;
+    this.isAfterOutage = isAfterOutage;
   }
 
   /** Partitions without a serving leader, or that commit nothing though enough replicas remain. */
@@ -56,10 +60,12 @@ public final class Availability {
     return unavailable;
   }
 
-  /** Its only replica is gone, or it has to compare all logs after an outage without syncs. */
+  /** Its only replica is gone, or after an outage without syncs only that one may be complete. */
   private boolean isExcused(String topic, PartitionRegistration state) {
     return Arrays.stream(state.replicas).allMatch(suspects::contains)
-        || (topic.equals(ClusterChecks.LOOSE_TOPIC) && state.isr.length + state.elr.length == 0);
+        || (topic.equals(ClusterChecks.LOOSE_TOPIC)
+            && state.isr.length == 0
+            && Arrays.stream(state.elr).allMatch(id -> isAfterOutage && suspects.contains(id)));
   }
 
   private boolean isAvailable(TopicPartition partition, PartitionRegistration state, int minIsr) {

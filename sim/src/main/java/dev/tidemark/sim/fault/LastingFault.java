@@ -19,12 +19,18 @@ import org.apache.kafka.metadata.Replicas;
  * A fault that the cluster has to work around, because it stays until liveness has been judged.
  *
  * @param suspects the cluster may have to do without one of these brokers
+ * @param isOutage whether it began with a power loss of all nodes
  * @param undo ends it, so that the final checks can compare all replicas
  */
-public record LastingFault(String description, List<Integer> suspects, Runnable undo) {
+public record LastingFault(
+    String description, List<Integer> suspects, boolean isOutage, Runnable undo) {
   private static final int MAX_RESTART_MS = 1_000;
   private static final int MIN_CALM_MS = 1_500;
   private static final int MAX_SECOND_FAULT_MS = 3_000;
+
+  private LastingFault(String description, List<Integer> suspects, Runnable undo) {
+    this(description, suspects, false, undo);
+  }
 
   static LastingFault begin(
       FaultStage stage, List<ClusterNode> brokers, boolean syncs, Consumer<String> story) {
@@ -132,7 +138,7 @@ public record LastingFault(String description, List<Integer> suspects, Runnable 
         restart(stage, node);
       }
     }
-    return new LastingFault(victim.host() + " is dead", List.of(victim.id()), victim::start);
+    return new LastingFault(victim.host() + " is dead", List.of(victim.id()), syncs, victim::start);
   }
 
   /** All nodes restart, so that the victim can be eligible when it fails to open its logs. */
