@@ -123,8 +123,10 @@ public final class LogDirCheckpoint {
 
     /** The same for a copy of the log, which no comparison has read. */
     public Entry unverified() {
+      // A verified offset below the log start offset would say that the first segments are missing.
+      long none = Math.min(verifiedOffset, logStartOffset);
       return new Entry(
-          id, recoveryPoint, logStartOffset, highWatermark, summary, 0, differenceOffset);
+          id, recoveryPoint, logStartOffset, highWatermark, summary, none, differenceOffset);
     }
 
     /** What still holds of it once the log ends at {@code endOffset}. */

@@ -101,6 +101,9 @@ record TransactionSetup(
     if (expiresProducers()) {
       clients.expectExpiry();
     }
+    if (idExpirationMs > 0) {
+      history.expectIdExpiry();
+    }
     return clients;
   }
 

@@ -16,9 +16,11 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.coordinator.transaction.TransactionLog;
+import org.apache.kafka.coordinator.transaction.TransactionState;
 import org.apache.kafka.coordinator.transaction.generated.TransactionLogValue;
 
 /** Checks the transactions of one topic, and the application that copies records within it. */
@@ -42,6 +44,8 @@ public final class TransactionHistory {
 
   /** What an application gets from a Fetch response, and where it continues. */
   public record Delivery(List<String> keys, long nextOffset) {}
+
+  private boolean idsExpire;
 
   public TransactionHistory(Violations violations) {
     this.violations = violations;
@@ -123,7 +127,8 @@ public final class TransactionHistory {
    * A producer got an error that ends its transaction, so its coordinator must have bumped its
    * epoch.
    */
-  public void onFenced(String transactionalId, long producerId, short epoch, String what) {
+  public void onFenced(
+      String transactionalId, long producerId, short epoch, Errors error, String what) {
     ByteBuffer key = ByteBuffer.wrap(TransactionLog.keyToBytes(transactionalId));
     DecodedRecord state =
         coordinatorLogs.stream()
@@ -136,12 +141,22 @@ public final class TransactionHistory {
       ByteBuffer bytes = value.duplicate();
       short version = bytes.getShort();
       TransactionLogValue stored = new TransactionLogValue(new ByteBufferAccessor(bytes), version);
-      if (stored.producerId() == producerId && stored.producerEpoch() <= epoch) {
+      // A coordinator forgets an expired id before its tombstone is committed.
+      boolean mayHaveExpired =
+          idsExpire
+              && error == Errors.INVALID_PRODUCER_ID_MAPPING
+              && TransactionState.fromId(stored.transactionStatus()).isExpirationAllowed();
+      if (!mayHaveExpired && stored.producerId() == producerId && stored.producerEpoch() <= epoch) {
         violations.add(
             Invariant.WRONG_ERROR,
             "%s in epoch %d, although its state is %s".formatted(what, epoch, stored));
       }
     }
+  }
+
+  /** Coordinators may forget an id between its transactions. */
+  public void expectIdExpiry() {
+    idsExpire = true;
   }
 
   /** A client got an error that no fault explains. */

@@ -201,6 +201,7 @@ final class Transactor {
             client.name(),
             requests.producerId(),
             requests.epoch(),
+            error,
             "%s got %s for %s".formatted(client.name(), error, call.api()));
       }
       recover(call, error);
