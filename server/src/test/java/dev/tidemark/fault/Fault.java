@@ -19,7 +19,7 @@ enum Fault {
   /** One process ends at once and comes back. */
   KILL {
     @Override
-    void run(NodeCluster cluster, String topic, Random random) throws Exception {
+    void run(NodeCluster cluster, List<String> topics, Random random) throws Exception {
       NodeUnderTest node = any(cluster, random);
       node.kill();
       pause(random, 4000);
@@ -29,7 +29,7 @@ enum Fault {
   /** Two of them do. */
   KILL_TWO {
     @Override
-    void run(NodeCluster cluster, String topic, Random random) throws Exception {
+    void run(NodeCluster cluster, List<String> topics, Random random) throws Exception {
       List<NodeUnderTest> two = shuffled(cluster, random).subList(0, 2);
       for (NodeUnderTest node : two) {
         node.kill();
@@ -43,7 +43,7 @@ enum Fault {
   /** One process is stopped in order and comes back. */
   STOP {
     @Override
-    void run(NodeCluster cluster, String topic, Random random) throws Exception {
+    void run(NodeCluster cluster, List<String> topics, Random random) throws Exception {
       NodeUnderTest node = any(cluster, random);
       node.stop();
       pause(random, 2000);
@@ -53,7 +53,7 @@ enum Fault {
   /** One process does nothing for a while, which may be longer than its session. */
   FREEZE {
     @Override
-    void run(NodeCluster cluster, String topic, Random random) throws Exception {
+    void run(NodeCluster cluster, List<String> topics, Random random) throws Exception {
       NodeUnderTest node = any(cluster, random);
       node.freeze();
       pause(random, 14_000);
@@ -63,7 +63,7 @@ enum Fault {
   /** One is frozen while another is killed, and wakes when that is back. */
   FREEZE_AND_KILL {
     @Override
-    void run(NodeCluster cluster, String topic, Random random) throws Exception {
+    void run(NodeCluster cluster, List<String> topics, Random random) throws Exception {
       List<NodeUnderTest> two = shuffled(cluster, random).subList(0, 2);
       two.get(0).freeze();
       pause(random, 2000);
@@ -77,17 +77,15 @@ enum Fault {
   /** Replicas move, and with them the leader. */
   REASSIGN {
     @Override
-    void run(NodeCluster cluster, String topic, Random random) throws Exception {
+    void run(NodeCluster cluster, List<String> topics, Random random) throws Exception {
       Map<TopicPartition, Optional<NewPartitionReassignment>> moves = new HashMap<>();
       try {
-        int partitions = cluster.describe(topic).partitions().size();
-        for (int i = 0; i < partitions; i++) {
+        for (TopicPartition partition : FaultRun.partitionsOf(topics)) {
           List<Integer> replicas =
               new ArrayList<>(shuffled(cluster, random).stream().map(NodeUnderTest::id).toList());
           int count = random.nextBoolean() ? replicas.size() : 2;
           moves.put(
-              new TopicPartition(topic, i),
-              Optional.of(new NewPartitionReassignment(replicas.subList(0, count))));
+              partition, Optional.of(new NewPartitionReassignment(replicas.subList(0, count))));
         }
         cluster.admin().alterPartitionReassignments(moves).all().get();
         pause(random, 3000);
@@ -98,7 +96,7 @@ enum Fault {
     }
   };
 
-  abstract void run(NodeCluster cluster, String topic, Random random) throws Exception;
+  abstract void run(NodeCluster cluster, List<String> topics, Random random) throws Exception;
 
   private static NodeUnderTest any(NodeCluster cluster, Random random) {
     return cluster.nodes().get(random.nextInt(cluster.nodes().size()));

@@ -2,7 +2,9 @@ package dev.tidemark.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.client.Token;
 import dev.tidemark.metadata.CommitConfig;
+import dev.tidemark.process.LeakDetection;
 import dev.tidemark.process.LinkedNetwork;
 import dev.tidemark.process.NodeCluster;
 import dev.tidemark.process.NodeUnderTest;
@@ -13,14 +15,15 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
@@ -38,21 +41,39 @@ import org.jspecify.annotations.Nullable;
  * was acknowledged is on every replica exactly once, at the offset that was told, in the order in
  * which its writer sent it; the replicas' files are equal; what a reader saw at an offset is there;
  * no end of a partition went back; no two nodes answered as leader in one epoch or at one time;
- * every read was as fresh as its level requires.
+ * every read was as fresh as its level requires; every token names its batch's leader epoch. Each
+ * {@link Feature} adds its own load and checks.
  */
 final class FaultRun {
   private static final int NODES = 3;
-  private static final int PARTITIONS = 3;
-  private static final String HTTP = "tidemark.http.listener=127.0.0.1:0";
+  static final int PARTITIONS = 3;
   static final String TOPIC = "tides";
   static final boolean WITH_CUTS = LinkedNetwork.isPossible();
 
+  /** Rejected clients, and the exceptions that a node survives, as a race would cause them. */
+  private static final Pattern FORBIDDEN_LOG_LINE =
+      Pattern.compile("is Denied|SCRAM nonce|An internal error on| ERROR .*ClientErrorLogLimiter");
+
   private final long seed;
+  private final Set<Feature> features;
+  private final List<FeatureLoad> featureLoads = new ArrayList<>();
   private final Map<String, Integer> kinds = new TreeMap<>();
   private @Nullable Load load;
 
-  FaultRun(long seed) {
+  FaultRun(long seed, Set<Feature> features) {
     this.seed = seed;
+    this.features = features;
+  }
+
+  static String rackOf(int nodeId) {
+    return "rack-" + nodeId;
+  }
+
+  static List<TopicPartition> partitionsOf(List<String> topics) {
+    return topics.stream()
+        .flatMap(
+            topic -> IntStream.range(0, PARTITIONS).mapToObj(i -> new TopicPartition(topic, i)))
+        .toList();
   }
 
   /** How often what was done to the cluster, by {@link Injection#kind}. */
@@ -62,57 +83,71 @@ final class FaultRun {
 
   @Override
   public String toString() {
-    return "seed %d %s: %s, faults %s%s"
+    return "seed %d %s %s: %s, %s, faults %s%s"
         .formatted(
             seed,
-            topicConfigs(),
+            features,
+            commitRule(),
             load,
+            featureLoads,
             kinds,
             WITH_CUTS ? "" : "; no cuts: this system has only one loopback");
   }
 
   /** Injects faults for so long, then checks. */
   void run(int seconds) throws Exception {
-    try (NodeCluster cluster =
-        WITH_CUTS ? NodeCluster.startLinked(NODES, config()) : NodeCluster.start(NODES, config())) {
-      injectAndCheck(cluster, seconds);
+    boolean secured = features.contains(Feature.TLS);
+    try (NodeCluster cluster = NodeCluster.startForFaults(secured, config())) {
+      if (secured) {
+        grantAccess(cluster);
+      }
+      run(cluster, started -> inject(cluster, started, seconds));
+      LeakDetection.requireNoReport(cluster);
+      assertThat(cluster.logs().lines())
+          .as("%s", this)
+          .filteredOn(line -> FORBIDDEN_LOG_LINE.matcher(line).find())
+          .isEmpty();
     }
+    assertThat(ServedRead.countByLevel(load.served()))
+        .as("%s", this)
+        .containsOnlyKeys(ServedRead.Level.values());
   }
 
-  /** The same with TLS everywhere, SCRAM logins, and clients that may only use the topic. */
-  void runSecured(int seconds) throws Exception {
-    try (NodeCluster cluster = NodeCluster.startSecured(config())) {
-      ResourcePattern topic = new ResourcePattern(ResourceType.TOPIC, TOPIC, PatternType.LITERAL);
-      String user = "User:" + TestSecurity.USER;
-      cluster
-          .admin()
-          .createAcls(
-              Stream.of(AclOperation.READ, AclOperation.WRITE)
-                  .map(
-                      operation ->
-                          new AclBinding(
-                              topic,
-                              new AccessControlEntry(
-                                  user, "*", operation, AclPermissionType.ALLOW)))
-                  .toList())
-          .all()
-          .get();
-      cluster.awaitMetadata();
-      injectAndCheck(cluster, seconds);
-      assertThat(cluster.logs()).as("%s", this).doesNotContain("is Denied", "SCRAM nonce");
+  /** The clients get only the permissions that their load needs. */
+  private void grantAccess(NodeCluster cluster) throws Exception {
+    List<AclBinding> acls = new ArrayList<>();
+    for (String topic : topics()) {
+      acls.add(allow(AclOperation.READ, ResourceType.TOPIC, topic));
+      acls.add(allow(AclOperation.WRITE, ResourceType.TOPIC, topic));
     }
+    acls.add(allow(AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, CompactionLoad.TOPIC));
+    acls.add(
+        allow(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, TransactionLoad.TRANSACTIONAL_ID));
+    cluster.admin().createAcls(acls).all().get();
+    cluster.awaitMetadata();
+  }
+
+  private static AclBinding allow(AclOperation operation, ResourceType type, String name) {
+    return new AclBinding(
+        new ResourcePattern(type, name, PatternType.LITERAL),
+        new AccessControlEntry(
+            "User:" + TestSecurity.USER, "*", operation, AclPermissionType.ALLOW));
   }
 
   /** Any three consecutive seeds cover 1, 2 and 4 data shards. */
   private String config() {
-    return HTTP + "\ntidemark.data.shards=" + (1 << Math.floorMod(seed, 3));
-  }
-
-  private void injectAndCheck(NodeCluster cluster, int seconds) throws Exception {
-    run(cluster, started -> inject(cluster, started, seconds));
-    assertThat(ServedRead.countByLevel(Objects.requireNonNull(load).served()))
-        .as("%s", this)
-        .containsOnlyKeys(ServedRead.Level.values());
+    return """
+        tidemark.http.listener=127.0.0.1:0
+        tidemark.data.shards=%d
+        broker.rack=rack-{id}
+        replica.selector.class=org.apache.kafka.common.replica.RackAwareReplicaSelector
+        log.cleaner.backoff.ms=500
+        transaction.state.log.num.partitions=3
+        %s
+        """
+        .formatted(
+            1 << Math.floorMod(seed, 3),
+            features.contains(Feature.LOG_DIR_MOVES) ? LogDirMoves.BROKER_CONFIG : "");
   }
 
   /** What is done to a cluster under load. */
@@ -123,13 +158,8 @@ final class FaultRun {
 
   /** Disrupts a cluster of three nodes, then stops and checks it. */
   void run(NodeCluster cluster, Disruption disruption) throws Exception {
-    cluster
-        .admin()
-        .createTopics(
-            List.of(new NewTopic(TOPIC, PARTITIONS, (short) NODES).configs(topicConfigs())))
-        .all()
-        .get();
-    cluster.awaitInSync(TOPIC);
+    cluster.admin().createTopics(topics().stream().map(this::newTopic).toList()).all().get();
+    awaitInSync(cluster);
     try {
       runOn(cluster, disruption);
     } catch (Throwable e) {
@@ -137,26 +167,60 @@ final class FaultRun {
     }
   }
 
-  /** Even seeds run on a majority topic. */
-  private Map<String, String> topicConfigs() {
+  private List<String> topics() {
+    List<String> topics = new ArrayList<>(List.of(TOPIC));
+    if (features.contains(Feature.COMPACTION)) {
+      topics.add(CompactionLoad.TOPIC);
+    }
+    if (features.contains(Feature.TRANSACTIONS)) {
+      topics.add(TransactionLoad.TOPIC);
+    }
+    return topics;
+  }
+
+  /** The main topic is never compacted, so that its replicas can be compared byte for byte. */
+  private NewTopic newTopic(String name) {
+    Map<String, String> configs = new HashMap<>(commitRule());
+    if (features.contains(Feature.COMPACTION) && !name.equals(TOPIC)) {
+      configs.putAll(CompactionLoad.TOPIC_CONFIGS);
+    }
+    return new NewTopic(name, PARTITIONS, (short) NODES).configs(configs);
+  }
+
+  /** Even seeds run on majority topics. */
+  private Map<String, String> commitRule() {
     return seed % 2 == 0 ? Map.of(CommitConfig.SLACK, "1") : Map.of();
   }
 
-  private void runOn(NodeCluster cluster, Disruption disruption) throws Exception {
-    Load started = new Load(cluster, TOPIC, PARTITIONS, seed);
-    load = started;
-    try {
-      disruption.run(started);
-      assignToAll(cluster);
-      cluster.awaitInSync(TOPIC);
-      started.stopWriting();
-      started.readToTheEnd();
-    } finally {
-      started.end();
+  private void awaitInSync(NodeCluster cluster) throws Exception {
+    for (String topic : topics()) {
+      cluster.awaitInSync(topic);
     }
-    cluster.awaitInSync(TOPIC);
+  }
+
+  private void runOn(NodeCluster cluster, Disruption disruption) throws Exception {
+    try {
+      startFeatureLoads(cluster);
+      load = new Load(cluster, TOPIC, PARTITIONS, seed);
+      disruption.run(load);
+      assignToAll(cluster);
+      awaitInSync(cluster);
+      load.stopWriting();
+      for (FeatureLoad featureLoad : featureLoads) {
+        featureLoad.finish();
+      }
+      load.readToTheEnd();
+    } finally {
+      if (load != null) {
+        load.end();
+      }
+      for (FeatureLoad featureLoad : featureLoads) {
+        featureLoad.abandon();
+      }
+    }
+    awaitInSync(cluster);
     cluster.stopAll();
-    check(cluster, started);
+    check(cluster, load);
   }
 
   private void inject(NodeCluster cluster, Load load, int seconds) throws Exception {
@@ -170,20 +234,35 @@ final class FaultRun {
       }
       Injection injection = next.remove(0);
       kinds.merge(injection.kind(), 1, Integer::sum);
-      injection.run(cluster, TOPIC, random);
+      injection.run(cluster, topics(), random);
       load.keepUp();
-      Fault.pause(random, 3000);
+      if (System.nanoTime() < endNs) {
+        Fault.pause(random, 3000);
+      }
+    }
+    cluster.awaitBrokers();
+    LeakDetection.collectGarbage(cluster);
+  }
+
+  private void startFeatureLoads(NodeCluster cluster) throws Exception {
+    if (features.contains(Feature.TRANSACTIONS)) {
+      featureLoads.add(new TransactionLoad(cluster, seed));
+    }
+    if (features.contains(Feature.COMPACTION)) {
+      featureLoads.add(
+          new CompactionLoad(cluster, rackOf(1 + new Random(seed).nextInt(NODES)), seed));
+    }
+    if (features.contains(Feature.LOG_DIR_MOVES)) {
+      featureLoads.add(new LogDirMoves(cluster, topics(), seed));
     }
   }
 
   /** Reassignments may have left two replicas only. */
-  private static void assignToAll(NodeCluster cluster) throws Exception {
+  private void assignToAll(NodeCluster cluster) throws Exception {
     cluster.awaitBrokers();
     Map<TopicPartition, Optional<NewPartitionReassignment>> moves = new HashMap<>();
-    for (int i = 0; i < PARTITIONS; i++) {
-      moves.put(
-          new TopicPartition(TOPIC, i),
-          Optional.of(new NewPartitionReassignment(List.of(1, 2, 3))));
+    for (TopicPartition partition : partitionsOf(topics())) {
+      moves.put(partition, Optional.of(new NewPartitionReassignment(List.of(1, 2, 3))));
     }
     cluster.admin().alterPartitionReassignments(moves).all().get();
   }
@@ -200,6 +279,26 @@ final class FaultRun {
             .isTrue();
       }
       checkRecords(partition, first.records(), load);
+      checkTokens(partition, first, load);
+    }
+    for (FeatureLoad featureLoad : featureLoads) {
+      featureLoad.check();
+    }
+  }
+
+  private static void checkTokens(int partition, ReplicaFiles replica, Load load) {
+    NavigableMap<Long, Integer> epochsByLastOffset = new TreeMap<>();
+    replica
+        .batches()
+        .forEach(batch -> epochsByLastOffset.put(batch.lastOffset(), batch.partitionLeaderEpoch()));
+    for (Token token : load.tokens()) {
+      // The replica's bytes leave out the epoch markers at the end.
+      var batch = epochsByLastOffset.ceilingEntry(token.offset());
+      if (token.partition() == partition && !token.isStart() && batch != null) {
+        assertThat(token.leaderEpoch())
+            .as("the epoch in a token of partition %d, offset %d", partition, token.offset())
+            .isEqualTo(batch.getValue());
+      }
     }
   }
 

@@ -16,16 +16,17 @@ class FaultRunsIT {
   private static final int RUNS = Integer.getInteger("tidemark.faults.runs", 3);
   private static final int SECONDS = Integer.getInteger("tidemark.faults.seconds", 30);
   private static final long SEED = Long.getLong("tidemark.faults.seed", 1);
-  private static final int LONG_RUNS = 20;
+  static final int LONG_RUNS = 20;
   private static final int AT_LEAST = 5;
 
   @Test
   void nothingAcknowledgedIsLostAndNothingSeenChanges() throws Exception {
     Map<String, Integer> kinds = new TreeMap<>();
     for (int i = 0; i < RUNS; i++) {
-      FaultRun run = new FaultRun(SEED + i);
+      FaultRun run = new FaultRun(SEED + i, Feature.drawnBy(SEED + i));
+      long startNs = System.nanoTime();
       run.run(SECONDS);
-      System.out.println(run);
+      System.out.printf("%s in %d s%n", run, (System.nanoTime() - startNs) / 1_000_000_000);
       run.kinds().forEach((kind, count) -> kinds.merge(kind, count, Integer::sum));
     }
     System.out.println("in all " + RUNS + " runs: " + kinds);
@@ -34,13 +35,5 @@ class FaultRunsIT {
         assertThat(kinds.getOrDefault(kind, 0)).as("%s", kind).isGreaterThanOrEqualTo(AT_LEAST);
       }
     }
-  }
-
-  @Test
-  @Tag("nightly")
-  void theSameHoldsWithTlsScramAndAcls() throws Exception {
-    FaultRun run = new FaultRun(SEED);
-    run.runSecured(SECONDS);
-    System.out.println(run);
   }
 }

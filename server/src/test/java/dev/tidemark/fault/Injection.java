@@ -45,13 +45,13 @@ record Injection(@Nullable Fault fault, @Nullable Cut cut) {
     return "CUT_" + cut + (fault == null ? "" : "_AND_FAULT");
   }
 
-  void run(NodeCluster cluster, String topic, Random random) throws Exception {
+  void run(NodeCluster cluster, List<String> topics, Random random) throws Exception {
     if (cut != null) {
       cut.begin(cluster, random);
       Fault.pause(random, fault == null ? MAX_CUT_MS : MAX_CUT_BEFORE_FAULT_MS);
     }
     if (fault != null) {
-      fault.run(cluster, topic, random);
+      fault.run(cluster, topics, random);
     }
     if (cut != null) {
       cluster.links().heal();

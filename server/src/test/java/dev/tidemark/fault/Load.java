@@ -1,6 +1,7 @@
 package dev.tidemark.fault;
 
 import dev.tidemark.client.Token;
+import dev.tidemark.process.Await;
 import dev.tidemark.process.NodeCluster;
 import dev.tidemark.process.NodeUnderTest;
 import dev.tidemark.process.TestSecurity;
@@ -21,11 +22,14 @@ final class Load {
   private final Reader reader;
   private final LeaderWatch watch;
   private final List<HttpSession> sessions = new ArrayList<>();
+  private final List<LibrarySession> libraries = new ArrayList<>();
+  private final String rack;
   private final List<KcatWriter> kcatWriters = new ArrayList<>();
   private final List<KcatReader> kcatReaders = new ArrayList<>();
 
   Load(NodeCluster cluster, String topic, int partitions, long seed) throws IOException {
     this.partitions = partitions;
+    this.rack = FaultRun.rackOf(1 + Math.floorMod(seed, cluster.nodes().size()));
     Map<String, String> connection = cluster.connection(TestSecurity.USER);
     reader = new Reader(connection, topic, partitions, "");
     watch = new LeaderWatch(cluster, topic, partitions);
@@ -38,18 +42,32 @@ final class Load {
     }
   }
 
-  /** Adds reads at all consistency levels, at every node. The nodes need HTTP listeners. */
+  /**
+   * Adds reads at all consistency levels, at every node and through the library. The nodes need
+   * HTTP listeners.
+   */
   void startSessions(NodeCluster cluster, String topic) {
     Map<Integer, Token> tokens = new ConcurrentHashMap<>();
     for (NodeUnderTest node : cluster.nodes()) {
       sessions.add(
           new HttpSession(node, cluster.connection(TestSecurity.USER), topic, partitions, tokens));
     }
+    libraries.add(
+        new LibrarySession(cluster.connection(TestSecurity.USER), rack, topic, partitions));
   }
 
-  /** The reads that the sessions were served. */
+  /** The reads that the HTTP sessions were served. */
   List<ServedRead> served() {
     return sessions.stream().flatMap(session -> session.served().stream()).toList();
+  }
+
+  private List<ServedRead> servedByLibrary() {
+    return libraries.stream().flatMap(library -> library.served().stream()).toList();
+  }
+
+  /** The tokens that the library has returned. */
+  List<Token> tokens() {
+    return libraries.stream().flatMap(library -> library.tokens().stream()).toList();
   }
 
   /** Whoever has given up begins again. */
@@ -59,16 +77,35 @@ final class Load {
     }
   }
 
+  /** Waits until each level has served an HTTP read again, if there are sessions. */
+  private void awaitReads() throws Exception {
+    long sinceNs = System.nanoTime();
+    Await.until(
+        "a read at every level after the faults",
+        () ->
+            sessions.isEmpty()
+                || served().stream()
+                        .filter(read -> read.sentNs() > sinceNs)
+                        .map(ServedRead::level)
+                        .distinct()
+                        .count()
+                    == ServedRead.Level.values().length);
+  }
+
   /** Ends writing once all that was sent has an end. */
-  void stopWriting() throws InterruptedException {
-    for (HttpSession session : sessions) {
-      session.stop();
-    }
+  void stopWriting() throws Exception {
     for (Writer writer : writers) {
       writer.stop();
     }
     for (KcatWriter writer : kcatWriters) {
       writer.stop();
+    }
+    awaitReads();
+    for (HttpSession session : sessions) {
+      session.stop();
+    }
+    for (LibrarySession library : libraries) {
+      library.stop();
     }
   }
 
@@ -76,6 +113,7 @@ final class Load {
   void end() throws IOException, InterruptedException {
     writers.forEach(Writer::abandon);
     sessions.forEach(HttpSession::abandon);
+    libraries.forEach(LibrarySession::abandon);
     reader.stop();
     watch.stop();
     for (KcatWriter writer : kcatWriters) {
@@ -95,6 +133,7 @@ final class Load {
     all.addAll(watch.failures());
     sessions.forEach(session -> all.addAll(session.violations()));
     all.addAll(ServedRead.violations(served(), acknowledged()));
+    all.addAll(ServedRead.violations(servedByLibrary(), acknowledged()));
     for (int partition = 0; partition < partitions; partition++) {
       for (String violation : LeaderAnswer.violations(watch.answers(partition))) {
         all.add("partition " + partition + ": " + violation);
@@ -109,6 +148,7 @@ final class Load {
     writers.forEach(writer -> all.addAll(writer.acknowledged()));
     kcatWriters.forEach(writer -> all.addAll(writer.acknowledged()));
     sessions.forEach(session -> all.addAll(session.acknowledged()));
+    libraries.forEach(library -> all.addAll(library.acknowledged()));
     return all;
   }
 
@@ -126,6 +166,7 @@ final class Load {
   List<Polled> polled() {
     List<Polled> all = new ArrayList<>(reader.polled());
     kcatReaders.forEach(one -> all.addAll(one.polled()));
+    libraries.forEach(library -> all.addAll(library.polled()));
     return all;
   }
 
@@ -143,7 +184,12 @@ final class Load {
                     kcatWriters.get(0).acknowledged().size(),
                     kcatWriters.get(0).runs(),
                     kcatReaders.get(0).runs());
-    return "%d records acknowledged (%s), %d answers of leaders, reads %s"
-        .formatted(acknowledged().size(), kcat, answers, ServedRead.countByLevel(served()));
+    return "%d records acknowledged (%s), %d answers of leaders, reads %s, by the library %s"
+        .formatted(
+            acknowledged().size(),
+            kcat,
+            answers,
+            ServedRead.countByLevel(served()),
+            ServedRead.countByLevel(servedByLibrary()));
   }
 }

@@ -2,6 +2,7 @@ package dev.tidemark.fault;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -102,6 +103,14 @@ final class Reader {
     stopped = true;
     thread.join();
     consumer.close();
+  }
+
+  /** The same for several, which take their time together. */
+  static void stopAll(Collection<Reader> readers) throws InterruptedException {
+    readers.forEach(reader -> reader.stopped = true);
+    for (Reader reader : readers) {
+      reader.stop();
+    }
   }
 
   /** What was read, in its order; after {@link #stop}. */

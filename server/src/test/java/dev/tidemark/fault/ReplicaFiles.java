@@ -1,5 +1,7 @@
 package dev.tidemark.fault;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.tidemark.process.NodeUnderTest;
 import dev.tidemark.sim.check.StoredRecord;
 import java.io.IOException;
@@ -19,9 +21,14 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  */
 record ReplicaFiles(int nodeId, ByteBuffer bytes) {
   static ReplicaFiles read(NodeUnderTest node, String topic, int partition) throws IOException {
-    Path folder = node.dataFolder().resolve(topic + "-" + partition);
+    List<Path> folders =
+        node.logDirectories().stream()
+            .map(directory -> directory.resolve(topic + "-" + partition))
+            .filter(Files::exists)
+            .toList();
+    assertThat(folders).as("%s-%d on node %d", topic, partition, node.id()).hasSize(1);
     List<Path> segments;
-    try (Stream<Path> files = Files.list(folder)) {
+    try (Stream<Path> files = Files.list(folders.get(0))) {
       segments = files.filter(file -> file.toString().endsWith(".log")).sorted().toList();
     }
     long size = 0;
@@ -42,6 +49,10 @@ record ReplicaFiles(int nodeId, ByteBuffer bytes) {
       markerBytes = batch.isControlBatch() ? markerBytes + batch.sizeInBytes() : 0;
     }
     return log.limit(log.limit() - markerBytes);
+  }
+
+  Iterable<? extends RecordBatch> batches() {
+    return MemoryRecords.readableRecords(bytes.duplicate()).batches();
   }
 
   /** All records, in their order. */

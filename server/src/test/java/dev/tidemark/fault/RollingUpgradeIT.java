@@ -12,6 +12,7 @@ import dev.tidemark.process.PreviousRelease;
 import dev.tidemark.server.Version;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.ElectionType;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -68,7 +69,7 @@ class RollingUpgradeIT {
 
   private static void run(long seed, PreviousRelease release, String config, Roll roll)
       throws Exception {
-    FaultRun run = new FaultRun(seed);
+    FaultRun run = new FaultRun(seed, Set.of());
     try (NodeCluster cluster = NodeCluster.start(3, config, release.install())) {
       run.run(
           cluster,

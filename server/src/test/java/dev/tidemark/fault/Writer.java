@@ -1,5 +1,6 @@
 package dev.tidemark.fault;
 
+import dev.tidemark.process.NodeCluster;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -21,11 +22,16 @@ import org.apache.kafka.common.serialization.StringSerializer;
  */
 final class Writer {
   private static final int MAX_VALUE_BYTES = 1500;
+
+  /** Only the optimizing compiler has AES intrinsics. Without them TLS would take the machine. */
+  private static final int MAX_SLOWLY_ENCRYPTED_BYTES = 100;
+
   private static final long PAUSE_MS = 2;
 
   private final String name;
   private final String topic;
   private final int partitions;
+  private final int maxValueBytes;
   private final Random random;
   private final KafkaProducer<String, byte[]> producer;
   private final Thread thread;
@@ -45,6 +51,10 @@ final class Writer {
     this.name = name;
     this.topic = topic;
     this.partitions = partitions;
+    boolean encryptsSlowly =
+        connection.containsKey("ssl.truststore.location")
+            && !NodeCluster.compilerOptions().isEmpty();
+    this.maxValueBytes = encryptsSlowly ? MAX_SLOWLY_ENCRYPTED_BYTES : MAX_VALUE_BYTES;
     this.random = new Random(seed);
     Map<String, Object> settings = new TreeMap<>();
     settings.putAll(connection);
@@ -73,7 +83,7 @@ final class Writer {
   }
 
   private void send(int partition, String key) {
-    byte[] value = new byte[random.nextInt(MAX_VALUE_BYTES)];
+    byte[] value = new byte[random.nextInt(maxValueBytes)];
     byte[] start = key.getBytes(StandardCharsets.UTF_8);
     System.arraycopy(start, 0, value, 0, Math.min(start.length, value.length));
     var unused =

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.tidemark.cli.CommandUnderTest;
 import dev.tidemark.server.Caller;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,11 +39,28 @@ public final class NodeCluster implements AutoCloseable {
     this.admin = Admin.create(configs);
   }
 
-  /** Three nodes with TLS, SCRAM and an authorizer, and with {@link #links} where possible. */
-  public static NodeCluster startSecured(String more) throws Exception {
-    TestSecurity security = TestSecurity.create();
+  /**
+   * Three nodes with {@link LeakDetection}, and with {@link #links} where possible.
+   *
+   * @param secured adds TLS, SCRAM and an authorizer
+   */
+  public static NodeCluster startForFaults(boolean secured, String more) throws Exception {
+    TestSecurity security = secured ? TestSecurity.create() : null;
     NodeNetwork network = LinkedNetwork.isPossible() ? new LinkedNetwork(3) : new DirectNetwork(3);
-    return start(3, network, security.nodeConfigs() + more, Installation.get(), security);
+    String config = secured ? security.nodeConfigs() + more : more;
+    List<NodeUnderTest> nodes = format(3, network, config, Installation.get(), security);
+    nodes.forEach(node -> node.addJvmOptions(LeakDetection.JVM_OPTIONS + " " + compilerOptions()));
+    return startFormatted(nodes, network, security);
+  }
+
+  /**
+   * As the test JVM has them. In a short run, nodes that restart often would spend the machine on
+   * the optimizing compiler; the nightly profile leaves it on.
+   */
+  public static String compilerOptions() {
+    return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+        .filter(option -> option.startsWith("-XX:TieredStopAtLevel"))
+        .collect(Collectors.joining(" "));
   }
 
   /** A client's addresses and, for a secured cluster, its trust store and that user's login. */
@@ -84,10 +102,10 @@ public final class NodeCluster implements AutoCloseable {
 
   static NodeCluster start(int count, NodeNetwork network, String more, Installation installation)
       throws Exception {
-    return start(count, network, more, installation, null);
+    return startFormatted(format(count, network, more, installation, null), network, null);
   }
 
-  private static NodeCluster start(
+  private static List<NodeUnderTest> format(
       int count,
       NodeNetwork network,
       String more,
@@ -126,7 +144,7 @@ public final class NodeCluster implements AutoCloseable {
           });
     }
     Together.call(formats);
-    return startFormatted(nodes, network, security);
+    return nodes;
   }
 
   /** Starts nodes that find each other by controller.quorum.voters alone. */

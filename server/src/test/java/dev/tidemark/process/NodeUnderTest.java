@@ -3,16 +3,19 @@ package dev.tidemark.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A {@code tidemark server} of the release as one node of a cluster, broker and controller. */
@@ -27,13 +30,15 @@ public final class NodeUnderTest {
   private final Path folder;
   private final Path config;
   private final Path log;
+  private String jvmOptions = "";
   private Installation installation = Installation.get();
   private volatile int logBefore;
   private volatile boolean frozen;
   private @Nullable Process process;
 
   /**
-   * @param more lines for its server.properties, in which {@code {id}} stands for its id
+   * @param more lines for its server.properties, in which {@code {id}} stands for its id and {@code
+   *     {data}} for its {@link #dataFolder}
    */
   NodeUnderTest(int id, Path folder, NodeNetwork network, String more) throws IOException {
     this.id = id;
@@ -51,7 +56,11 @@ public final class NodeUnderTest {
         log.dirs=%s
         %s%s
         """
-            .formatted(id, dataFolder(), network.properties(id), more.replace("{id}", "" + id)));
+            .formatted(
+                id,
+                dataFolder(),
+                network.properties(id),
+                more.replace("{id}", "" + id).replace("{data}", dataFolder().toString())));
   }
 
   /** A node that is a whole cluster; later lines of a properties file override earlier ones. */
@@ -95,6 +104,13 @@ public final class NodeUnderTest {
     return folder.resolve("data");
   }
 
+  /** The directories in its {@code log.dirs}. */
+  public List<Path> logDirectories() throws IOException {
+    Properties properties = new Properties();
+    properties.load(new StringReader(Files.readString(config)));
+    return Stream.of(properties.getProperty("log.dirs").split(",", -1)).map(Path::of).toList();
+  }
+
   void format(String clusterId, String controllers) throws Exception {
     format(List.of("--cluster-id", clusterId, "--initial-controllers", controllers));
   }
@@ -120,6 +136,11 @@ public final class NodeUnderTest {
     Files.writeString(config, lines, StandardOpenOption.APPEND);
   }
 
+  /** Applies from the next start on. */
+  void addJvmOptions(String options) {
+    jvmOptions += " " + options;
+  }
+
   Path config() {
     return config;
   }
@@ -140,6 +161,7 @@ public final class NodeUnderTest {
             .command(network.environment(id), "server", "--config", config.toString())
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+    command.environment().merge("TIDEMARK_JVM_OPTS", jvmOptions, String::concat);
     change.accept(command);
     process = command.start();
   }
