@@ -26,11 +26,8 @@ import org.slf4j.LoggerFactory;
 final class CleanerOffsets {
   private static final Logger LOG = LoggerFactory.getLogger(CleanerOffsets.class);
 
-  /** As last seen. */
-  private final Map<LogId, Long> last = new HashMap<>();
-
-  /** Logs that were not told yet what the run before has left. */
-  private final Set<LogId> untold = new HashSet<>();
+  /** The logs of which an offset may be known. */
+  private final Set<LogId> compacted = new HashSet<>();
 
   /** Reads what each folder knows, by its path; blocks. A damaged file costs one compaction. */
   static Map<String, Map<LogId, Long>> read(List<Directory> folders) {
@@ -45,60 +42,45 @@ final class CleanerOffsets {
     return all;
   }
 
-  /** What a folder knows of a log that it no longer has says nothing about the log elsewhere. */
+  /**
+   * Tells the logs that were opened at the start what their log directory has stored. A log that is
+   * opened later may have been truncated or copied again meanwhile, so it is compacted from its
+   * start.
+   */
   void startWith(
-      Map<String, Map<LogId, Long>> read, List<LogDirectory> folders, Partitions partitions) {
+      Map<String, Map<LogId, Long>> read, List<LogDirectory> folders, List<PartitionLog> opened) {
     for (LogDirectory folder : folders) {
-      read.getOrDefault(folder.directory().path(), Map.of())
-          .forEach(
-              (id, offset) -> {
-                if (partitions.owns(id) && folder.holds(id)) {
-                  last.put(id, offset);
-                  untold.add(id);
-                }
-              });
+      Map<LogId, Long> stored = read.getOrDefault(folder.directory().path(), Map.of());
+      for (PartitionLog log : opened) {
+        Long offset = stored.get(log.id());
+        if (offset != null && folder.holds(log.id())) {
+          cleaned(log, offset);
+        }
+      }
     }
-  }
-
-  /** -1 when the log was never compacted. */
-  long firstDirty(PartitionLog log) {
-    Long left = untold.remove(log.id()) ? last.get(log.id()) : null;
-    if (left != null) {
-      log.compaction().noteCompacted(left);
-    }
-    return log.compaction().cleanEndOffset();
   }
 
   void cleaned(PartitionLog log, long endOffset) {
     log.compaction().noteCompacted(endOffset);
-    last.put(log.id(), log.compaction().cleanEndOffset());
+    compacted.add(log.id());
   }
 
-  /** What to write down of a folder; logs that are no more are forgotten. */
+  /** What to store in a log directory. Logs that are offline or gone are forgotten. */
   Map<LogId, Long> of(LogDirectory folder, Partitions partitions) {
     Map<LogId, Long> offsets =
         new TreeMap<>(
             Comparator.comparing(LogId::topic)
                 .thenComparingInt(LogId::partition)
                 .thenComparing(LogId::topicId));
-    last.keySet().removeIf(id -> isGone(id, partitions));
-    untold.retainAll(last.keySet());
-    last.replaceAll((id, offset) -> now(id, offset, partitions));
-    last.forEach(
-        (id, offset) -> {
-          if (offset >= 0 && folder.holds(id)) {
-            offsets.put(id, offset);
-          }
-        });
+    for (LogId id : List.copyOf(compacted)) {
+      HostedReplica replica = partitions.replica(id.topicId(), id.partition());
+      long offset = replica == null ? -1 : replica.log().compaction().cleanEndOffset();
+      if (offset < 0) {
+        compacted.remove(id);
+      } else if (folder.holds(id)) {
+        offsets.put(id, offset);
+      }
+    }
     return offsets;
-  }
-
-  private static boolean isGone(LogId id, Partitions partitions) {
-    return !partitions.isOffline(id) && partitions.replica(id.topicId(), id.partition()) == null;
-  }
-
-  private long now(LogId id, long before, Partitions partitions) {
-    HostedReplica partition = partitions.replica(id.topicId(), id.partition());
-    return partition == null ? before : firstDirty(partition.log());
   }
 }

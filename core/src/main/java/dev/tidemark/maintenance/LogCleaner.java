@@ -16,6 +16,7 @@ import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.shard.RestartingShard;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -87,6 +88,8 @@ public final class LogCleaner {
       return;
     }
     List<Directory> folders = logs.folders().stream().map(LogDirectory::directory).toList();
+    List<PartitionLog> opened = new ArrayList<>();
+    partitions.lookAtEachReplica(replica -> opened.add(replica.log()));
     shard
         .background()
         .run(
@@ -94,7 +97,7 @@ public final class LogCleaner {
             () -> CleanerOffsets.read(folders),
             (read, failure) -> {
               if (read != null) {
-                offsets.startWith(read, logs.folders(), partitions);
+                offsets.startWith(read, logs.folders(), opened);
               }
               lookAfter(settings.backoffMs());
             });
@@ -217,7 +220,8 @@ public final class LogCleaner {
     }
     try {
       DirtySection section =
-          log.compaction().dirtySection(offsets.firstDirty(log), partition.highWatermark());
+          log.compaction()
+              .dirtySection(log.compaction().cleanEndOffset(), partition.highWatermark());
       if (section == null) {
         return null;
       }

@@ -283,4 +283,31 @@ class LogCleanerTest {
     broker.advanceMs(10 * SOON_MS);
     assertThat(size("compacted")).isLessThan(full / 5);
   }
+
+  @Test
+  void anOffsetFromBeforeTheStartDoesNotCoverRecordsOfALogThatGrewAndWasReopened()
+      throws Exception {
+    assertThat(client().alterBrokers("log.cleaner.backoff.ms", "3600000")).isEqualTo(Errors.NONE);
+    client().create("compacted", COMPACT);
+    write("compacted", 1);
+    String metadata =
+        new String(
+            folder().directory("compacted-0").readAll("partition.metadata"),
+            StandardCharsets.UTF_8);
+    Uuid topicId = Uuid.fromString(metadata.substring(metadata.lastIndexOf(' ')).strip());
+    // As of a replica that was lost, and is about to be copied again.
+    CleanerCheckpoint.write(folder(), Map.of(new LogId("compacted", 0, topicId), 450L));
+    broker = broker.killedAndStarted();
+    write("compacted", 49);
+    long full = size("compacted");
+    disk.faults().failUnder("/data/compacted-0");
+    assertThat(client().produce("compacted", 1)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
+    disk.faults().failUnder(null);
+    broker.advanceMs(SOON_MS);
+
+    assertThat(client().alterBrokers("log.cleaner.backoff.ms", "1000")).isEqualTo(Errors.NONE);
+    broker.advanceMs(SOON_MS);
+
+    assertThat(size("compacted")).isLessThan(full / 5);
+  }
 }
