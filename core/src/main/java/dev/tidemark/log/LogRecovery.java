@@ -141,7 +141,10 @@ final class LogRecovery {
     Segment active = state.segments.active();
     boolean trusted = active.size() == 0 || active.indexesLookWhole();
     long end = trusted ? active.findEnd(state.settings.indexIntervalBytes()) : -1;
-    if (end >= 0) {
+    // A clean shutdown leaves the recovery point at the end, and no CRC covers a base offset.
+    boolean isRaised =
+        end > opening.recoveryPoint() && opening.recoveryPoint() > active.baseOffset();
+    if (end >= 0 && !isRaised) {
       state.logEndOffset = end;
     } else {
       LOG.warn(

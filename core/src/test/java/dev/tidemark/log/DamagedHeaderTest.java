@@ -86,6 +86,16 @@ class DamagedHeaderTest {
   }
 
   @Test
+  void soItIsAfterACleanShutdown() throws Exception {
+    recover(0).close(true);
+    overwrite(5, 0, ByteBuffer.allocate(Long.BYTES).putLong(99).array());
+
+    assertThatThrownBy(() -> fixture.open(new LogOpening(true, 6, 0).markingDamage(true)))
+        .isInstanceOf(CorruptLog.class)
+        .hasMessageContaining("99");
+  }
+
+  @Test
   void theGapsThatAFollowerHasCopiedStay() throws Exception {
     PartitionLog log = recover(0);
     log.appendReplicated(fixture.replicated(10, 5, "after a gap"));
