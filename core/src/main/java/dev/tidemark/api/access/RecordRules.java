@@ -9,11 +9,13 @@ import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 import static org.apache.kafka.common.resource.ResourceType.TRANSACTIONAL_ID;
 
 import dev.tidemark.acl.Permissions;
+import dev.tidemark.api.UnknownTopicId;
 import dev.tidemark.network.Request;
 import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.protocol.ReadPointField;
 import dev.tidemark.protocol.ReceivedRequest;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
@@ -76,9 +78,21 @@ final class RecordRules {
       }
       return true;
     }
-    return new Filter<>(request, ProduceResponseData.class)
-        .remove(data.topicData(), verdict, RecordRules::denyProduce)
-        .admitIfAny(data.topicData());
+    List<TopicProduceData> unknown = new ArrayList<>(0);
+    Function<TopicProduceData, Errors> denial =
+        topic -> {
+          Errors error = verdict.apply(topic);
+          if (error != Errors.UNKNOWN_TOPIC_ID) {
+            return error;
+          }
+          unknown.add(topic);
+          return Errors.NONE;
+        };
+    var filter =
+        new Filter<>(request, ProduceResponseData.class)
+            .remove(data.topicData(), denial, RecordRules::denyProduce);
+    unknown.forEach(UnknownTopicId::mark); // only now, since the collection hashes the name
+    return filter.admitIfAny(data.topicData());
   }
 
   private static boolean isTransactional(ProduceRequestData data) {

@@ -1,5 +1,6 @@
 package dev.tidemark.api.produce;
 
+import dev.tidemark.api.UnknownTopicId;
 import dev.tidemark.network.Request;
 import dev.tidemark.partition.Append;
 import dev.tidemark.partition.AppendListener;
@@ -96,9 +97,10 @@ final class ProduceRun {
   }
 
   private @Nullable String nameOf(TopicProduceData data) {
-    return request.version() >= FIRST_VERSION_WITH_TOPIC_ID
-        ? router.topicName(data.topicId())
-        : data.name();
+    if (request.version() < FIRST_VERSION_WITH_TOPIC_ID) {
+      return data.name();
+    }
+    return UnknownTopicId.isMarked(data) ? null : router.topicName(data.topicId());
   }
 
   private void appendAll() {

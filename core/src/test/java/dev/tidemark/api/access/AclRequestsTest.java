@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AccessControlEntryFilter;
 import org.apache.kafka.common.acl.AclBinding;
@@ -63,6 +64,7 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -388,5 +390,41 @@ class AclRequestsTest {
     assertThat(create(Arrays.copyOf(acls, 10_000))).containsOnly(Errors.NONE);
     create(acls[10_000]);
     assertThat(deleteDenials().errorMessage()).contains("at most 10000");
+  }
+
+  @Test
+  void aBatchDoesNotOvertakeOneThatWasRejectedBeforeItsTopicIdWasKnown() {
+    AclRequestsTest twin = new AclRequestsTest(); // the same seed gives the same topic ids
+    twin.allowEverything();
+    twin.client.create("new");
+    var all = new MetadataRequestData().setTopics(null);
+    Uuid id = twin.call(all, MetadataResponseData.class).topics().find("new").topicId();
+
+    assertThat(produceById(id, 0)).isEqualTo(Errors.UNKNOWN_TOPIC_ID);
+    client.create("new");
+
+    assertThat(produceById(id, 1)).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+    assertThat(produceById(id, 0)).isEqualTo(Errors.NONE);
+    assertThat(produceById(id, 1)).isEqualTo(Errors.NONE);
+  }
+
+  private Errors produceById(Uuid topicId, int sequence) {
+    var records =
+        MemoryRecords.withIdempotentRecords(
+            Compression.NONE,
+            7,
+            (short) 0,
+            sequence,
+            new SimpleRecord(node.clock().wallMs(), new byte[1]));
+    var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(1_000);
+    request
+        .topicData()
+        .add(
+            new ProduceRequestData.TopicProduceData()
+                .setTopicId(topicId)
+                .setPartitionData(
+                    List.of(new ProduceRequestData.PartitionProduceData().setRecords(records))));
+    var topic = call(request, ProduceResponseData.class).responses().iterator().next();
+    return Errors.forCode(topic.partitionResponses().get(0).errorCode());
   }
 }
