@@ -81,7 +81,7 @@ final class LogReader {
       return segment.size();
     }
     int cached = state.positions().get(offset, segment.baseOffset());
-    return cached >= 0 ? cached : segment.positionOf(offset);
+    return cached >= 0 ? cached : segment.checkedPositionOf(offset);
   }
 
   long bytesBelow(long offset) throws IOException {

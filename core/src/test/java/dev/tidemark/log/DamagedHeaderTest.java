@@ -227,4 +227,17 @@ class DamagedHeaderTest {
         .isInstanceOf(CorruptLog.class)
         .hasMessageContaining("leader epoch");
   }
+
+  /** A lowered one would skip the record, and a raised one would serve an older one instead. */
+  @ParameterizedTest
+  @CsvSource({"4, 0, 4", "4, 99, 5", "3, 5, 5", "3, 1, 3"})
+  void aReadDoesNotGoByABaseOffsetThatIsOutOfOrder(int damaged, long baseOffset, long wanted)
+      throws Exception {
+    PartitionLog log = recover(0);
+    overwrite(damaged, 0, ByteBuffer.allocate(Long.BYTES).putLong(baseOffset).array());
+
+    assertThatThrownBy(() -> log.read(wanted, 1_000, true, 6))
+        .isInstanceOf(CorruptLog.class)
+        .hasMessageContaining("out of order");
+  }
 }

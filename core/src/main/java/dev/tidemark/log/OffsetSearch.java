@@ -1,0 +1,67 @@
+package dev.tidemark.log;
+
+import dev.tidemark.protocol.BatchHeader;
+import java.io.IOException;
+
+/** Finds the first batch of a segment that ends at or after an offset. */
+final class OffsetSearch {
+  private static final int NOT_THERE = -1;
+
+  private final Segment segment;
+  private final long offset;
+  private final boolean checksOrder;
+
+  /**
+   * @param checksOrder whether to throw {@link CorruptLog} at a base offset that its neighbours
+   *     contradict. No CRC covers it, and a reader would skip records or get others in their place.
+   *     Truncation and repair have to get past such a batch.
+   */
+  OffsetSearch(Segment segment, long offset, boolean checksOrder) {
+    this.segment = segment;
+    this.offset = offset;
+    this.checksOrder = checksOrder;
+  }
+
+  /** The batch's position, or the segment's size if there is none. */
+  int run(OffsetIndex index) throws IOException {
+    // The check needs the batch before the wanted one.
+    int indexed = index.positionBefore(checksOrder ? offset - 1 : offset);
+    int found = indexed > 0 && indexed < segment.size() ? scanFrom(indexed) : NOT_THERE;
+    // An index that is wrong must only cost time.
+    return found == NOT_THERE ? scanFrom(0) : found;
+  }
+
+  /** {@link #NOT_THERE} if an indexed position is beyond the batch, or is that of no batch. */
+  private int scanFrom(int start) throws IOException {
+    BatchScanner scanner = segment.near(start);
+    long expectedOffset = segment.baseOffset();
+    while (scanner.next()) {
+      BatchHeader batch = scanner.header();
+      int position = (int) scanner.position();
+      long baseOffset = batch.baseOffset();
+      long lastOffset = batch.lastOffset();
+      if (start > 0 && position == start && (baseOffset > offset || baseOffset < expectedOffset)) {
+        return NOT_THERE;
+      }
+      requireInOrder(baseOffset >= expectedOffset, position);
+      if (lastOffset >= offset) {
+        if (checksOrder && baseOffset > expectedOffset && scanner.next()) {
+          requireInOrder(scanner.header().baseOffset() > lastOffset, position);
+        }
+        return position;
+      }
+      expectedOffset = lastOffset + 1;
+    }
+    return start == 0 || scanner.position() == segment.size()
+        ? segment.requireWhole(scanner)
+        : NOT_THERE;
+  }
+
+  private void requireInOrder(boolean isInOrder, int position) throws CorruptLog {
+    if (checksOrder && !isInOrder) {
+      throw new CorruptLog(
+          "%s has a base offset that is out of order, near position %d. 'tidemark verify' repairs it from another replica."
+              .formatted(segment.path(), position));
+    }
+  }
+}
