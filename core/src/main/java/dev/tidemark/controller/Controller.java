@@ -1,5 +1,6 @@
 package dev.tidemark.controller;
 
+import dev.tidemark.env.Background;
 import dev.tidemark.env.Shard;
 import dev.tidemark.metadata.BrokerControlSettings;
 import dev.tidemark.metadata.ConfigRules;
@@ -340,6 +341,16 @@ public final class Controller {
 
   /** Keeps up with the metadata whatever is derived from it. */
   private final class Batches implements DecisionLoop.Listener {
+    @Override
+    public void logInBackground(Runnable logging) {
+      Background.Work<Boolean> work =
+          () -> {
+            logging.run();
+            return true;
+          };
+      control.background().run("metadata-lines", work, (done, failure) -> {});
+    }
+
     @Override
     public void onAppend() {
       lifecycle.acks().onAppend();

@@ -64,6 +64,9 @@ final class DecisionLoop {
      * all of that is told, {@link DecisionLoop#endReplay} is to be called, in a later event.
      */
     default void onLateReplay() {}
+
+    /** Runs logging that is too slow for the control shard. */
+    void logInBackground(Runnable logging);
   }
 
   private final MetadataLog log;
@@ -247,7 +250,12 @@ final class DecisionLoop {
       removals.onBatch(batch, delta);
       MetadataReplay.replay(delta, batch.records());
       if (starting == null) {
-        MetadataLines.tell(batch.records(), image);
+        MetadataImage before = image;
+        if (MetadataLines.areManyAcls(batch.records())) {
+          listener.logInBackground(() -> MetadataLines.tell(batch.records(), before));
+        } else {
+          MetadataLines.tell(batch.records(), before);
+        }
         publish(delta, provenance(batch));
         takeSnapshotIfDue();
       } else {

@@ -36,7 +36,16 @@ import org.slf4j.LoggerFactory;
 final class MetadataLines {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataLines.class);
 
+  private static final int MAX_ACLS_ON_SHARD = 1_000;
+
   private MetadataLines() {}
+
+  /** Each gets a line, and a batch with ACLs has no other records. */
+  static boolean areManyAcls(List<ApiMessageAndVersion> records) {
+    return records.size() > MAX_ACLS_ON_SHARD
+        && (records.get(0).message() instanceof AccessControlEntryRecord
+            || records.get(0).message() instanceof RemoveAccessControlEntryRecord);
+  }
 
   /** Tells of a committed batch, which changes {@code before}. */
   static void tell(List<ApiMessageAndVersion> records, MetadataImage before) {

@@ -378,6 +378,11 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   }
 
   @Override
+  public void execute(Runnable event) {
+    shard.execute(event);
+  }
+
+  @Override
   public void logFailure(Request request, Throwable cause) {
     mistakes.logFailure(
         "%s version %d from %s"

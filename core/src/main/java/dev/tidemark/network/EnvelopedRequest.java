@@ -78,6 +78,11 @@ final class EnvelopedRequest implements RequestOwner {
   }
 
   @Override
+  public void execute(Runnable event) {
+    envelope.owner().execute(event);
+  }
+
+  @Override
   public void logFailure(Request request, Throwable cause) {
     envelope.logFailure(request, cause);
   }

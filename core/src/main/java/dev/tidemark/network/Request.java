@@ -391,6 +391,18 @@ public final class Request {
     }
   }
 
+  /**
+   * Runs a step that visits {@code entries} partitions or the like. If they are many, it runs as
+   * with {@link #goOn} in an event of its own, so that the request's steps do not add up.
+   */
+  public void goOnWith(int entries, Runnable step) {
+    if (entries > RequestSlices.MAX_ENTRIES) {
+      connection.execute(() -> goOn(step));
+    } else {
+      step.run();
+    }
+  }
+
   /** Fails the request, ends what waits for it, and lets the connection's next request start. */
   public void onHandlerFailure(Throwable cause) {
     aborted = true;

@@ -39,6 +39,9 @@ interface RequestOwner {
     step.run();
   }
 
+  /** Queues an event on the request's shard. */
+  void execute(Runnable event);
+
   /** Logs why a request failed; the connection limits the number of such lines. */
   void logFailure(Request request, Throwable cause);
 

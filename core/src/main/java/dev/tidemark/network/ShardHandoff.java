@@ -58,6 +58,11 @@ final class ShardHandoff implements RequestOwner {
   }
 
   @Override
+  public void execute(Runnable event) {
+    target.execute(event);
+  }
+
+  @Override
   public void logFailure(Request request, Throwable cause) {
     onOrigin(asked -> asked.logFailure(asked, cause));
   }

@@ -277,6 +277,11 @@ final class SlicedRequest implements RequestOwner {
   }
 
   @Override
+  public void execute(Runnable event) {
+    shard.execute(event);
+  }
+
+  @Override
   public void logFailure(Request slice, Throwable cause) {
     whole.logFailure(slice, cause);
   }

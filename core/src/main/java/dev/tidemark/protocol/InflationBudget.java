@@ -17,8 +17,8 @@ public final class InflationBudget {
   /** A request may become so many times its size, if that is more than one batch may become. */
   private static final long MAX_GROWTH = 32;
 
-  /** Checking a record takes about as long as appending so many bytes. */
-  private static final int BYTES_PER_RECORD = 64;
+  /** Until the JIT has compiled it, checking a record takes as long as appending so many bytes. */
+  private static final int BYTES_PER_RECORD = 256;
 
   private static final long RECORD_BYTES_ON_SHARD = 16 << 20;
 
@@ -30,7 +30,7 @@ public final class InflationBudget {
     this.leftRecordBytes = new AtomicLong(recordBytes);
   }
 
-  /** Also ends after 16 MiB of batches or 260,000 records, whether compressed or not. */
+  /** Also ends after 16 MiB of batches or 65,000 records, whether compressed or not. */
   public static InflationBudget onShard(long bytes) {
     return new InflationBudget(bytes, RECORD_BYTES_ON_SHARD);
   }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestSlices {
   /** What a shard handles in one event, unless {@link RequestShape} says less. */
-  static final int MAX_ENTRIES = 1_000;
+  public static final int MAX_ENTRIES = 1_000;
 
   /** Of a request without its records, since the heap holds that several times. */
   static final int MAX_BYTES = 16 << 20;

@@ -34,6 +34,9 @@ import org.slf4j.LoggerFactory;
 public final class RaftMetadataLog implements MetadataLog {
   private static final Logger LOG = LoggerFactory.getLogger(RaftMetadataLog.class);
 
+  /** A larger batch is written and replayed in another event than the one that decided it. */
+  private static final int MAX_RECORDS_IN_ONE_EVENT = 1_000;
+
   /** Opening reads the whole log, so a failing disk is not asked more often. */
   private static final long REOPEN_PAUSE_MS = 1000;
 
@@ -165,7 +168,11 @@ public final class RaftMetadataLog implements MetadataLog {
       completion.onFailed(new IOException("Metadata records were refused: " + e.getMessage(), e));
       return;
     }
-    current.turn();
+    if (records.size() > MAX_RECORDS_IN_ONE_EVENT) {
+      current.turnInNextEvent();
+    } else {
+      current.turn();
+    }
   }
 
   private Exception notThere() {

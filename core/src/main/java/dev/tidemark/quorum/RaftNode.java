@@ -197,6 +197,10 @@ final class RaftNode {
     }
   }
 
+  void turnInNextEvent() {
+    shard.execute(this::turn);
+  }
+
   private boolean wantsPoll() {
     if (inbox.hasNews() || inbox.waitMs() > 0) {
       idlePolls = 0;

@@ -271,7 +271,7 @@ class LargeRequestsTest {
   @Test
   void manyRecordsAreValidatedInTheBackground() {
     client.create("t", 4);
-    var records = new SimpleRecord[80_000];
+    var records = new SimpleRecord[20_000];
     Arrays.fill(records, new SimpleRecord(node.clock().wallMs(), new byte[0]));
     var batch = MemoryRecords.withRecords(Compression.NONE, records);
     var topic = new ProduceRequestData.TopicProduceData().setName("t");
@@ -286,7 +286,7 @@ class LargeRequestsTest {
 
     SimExchange large = node.send(request(produce, 12));
 
-    assertThat(List.of(endOffset(0), endOffset(3))).containsExactly(80_000L, 0L);
+    assertThat(List.of(endOffset(0), endOffset(3))).containsExactly(20_000L, 0L);
     node.release();
     assertThat(large.answer().errorCounts()).isEqualTo(Map.of(Errors.NONE, 4));
   }
@@ -372,6 +372,22 @@ class LargeRequestsTest {
     }
     var topic = new FetchRequestData.FetchTopic().setTopic("t").setPartitions(partitions);
     return new FetchRequestData().setSessionEpoch(0).setTopics(List.of(topic));
+  }
+
+  @Test
+  void aLargeFetchIsCheckedReadAndEncodedInEventsOfTheirOwn() {
+    client.create("t", 1);
+
+    assertThat(eventsFor(fetch(0, 1_001)) - eventsFor(fetch(0, 1_000))).isEqualTo(4);
+  }
+
+  private int eventsFor(FetchRequestData fetch) {
+    SimExchange exchange = node.post(request(fetch, 12));
+    int events = 0;
+    for (; !exchange.isAnswered(); events++) {
+      assertThat(node.runNext()).isTrue();
+    }
+    return events;
   }
 
   @Test

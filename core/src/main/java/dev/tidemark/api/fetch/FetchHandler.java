@@ -87,24 +87,39 @@ public final class FetchHandler implements RequestHandler {
       refuseFollower(request, session, wanted);
       return;
     }
+    request.goOnWith(wanted.size(), () -> serve(request, session, wanted, lookup.incremental()));
+  }
+
+  private void serve(
+      Request request, FetchSession session, List<FetchedPartition> wanted, boolean incremental) {
     DeniedPartitions denied = DeniedPartitions.among(wanted, permissions.apply(request));
     Consumer<FetchResult> respond =
         result -> {
+          request.whenAbandoned(null); // the response releases the records from here on
           if (result.needsLease()) {
             request.leavesOnlyWhile(mayServe);
           }
-          FetchResponseData response =
-              session.respond(wanted, denied.addTo(result), lookup.incremental());
-          leaders.tell(request, response);
-          request.answer(response);
+          request.goOnWith(
+              wanted.size(),
+              () -> {
+                FetchResponseData response =
+                    session.respond(wanted, denied.addTo(result), incremental);
+                leaders.tell(request, response);
+                request.goOnWith(wanted.size(), () -> request.answer(response));
+              });
         };
     if (denied.areAll()) {
       respond.accept(new FetchResult(List.of(), false));
-      return;
+    } else {
+      request.goOnWith(wanted.size(), () -> read(request, denied.others(), respond));
     }
-    request.whenAbandoned(
-        router.fetch(
-            toFetch(data, request.header(), denied.others()), respond, request::onHandlerFailure));
+  }
+
+  private void read(Request request, List<FetchedPartition> wanted, Consumer<FetchResult> done) {
+    if (!request.isAbandoned()) {
+      ConsumerFetch fetch = toFetch(request.data(FetchRequestData.class), request.header(), wanted);
+      request.whenAbandoned(router.fetch(fetch, done, request::onHandlerFailure));
+    }
   }
 
   private static void rejectSession(Request request, Errors error) {

@@ -31,6 +31,10 @@ public final class OffsetCommitHandler implements RequestHandler {
   @Override
   public void handle(Request request) {
     OffsetCommitRequestData data = request.data(OffsetCommitRequestData.class);
+    request.goOnWith(data.topics().size(), () -> commit(request, data));
+  }
+
+  private void commit(Request request, OffsetCommitRequestData data) {
     groups.checkRoomFor(data.groupId());
     boolean byId = OffsetCommitResponse.useTopicIds(request.version());
     OffsetCommitResponse.Builder response = OffsetCommitResponse.newBuilder(byId);

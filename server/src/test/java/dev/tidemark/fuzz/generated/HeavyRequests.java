@@ -4,22 +4,30 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.image.TopicsImage;
 
 /** Requests that succeed and cause as much work as their limits allow, for {@link ShardTimes}. */
 final class HeavyRequests {
   private static final String TOPIC = "heavy";
   private static final int PARTITIONS = 10_000;
+  private static final int ACLS = 10_000;
+  private static final String GRANTEE = "User:heavy";
 
   /** They fit the default max.message.bytes. */
   private static final int OFFSETS = 12_000;
@@ -41,6 +49,14 @@ final class HeavyRequests {
     all.put(
         "DeleteTopics: that topic",
         new DeleteTopicsRequestData().setTimeoutMs(60_000).setTopics(List.of(deleted)));
+    all.put("CreateAcls: 10,000", grant());
+    var filter = new DeleteAclsRequestData.DeleteAclsFilter().setPrincipalFilter(GRANTEE);
+    filter.setResourceNameFilter(null).setHostFilter(null);
+    filter
+        .setResourceTypeFilter(ResourceType.ANY.code())
+        .setPatternTypeFilter(PatternType.ANY.code());
+    filter.setOperation(AclOperation.ANY.code()).setPermissionType(AclPermissionType.ANY.code());
+    all.put("DeleteAcls: those", new DeleteAclsRequestData().setFilters(List.of(filter)));
     return all;
   }
 
@@ -84,6 +100,24 @@ final class HeavyRequests {
         .setRebalanceTimeoutMs(60_000)
         .setSubscribedTopicRegex(pattern)
         .setTopicPartitions(List.of());
+  }
+
+  private static ApiMessage grant() {
+    CreateAclsRequestData request = new CreateAclsRequestData();
+    for (int i = 0; i < ACLS; i++) {
+      request
+          .creations()
+          .add(
+              new CreateAclsRequestData.AclCreation()
+                  .setResourceType(ResourceType.TOPIC.code())
+                  .setResourceName("t" + i)
+                  .setResourcePatternType(PatternType.LITERAL.code())
+                  .setPrincipal(GRANTEE)
+                  .setHost("*")
+                  .setOperation(AclOperation.READ.code())
+                  .setPermissionType(AclPermissionType.ALLOW.code()));
+    }
+    return request;
   }
 
   private static ApiMessage create() {
