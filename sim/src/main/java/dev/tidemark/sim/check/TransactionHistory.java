@@ -141,11 +141,12 @@ public final class TransactionHistory {
       ByteBuffer bytes = value.duplicate();
       short version = bytes.getShort();
       TransactionLogValue stored = new TransactionLogValue(new ByteBufferAccessor(bytes), version);
-      // A coordinator forgets an expired id before its tombstone is committed.
+      // A coordinator waits neither for the record of a completion nor for an expired id's
+      // tombstone.
       boolean mayHaveExpired =
           idsExpire
               && error == Errors.INVALID_PRODUCER_ID_MAPPING
-              && TransactionState.fromId(stored.transactionStatus()).isExpirationAllowed();
+              && stored.transactionStatus() != TransactionState.ONGOING.id();
       if (!mayHaveExpired && stored.producerId() == producerId && stored.producerEpoch() <= epoch) {
         violations.add(
             Invariant.WRONG_ERROR,
