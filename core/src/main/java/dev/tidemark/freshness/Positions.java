@@ -4,6 +4,7 @@ import dev.tidemark.log.EpochEnd;
 import dev.tidemark.log.LogRead;
 import dev.tidemark.log.OffsetOutOfRange;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.VerifiedReads;
 import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
@@ -67,19 +68,14 @@ public final class Positions {
         : position(log, offset, batch.leaderEpoch());
   }
 
-  /** The position of the last record in whole batches of {@code log}; null if there are none. */
-  public static @Nullable Position lastOf(PartitionLog log, ByteBuffer batches) throws IOException {
+  /** The position of the last record in verified batches of {@code log}; null if there are none. */
+  public static @Nullable Position lastOf(PartitionLog log, ByteBuffer batches) {
     if (!batches.hasRemaining()) {
       return null;
     }
     BatchHeader batch = new BatchHeader();
     for (int at = 0; at < batches.limit(); at += (int) batch.sizeInBytes()) {
-      int left = batches.limit() - at;
-      if (left < BatchHeader.SIZE
-          || batch.wrap(batches, at).sizeInBytes() < BatchHeader.SIZE
-          || batch.sizeInBytes() > left) {
-        throw new IOException("A batch of " + log.id() + " has an invalid length");
-      }
+      batch.wrap(batches, at);
     }
     return position(log, batch.lastOffset(), batch.leaderEpoch());
   }
@@ -96,9 +92,7 @@ public final class Positions {
     }
     try {
       LogRead read = log.read(start, 1, true, endOffsetExclusive);
-      return read.isEmpty()
-          ? null
-          : new BatchHeader().wrap(read.copyAndRelease(BatchHeader.SIZE), 0);
+      return read.isEmpty() ? null : VerifiedReads.firstHeader(log, read);
     } catch (OffsetOutOfRange e) {
       throw new IllegalStateException(start + " is within " + log.id(), e);
     }

@@ -1,10 +1,11 @@
 package dev.tidemark.log;
 
 import dev.tidemark.protocol.BatchHeader;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the two header fields that a batch's CRC does not cover: base offset and leader epoch.
+ * Checks stored batches, also the header fields that their CRC does not cover.
  *
  * @param epochs a copy of the log's epochs, which are known from {@code logStartOffset} on
  */
@@ -20,5 +21,28 @@ record BatchRules(LeaderEpochs epochs, long logStartOffset) {
     int epoch = epochs.epochForOffset(batch.lastOffset());
     boolean isKnown = epoch != LeaderEpochs.NONE && batch.lastOffset() >= logStartOffset;
     return isKnown && epoch != batch.leaderEpoch() ? "wrong leader epoch" : null;
+  }
+
+  /** Returns why these bytes are not intact batches in this offset range, or null if they are. */
+  @Nullable String faultIn(ByteBuffer batches, long startOffset, long endOffset) {
+    BatchHeader batch = new BatchHeader();
+    long nextOffset = startOffset;
+    for (int at = 0; at < batches.limit(); at += (int) batch.sizeInBytes()) {
+      int left = batches.limit() - at;
+      if (left < BatchHeader.SIZE
+          || batch.wrap(batches, at).sizeInBytes() < BatchHeader.SIZE
+          || batch.sizeInBytes() > left) {
+        return "invalid batch length";
+      }
+      String violation = violation(batch, nextOffset, endOffset);
+      if (violation != null) {
+        return violation;
+      }
+      if (batch.magic() != BatchHeader.MAGIC_V2 || !batch.crcMatches()) {
+        return "wrong magic or CRC";
+      }
+      nextOffset = batch.lastOffset() + 1;
+    }
+    return null;
   }
 }

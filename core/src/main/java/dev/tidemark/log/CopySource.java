@@ -1,10 +1,8 @@
 package dev.tidemark.log;
 
 import dev.tidemark.env.SuggestedCommand;
-import dev.tidemark.protocol.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A log as the source of one attempt to copy it on the same broker, while it goes on changing. It
@@ -129,7 +127,7 @@ public final class CopySource {
     /** Rejects damaged batches, since the scrubber would patch only the source. */
     public void appendTo(PartitionLog copy) throws IOException {
       ByteBuffer batches = read.copyAndRelease(Integer.MAX_VALUE);
-      String fault = faultIn(batches, copy.logEndOffset());
+      String fault = rules.faultIn(batches, copy.logEndOffset(), read.nextOffset());
       if (fault != null) {
         throw new IOException(
             "%s is damaged at or after offset %d (%s). Run '%s', then move it again"
@@ -144,25 +142,6 @@ public final class CopySource {
       } catch (RefusedAppend e) {
         throw new IOException("The copy of " + copy.id() + " was rejected: " + e.getMessage(), e);
       }
-    }
-
-    private @Nullable String faultIn(ByteBuffer batches, long firstOffset) {
-      BatchHeader batch = new BatchHeader();
-      long nextOffset = firstOffset;
-      for (int at = 0; at < batches.limit(); at += (int) batch.sizeInBytes()) {
-        int left = batches.limit() - at;
-        if (left < BatchHeader.SIZE
-            || batch.wrap(batches, at).sizeInBytes() < BatchHeader.SIZE
-            || batch.sizeInBytes() > left) {
-          return "invalid batch length";
-        }
-        String violation = rules.violation(batch, nextOffset, read.nextOffset());
-        if (violation != null) {
-          return violation;
-        }
-        nextOffset = batch.lastOffset() + 1;
-      }
-      return null;
     }
   }
 }

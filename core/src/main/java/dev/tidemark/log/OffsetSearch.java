@@ -60,7 +60,7 @@ final class OffsetSearch {
   private void requireInOrder(boolean isInOrder, int position) throws CorruptLog {
     if (checksOrder && !isInOrder) {
       throw new CorruptLog(
-          "%s has a base offset that is out of order, near position %d. 'tidemark verify' repairs it from another replica."
+          "%s has a base offset that is out of order, near position %d. Run 'tidemark verify' to repair it"
               .formatted(segment.path(), position));
     }
   }

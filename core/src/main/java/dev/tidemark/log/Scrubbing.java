@@ -3,7 +3,6 @@ package dev.tidemark.log;
 import dev.tidemark.env.Background;
 import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
-import dev.tidemark.protocol.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -91,25 +90,9 @@ public final class Scrubbing {
 
   /** Batches with the same offset and leader epoch are the same on all replicas (KIP-101). */
   private static boolean fits(BatchRules rules, Damage damage, ByteBuffer batches) {
-    if (batches.limit() != damage.bytes()) {
-      return false;
-    }
-    BatchHeader batch = new BatchHeader();
-    long nextOffset = damage.startOffset();
-    int at = 0;
-    while (batches.limit() - at >= BatchHeader.SIZE) {
-      long size = batch.wrap(batches, at).sizeInBytes();
-      if (size < BatchHeader.SIZE
-          || size > batches.limit() - at
-          || batch.magic() != BatchHeader.MAGIC_V2
-          || rules.violation(batch, nextOffset, damage.endOffset()) != null
-          || !batch.crcMatches()) {
-        return false;
-      }
-      nextOffset = batch.lastOffset() + 1;
-      at += (int) size;
-    }
-    return at > 0 && at == batches.limit();
+    return batches.limit() > 0
+        && batches.limit() == damage.bytes()
+        && rules.faultIn(batches, damage.startOffset(), damage.endOffset()) == null;
   }
 
   /** Fails the log so that it is not reopened, but copied again from its leader. */

@@ -18,6 +18,7 @@ import dev.tidemark.log.AbortedTxn;
 import dev.tidemark.log.LogRead;
 import dev.tidemark.log.OffsetOutOfRange;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.VerifiedReads;
 import dev.tidemark.metadata.ReadConfig;
 import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.replica.PartitionLeader;
@@ -141,11 +142,12 @@ final class PendingRead implements ReadWait.Attempt {
           "%s has no offset %d. Read from an offset between %d and %d."
               .formatted(name(), offset, log.logStartOffset(), highWatermark));
     }
-    ByteBuffer batches = found.copyAndRelease(Integer.MAX_VALUE);
+    ByteBuffer batches = VerifiedReads.batches(log, found);
     replica.fetched(true, batches.remaining());
     Position last =
         found.isEmpty() ? Positions.at(replica, end - 1) : Positions.lastOf(log, batches);
-    long nextOffset = found.isEmpty() ? Math.max(offset, end) : found.nextOffset();
+    // Not found.nextOffset(), which may come from a batch that was not verified.
+    long nextOffset = found.isEmpty() || last == null ? Math.max(offset, end) : last.offset() + 1;
     List<AbortedTxn> aborted =
         read.readCommitted() && !found.isEmpty()
             ? log.abortedTransactions(offset, nextOffset)

@@ -4,6 +4,8 @@ import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.HeapBudget;
 import dev.tidemark.controller.BrokerIncarnation;
 import dev.tidemark.env.Directory;
+import dev.tidemark.freshness.ContractRead;
+import dev.tidemark.freshness.RecordResult;
 import dev.tidemark.log.AppendOrigin;
 import dev.tidemark.log.RefusedAppend;
 import dev.tidemark.logdir.InitialVoters;
@@ -348,5 +350,13 @@ public final class SimBroker {
     } catch (IOException | RefusedAppend e) {
       throw new AssertionError(e);
     }
+  }
+
+  /** A read as the HTTP API makes it, which must not have to wait. */
+  public RecordResult read(ContractRead read) {
+    RecordResult[] result = {null};
+    Runnable unused = broker.records().read(read, done -> result[0] = done);
+    runAll();
+    return result[0];
   }
 }
