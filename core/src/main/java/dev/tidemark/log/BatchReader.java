@@ -4,13 +4,23 @@ import dev.tidemark.env.LogFile;
 import dev.tidemark.protocol.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** Reads runs of whole batches, checked, into one buffer that grows with the largest batch. */
 final class BatchReader {
   private final BatchHeader header = new BatchHeader();
   private ByteBuffer buffer;
 
-  BatchReader(int bufferBytes) {
+  private final @Nullable BatchRules rules;
+
+  /** Where the last read ended, so that the next can check the order of offsets. */
+  private CleaningPlan.@Nullable Source lastSource;
+
+  private int nextPosition;
+  private long nextOffset;
+
+  BatchReader(int bufferBytes, @Nullable BatchRules rules) {
+    this.rules = rules;
     this.buffer = ByteBuffer.allocate(Math.max(bufferBytes, BatchHeader.SIZE));
   }
 
@@ -22,6 +32,9 @@ final class BatchReader {
    */
   ByteBuffer read(LogFile file, int position, CleaningPlan.Source source) throws IOException {
     int end = source.size();
+    if (position != nextPosition || !source.equals(lastSource)) {
+      nextOffset = source.baseOffset();
+    }
     fill(file, position, end);
     int whole = wholeBatches(file, position, source);
     if (whole == 0) {
@@ -30,6 +43,8 @@ final class BatchReader {
       fill(file, position, end);
       whole = wholeBatches(file, position, source);
     }
+    lastSource = source;
+    nextPosition = position + whole;
     return buffer.limit(whole).position(0);
   }
 
@@ -60,9 +75,11 @@ final class BatchReader {
       if (size > buffer.limit() - at) {
         return at;
       }
-      if (!header.crcMatches()) {
+      if (!header.crcMatches()
+          || (rules != null && rules.violation(header, nextOffset, source.endOffset()) != null)) {
         throw damaged(file, position + at);
       }
+      nextOffset = header.lastOffset() + 1;
       at += (int) size;
     }
     return at;

@@ -33,7 +33,7 @@ public final class Cleaner {
     this.plan = plan;
     this.purge = purge;
     this.bounds = bounds;
-    this.reader = new BatchReader(bounds.ioBufferBytes());
+    this.reader = new BatchReader(bounds.ioBufferBytes(), plan.rules());
     this.map = new OffsetMap(maxKeys(plan, bounds), bounds.loadFactor());
     this.scan = new KeyScan(plan, map, reader);
     this.transactions = new CleanedTransactions(plan.aborted());

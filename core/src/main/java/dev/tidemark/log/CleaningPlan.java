@@ -4,6 +4,7 @@ import dev.tidemark.env.Directory;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All that compacting a log needs to know of it, as it was at one moment on its shard.
@@ -12,6 +13,7 @@ import java.util.Map;
  * @param aborted transactions with a marker anywhere in the log, by first offset
  * @param lastBatches what each producer appended last, by producer id
  * @param truncations the log's count; a segment may grow back to the same size after one
+ * @param rules what batch headers must obey; null if no other replica could repair them
  */
 record CleaningPlan(
     LogId id,
@@ -22,7 +24,8 @@ record CleaningPlan(
     List<AbortedTxn> aborted,
     Map<Long, LastBatch> lastBatches,
     int truncations,
-    long nowMs) {
+    long nowMs,
+    @Nullable BatchRules rules) {
 
   /** The aborted transactions with a marker in the range, in the order of their markers. */
   List<AbortedTxn> abortedByMarker(long firstOffset, long lastOffset) {

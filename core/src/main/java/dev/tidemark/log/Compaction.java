@@ -45,8 +45,13 @@ public final class Compaction {
   /**
    * Begins to compact; the cleaner's steps run off this shard. The log must be synced up to {@link
    * DirtySection#mustBeSyncedTo}.
+   *
+   * @param isReplicated a damaged offset or leader epoch then fails the pass, since the scrubber
+   *     can patch it only as long as the batch stays in place
    */
-  public Cleaner clean(DirtySection section, CleanerBounds bounds, Purge purge) throws IOException {
+  public Cleaner clean(
+      DirtySection section, CleanerBounds bounds, Purge purge, boolean isReplicated)
+      throws IOException {
     if (state.flushes.syncedEndOffset() < section.mustBeSyncedTo()) {
       throw new IllegalStateException(
           state.id
@@ -57,7 +62,12 @@ public final class Compaction {
     }
     use.touch();
     state.cleanEnd.begin(state.logEndOffset);
-    return new Cleaner(plan(section), bounds, purge);
+    return new Cleaner(plan(section, isReplicated), bounds, purge);
+  }
+
+  /** The same for a log that has no other replica. */
+  public Cleaner clean(DirtySection section, CleanerBounds bounds, Purge purge) throws IOException {
+    return clean(section, bounds, purge, false);
   }
 
   /** The same for a log that no follower is copying. */
@@ -156,7 +166,7 @@ public final class Compaction {
     return lagMs < Long.MAX_VALUE && nowMs - segment.firstMs() > lagMs;
   }
 
-  private CleaningPlan plan(DirtySection section) throws IOException {
+  private CleaningPlan plan(DirtySection section, boolean isReplicated) throws IOException {
     List<Source> sources = new ArrayList<>();
     for (int i = 0; i < state.segments.count() - 1; i++) {
       Segment segment = state.segments.get(i);
@@ -181,7 +191,10 @@ public final class Compaction {
         reader.abortedTransactions(state.segments.first().baseOffset(), state.logEndOffset),
         lastBatches,
         state.truncations,
-        state.clock.wallMs());
+        state.clock.wallMs(),
+        isReplicated
+            ? new BatchRules(LeaderEpochs.of(state.epochs.starts()), state.logStartOffset)
+            : null);
   }
 
   /**

@@ -284,7 +284,12 @@ public final class LogCleaner {
     CleanerBounds bounds = settings.bounds();
     try {
       Cleaner cleaner =
-          log.compaction().clean(one.section(), bounds, one.partition().beginCompaction());
+          log.compaction()
+              .clean(
+                  one.section(),
+                  bounds,
+                  one.partition().beginCompaction(),
+                  logs.roles().isReplicated(log.id()));
       running = cleaner;
       step(one, cleaner);
     } catch (IOException e) {

@@ -63,7 +63,7 @@ public final class ReplicaRoles {
   }
 
   /** Whether the partition has more than one replica. */
-  boolean isReplicated(LogId id) {
+  public boolean isReplicated(LogId id) {
     PartitionRegistration state = state(id);
     return state != null && state.replicas.length > 1;
   }

@@ -211,6 +211,29 @@ class DamagedHeaderTest {
         .hasMessageContaining("leader epoch 7, though the last leader had epoch 6");
   }
 
+  /** Each batch is a read of its own, so the order is checked across reads. */
+  @ParameterizedTest
+  @CsvSource({"1, 15, 7", "3, 12, 1", "0, 7, 1", "4, 7, 3"})
+  void theCleanerLeavesADamagedHeaderForTheScrubber(int offset, int field, byte value)
+      throws Exception {
+    fixture.settings = fixture.settings.withCompact(true);
+    PartitionLog log = recover(0);
+    log.roll();
+    log.flushAndWait();
+    overwrite(offset, field, value);
+    DirtySection section = log.compaction().dirtySection(-1, log.logEndOffset());
+    var bounds = new CleanerBounds(1 << 16, 0.9, batchBytes);
+    Cleaner cleaner = log.compaction().clean(section, bounds, new Purge(PurgeMark.NONE, 0), true);
+
+    assertThatThrownBy(
+            () -> {
+              for (int i = 0; cleaner.step(1 << 20) == Cleaner.Progress.MORE; i++) {
+                assertThat(i).isLessThan(100);
+              }
+            })
+        .isInstanceOf(CorruptLog.class);
+  }
+
   @Test
   void aLogThatIsNewerThanRestoredMetadataOpens() throws Exception {
     recover(0).close(true);
