@@ -20,13 +20,17 @@ import picocli.CommandLine;
 /**
  * Does the simulator bite? Each build looks for a few planted bugs, the nightly profile for all.
  * {@code -Dtidemark.planted.seeds=200} gives each so many seeds; {@code
- * -Dtidemark.planted.only=REGEX} takes those whose name matches.
+ * -Dtidemark.planted.only=REGEX} takes those whose name matches; with {@code
+ * -Dtidemark.planted.unaided=true} seeds must find them, without scenarios and without the
+ * comparison of replicas.
  */
 @Tag("slow")
 class PlantedBugsTest {
   private static final boolean IS_LONG = Long.getLong("tidemark.rounds", 1) > 1;
   private static final int SEEDS = Integer.getInteger("tidemark.planted.seeds", 200);
   private static final @Nullable String ONLY = System.getProperty("tidemark.planted.only");
+
+  private static final boolean IS_UNAIDED = Boolean.getBoolean("tidemark.planted.unaided");
 
   /** One of the first seeds is enough for them. */
   private static final String QUICK =
@@ -84,7 +88,9 @@ class PlantedBugsTest {
   @Test
   void eachIsCaught(@TempDir Path folder) throws Exception {
     List<String> missed = new ArrayList<>();
-    List<PlantedBug> bugs = all().stream().filter(PlantedBugsTest::isLookedFor).toList();
+    List<PlantedBug> bugs =
+        (ONLY == null ? all() : allWithReleased())
+            .stream().filter(PlantedBugsTest::isLookedFor).toList();
     assertThat(bugs).isNotEmpty();
     for (int i = 0; i < bugs.size(); i++) {
       PlantedBug bug = bugs.get(i);
@@ -132,11 +138,11 @@ class PlantedBugsTest {
   private static List<String> outcomes(PlantedBug bug, PlantedClasses classes)
       throws ReflectiveOperationException {
     List<String> outcomes = new ArrayList<>();
-    for (String scenario : bug.scenarios()) {
+    for (String scenario : IS_UNAIDED ? List.<String>of() : bug.scenarios()) {
       outcomes.add(classes.play(scenario));
     }
     return outcomes.isEmpty()
-        ? List.of(classes.run(SEEDS, bug.needsTransactions(), true))
+        ? List.of(classes.run(SEEDS, bug.needsTransactions(), !IS_UNAIDED))
         : outcomes;
   }
 }
