@@ -464,6 +464,7 @@ final class RaftNode {
   private void tell(Batch<ApiMessageAndVersion> batch) {
     voters.hear(batch);
     if (batch.records().isEmpty()) {
+      outbox.news(this::resignIfRemoved);
       outbox.news(
           () -> hearer.onControlBatch(batch.lastOffset(), batch.epoch(), batch.appendTimestamp()));
       return;
@@ -476,6 +477,21 @@ final class RaftNode {
             batch.appendTimestamp(),
             batch.records());
     outbox.news(() -> hearer.onBatch(told, batch.sizeInBytes()));
+  }
+
+  /**
+   * Kafka's client resigns only if its removal commits before that request times out. A leader that
+   * went on could never be added again, since it does not fetch.
+   */
+  private void resignIfRemoved() {
+    int self = settings.nodeId();
+    LeaderAndEpoch now = client.leaderAndEpoch();
+    if (!over
+        && now.isLeader(self)
+        && !SeededRaftClient.isVoter(client, self, settings.directoryId())
+        && voters.voters().stream().noneMatch(voter -> voter.nodeId() == self)) {
+      client.resign(now.epoch());
+    }
   }
 
   private static MetadataBatch everything(

@@ -38,6 +38,17 @@ final class QuorumCluster {
       SnapshotSettings snapshots,
       @Nullable Consumer<String> reader)
       throws IOException {
+    this(seed, voterCount, observerCount, snapshots, reader, QuorumTimeouts.DEFAULTS);
+  }
+
+  QuorumCluster(
+      long seed,
+      int voterCount,
+      int observerCount,
+      SnapshotSettings snapshots,
+      @Nullable Consumer<String> reader,
+      QuorumTimeouts timeouts)
+      throws IOException {
     scheduler = new Scheduler(new Trace(reader));
     network = new VirtualNetwork(scheduler, seed);
     List<QuorumAddress> bootstrap = new ArrayList<>();
@@ -59,7 +70,7 @@ final class QuorumCluster {
               new QuorumAddress("n" + id, QuorumMember.PORT),
               bootstrap,
               votes,
-              QuorumTimeouts.DEFAULTS,
+              timeouts,
               snapshots,
               List.of(),
               Map.of());

@@ -14,6 +14,7 @@ import org.apache.kafka.common.message.RemoveRaftVoterResponseData;
 import org.apache.kafka.common.message.VoteRequestData;
 import org.apache.kafka.common.message.VoteResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -383,5 +384,30 @@ class QuorumTest {
     appendSome(cluster, active, 5);
     assertThat(loser.couldNotStart()).isFalse();
     assertThat(cluster.awaitTopics(topics)).isTrue();
+  }
+
+  /** Kafka's client resigns only if the removal commits before its request times out. */
+  @Test
+  void aLeaderThatHasRemovedItselfResignsAlsoAfterTheRequestHasTimedOut() throws IOException {
+    QuorumTimeouts longFetchTimeout = new QuorumTimeouts(300, 1_000, 5_000, 1_000, 20, 300);
+    QuorumCluster cluster =
+        new QuorumCluster(16, 3, 0, SnapshotSettings.DEFAULTS, null, longFetchTimeout);
+    cluster.startAll();
+    QuorumMember active = cluster.awaitActive();
+    appendSome(cluster, active, 5);
+    assertThat(cluster.awaitTopics(topics)).isTrue();
+    cluster.network.cut(active.host(), cluster.member(active.id() % 3 + 1).host());
+    RemoveRaftVoterRequestData removal =
+        new RemoveRaftVoterRequestData()
+            .setClusterId("cluster")
+            .setVoterId(active.id())
+            .setVoterDirectoryId(QuorumMember.directoryId(active.id()));
+
+    assertThat(Errors.forCode(ask(cluster, active, 0, removal)))
+        .isEqualTo(Errors.REQUEST_TIMED_OUT);
+    cluster.network.heal();
+
+    assertThat(cluster.scheduler.runUntil(() -> !active.isActive(), 30_000)).isTrue();
+    assertThat(cluster.awaitActiveOtherThan(active.id())).isNotNull();
   }
 }
