@@ -25,6 +25,7 @@ import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.group.GroupConfigManager;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
@@ -130,16 +131,22 @@ public final class GroupCoordination implements MetadataListener {
       String groupId, List<T> topics, Function<T, String> name, Function<T, List<?>> offsets) {
     long stored =
         groupId.length() > RequestText.ORDINARY_LENGTH ? heapUsage.offsetCount(groupId) : 0;
-    long maxChars = Math.max(RequestText.MAX_REPEATED_CHARS, maxMessageBytes.applyAsInt(OFFSETS));
-    long chars = stored * groupId.length();
+    long maxBytes = Math.max(RequestText.MAX_REPEATED_CHARS, maxMessageBytes.applyAsInt(OFFSETS));
+    long idBytes = Utils.utf8Length(groupId);
+    long bytes = stored * idBytes;
     for (T topic : topics) {
-      chars += (long) offsets.apply(topic).size() * (groupId.length() + name.apply(topic).length());
+      bytes += offsets.apply(topic).size() * (idBytes + name.apply(topic).length());
     }
-    if (chars > maxChars) {
+    if (bytes > maxBytes) {
       throw new InvalidCommitOffsetSizeException(
-          "The keys of the group's offsets exceed %d characters. Use a shorter group id or commit fewer offsets."
-              .formatted(maxChars));
+          "The keys of the group's offsets exceed %d bytes. Use a shorter group id or commit fewer offsets."
+              .formatted(maxBytes));
     }
+  }
+
+  /** Whether this broker leads the group's partition of the offsets topic. */
+  public boolean coordinates(String groupId) {
+    return elected.containsKey(coordinator().partitionFor(groupId));
   }
 
   /** Throws a retriable error if the group is new and the heap has no room for it. */

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Well-formed requests of every API and version, generated from Kafka's specifications: none may
@@ -22,6 +25,18 @@ class GeneratedRequestsTest {
 
   @Test
   void noWellFormedRequestHarmsANodeWithASmallHeap(@TempDir Path directory) throws Exception {
+    run(directory, SEED, REQUESTS);
+  }
+
+  /** A group id that triples in UTF-8, and DeleteGroups at a broker that is not the coordinator. */
+  @Tag("nightly")
+  @ParameterizedTest
+  @ValueSource(longs = {820_028, 820_080})
+  void norDoesAnEpisodeThatOnceFoundAFault(long seed, @TempDir Path directory) throws Exception {
+    run(directory, seed, 1);
+  }
+
+  private static void run(Path directory, long seed, int requests) throws Exception {
     Path output = directory.resolve("output");
     Process process =
         new ProcessBuilder(
@@ -31,12 +46,12 @@ class GeneratedRequestsTest {
                 GeneratedRequests.STACK_OPTION,
                 "-XX:+UseSerialGC",
                 "-XX:MarkSweepDeadRatio=0", // so that a collection leaves only live objects
-                "-XX:TieredStopAtLevel=" + (REQUESTS < 20_000 ? 1 : 4),
+                "-XX:TieredStopAtLevel=" + (requests < 20_000 ? 1 : 4),
                 "-cp",
                 System.getProperty("java.class.path"),
                 GeneratedRequests.class.getName(),
-                Long.toString(SEED),
-                Integer.toString(REQUESTS))
+                Long.toString(seed),
+                Integer.toString(requests))
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
             .start();
