@@ -93,8 +93,8 @@ final class PeerLane {
     PeerCall call = new PeerCall(leader.log().id(), leader.leaderEpoch(), operation);
     queue.add(new Pending(leader, call, bytes, callback));
     if (!isBusy) {
-      isBusy = true;
       context.shard.timers().schedule(0, this::send);
+      isBusy = true;
     }
   }
 

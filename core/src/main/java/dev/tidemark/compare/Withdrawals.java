@@ -48,8 +48,8 @@ final class Withdrawals {
       pending.put(id, new WithdrawalRequest(leaderEpoch, false, peers));
     }
     if (!isBusy) {
-      isBusy = true;
       timers.schedule(0, this::send);
+      isBusy = true;
     }
   }
 

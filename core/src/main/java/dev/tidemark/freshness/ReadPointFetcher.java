@@ -38,8 +38,8 @@ final class ReadPointFetcher {
   void add(FollowerGate gate) {
     queued.put(new TopicPartition(gate.id().topic(), gate.id().partition()), gate);
     if (!busy) {
-      busy = true;
       gates.shard.execute(this::send); // after the other partitions of the same Fetch request
+      busy = true;
     }
   }
 

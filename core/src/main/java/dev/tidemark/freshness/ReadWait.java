@@ -93,12 +93,12 @@ public final class ReadWait {
   /** Runs the attempt in a later event, so that it does not re-enter the replica. */
   void wake() {
     if (!waking) {
-      waking = true;
       gates.shard.execute(
           () -> {
             waking = false;
             run();
           });
+      waking = true;
     }
   }
 

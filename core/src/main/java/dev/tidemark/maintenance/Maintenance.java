@@ -166,9 +166,9 @@ public final class Maintenance {
 
   private void checkpointEarly() {
     if (nextCheckpoint != null) {
+      shard.execute(this::writeCheckpoints); // first, so that the timer stays if this throws
       nextCheckpoint.cancel();
       nextCheckpoint = null;
-      shard.execute(this::writeCheckpoints);
     }
   }
 

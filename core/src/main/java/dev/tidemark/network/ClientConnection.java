@@ -403,12 +403,12 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     }
     drainOnce(false);
     if (!draining && !startScheduled && mayStartQueued()) {
-      startScheduled = true;
       shard.execute(
           () -> {
             startScheduled = false;
             drainOnce(true);
           });
+      startScheduled = true;
     }
   }
 

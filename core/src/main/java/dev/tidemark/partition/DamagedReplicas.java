@@ -70,13 +70,13 @@ final class DamagedReplicas {
 
   private void schedule() {
     if (!isScheduled) {
-      isScheduled = true;
       timers.schedule(
           LOOK_MS,
           () -> {
             isScheduled = false;
             repair();
           });
+      isScheduled = true;
     }
   }
 

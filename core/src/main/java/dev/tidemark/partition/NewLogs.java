@@ -99,12 +99,12 @@ final class NewLogs {
       more = partitions.makeNextAwaited();
     }
     if (more) {
-      isSliceQueued = true;
       shard.execute(
           () -> {
             isSliceQueued = false;
             makeAwaited();
           });
+      isSliceQueued = true;
     } else {
       notifyIfIdle();
     }

@@ -52,8 +52,8 @@ final class AlterPartitionSender implements IsrProposals {
       before.reply().onReply(Errors.OPERATION_NOT_ATTEMPTED, null); // it was never sent
     }
     if (!scheduled && !inFlight) {
-      scheduled = true;
       timers.schedule(0, this::send);
+      scheduled = true;
     }
   }
 

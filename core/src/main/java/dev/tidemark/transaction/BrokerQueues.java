@@ -57,8 +57,8 @@ final class BrokerQueues<T> implements MetadataListener {
     Destination destination = destinations.computeIfAbsent(brokerId, Destination::new);
     destination.queued.add(item);
     if (!destination.busy) {
-      destination.busy = true;
       peers.shard().execute(destination::send); // after the rest of this event's items
+      destination.busy = true;
     }
   }
 

@@ -129,8 +129,8 @@ final class StateLog implements HighWatermarkListener {
     if (isStopped()) {
       shard.execute(whenStopped);
     } else if (!notifying && isFirstCommitted()) {
-      notifying = true;
       shard.execute(this::notifyWaiters);
+      notifying = true;
     }
     return !isStopped();
   }

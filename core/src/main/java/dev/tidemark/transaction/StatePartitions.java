@@ -88,8 +88,8 @@ final class StatePartitions implements MetadataListener {
           requireNonNull(topic.partitions().get(index)).leader == nodeId && at(index) == null;
     }
     if (missing && !polling) {
-      polling = true;
       context.shard().timers().schedule(OPEN_POLL_MS, this::poll);
+      polling = true;
     }
     if (!checking) {
       checking = true;

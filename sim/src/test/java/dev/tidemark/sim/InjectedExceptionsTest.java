@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
@@ -97,5 +99,42 @@ class InjectedExceptionsTest {
     assertThat(topics.stream().map(topic -> cluster.produceAll(1, topic, "x")))
         .containsOnlyOnce(Errors.UNKNOWN_SERVER_ERROR);
     assertThat(cluster.heldFrames()).noneMatch(holder -> holder.contains("driver"));
+  }
+
+  @Test
+  void checkpointsGoOnAfterAnEarlyOneWasNotScheduled() throws IOException {
+    ClusterDriver cluster = new ClusterDriver(1, 1);
+    cluster.create("a", List.of(1));
+    assertThat(cluster.produceAll(1, "a", "x")).isEqualTo(Errors.NONE);
+    assertThat(cluster.produceAll(1, "a", "y")).isEqualTo(Errors.NONE);
+    ExceptionTrap trap = setTrap(cluster.broker(1), "Maintenance", PortCall.EXECUTE);
+
+    deleteRecords(cluster, 1);
+    cluster.runForMs(10_000);
+
+    assertThat(trap.thrown()).isNotNull();
+    assertThat(deleteRecords(cluster, 2)).isEqualTo(Errors.NONE);
+  }
+
+  private static @Nullable Object deleteRecords(ClusterDriver cluster, long offset) {
+    var partition = new DeleteRecordsRequestData.DeleteRecordsPartition().setOffset(offset);
+    var topic =
+        new DeleteRecordsRequestData.DeleteRecordsTopic()
+            .setName("a")
+            .setPartitions(List.of(partition));
+    return cluster.answer(
+        cluster.send(
+            1,
+            ApiKeys.DELETE_RECORDS,
+            (short) 2,
+            new DeleteRecordsRequestData().setTimeoutMs(20_000).setTopics(List.of(topic)),
+            response ->
+                Errors.forCode(
+                    ((DeleteRecordsResponseData) response)
+                        .topics()
+                        .find("a")
+                        .partitions()
+                        .find(0)
+                        .errorCode())));
   }
 }

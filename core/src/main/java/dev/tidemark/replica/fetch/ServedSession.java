@@ -219,13 +219,13 @@ public final class ServedSession implements ServedPartition.Owner {
   public void onNews(ServedPartition partition) {
     mark(partition);
     if (waiting != null && !waking) {
-      waking = true;
       timers.schedule(
           0,
           () -> {
             waking = false;
             answerIfEnough();
           });
+      waking = true;
     }
   }
 
