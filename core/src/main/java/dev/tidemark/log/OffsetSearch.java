@@ -22,10 +22,14 @@ final class OffsetSearch {
     this.checksOrder = checksOrder;
   }
 
+  /** What a checked search looks up in the index: it needs the batch before the wanted one. */
+  static long checkedFrom(long offset) {
+    return offset - 1;
+  }
+
   /** The batch's position, or the segment's size if there is none. */
   int run(OffsetIndex index) throws IOException {
-    // The check needs the batch before the wanted one.
-    int indexed = index.positionBefore(checksOrder ? offset - 1 : offset);
+    int indexed = index.positionBefore(checksOrder ? checkedFrom(offset) : offset);
     int found = indexed > 0 && indexed < segment.size() ? scanFrom(indexed) : NOT_THERE;
     // An index that is wrong must only cost time.
     return found == NOT_THERE ? scanFrom(0) : found;

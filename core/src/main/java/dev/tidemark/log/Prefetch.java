@@ -99,8 +99,9 @@ public final class Prefetch {
     Segment segment = state.segments.get(Math.max(0, state.segments.floor(startOffset)));
     LogFile file = segment.file();
     int size = segment.size();
+    long indexedOffset = OffsetSearch.checkedFrom(startOffset);
     int exact = state.positions().get(startOffset, segment.baseOffset());
-    int start = exact >= 0 ? exact : segment.offsetIndex().positionInMemoryBefore(startOffset);
+    int start = exact >= 0 ? exact : segment.offsetIndex().positionInMemoryBefore(indexedOffset);
     if (file.isResident(start, size - start)) {
       // Without an exact position this could be too much, and leave later reads out.
       bytesLeft -= exact >= 0 ? Math.min(maxBytes, size - start) : 0;
@@ -116,8 +117,11 @@ public final class Prefetch {
       bytesLeft -= Math.min(maxBytes, size - start);
       return Ready.WHEN_LOADED;
     }
-    start = exact >= 0 ? exact : Math.min(Math.max(0, index.positionBefore(startOffset)), size);
-    long latestStart = exact >= 0 ? exact : index.boundaryAfter(start, size);
+    start = exact >= 0 ? exact : Math.min(Math.max(0, index.positionBefore(indexedOffset)), size);
+    long latestStart =
+        exact >= 0
+            ? exact
+            : index.boundaryAfter(Math.max(start, index.positionBefore(startOffset)), size);
     long end = index.boundaryAfter(latestStart + maxBytes, size) + (long) BatchScanner.NEAR_BYTES;
     int length = (int) Math.max(0, Math.min(end, size) - start);
     bytesLeft -= Math.min(maxBytes, length);
