@@ -153,7 +153,10 @@ class LoneRaftVoterTest {
     for (int i = 0; i < many.length; i++) {
       many[i] = "topic-with-a-name-of-some-length-" + i;
     }
-    assertThat(life.append(many)).isNull();
+    assertThat(life.append(many))
+        .as("it gets an event of its own")
+        .hasMessageContaining("no end within the call");
+    scheduler.runForMs(1_000);
     assertThat(life.topics).hasSize(many.length);
     assertThat(life.batches).isEqualTo(1);
     String long100 = "x".repeat(100);
