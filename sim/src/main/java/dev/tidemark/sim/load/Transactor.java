@@ -205,6 +205,11 @@ final class Transactor {
             "%s got %s for %s".formatted(client.name(), error, call.api()));
       }
       recover(call, error);
+    } else if (error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER
+        && app.mayExpire()
+        && !requests.isVersion2()) {
+      // As in Kafka, a marker brings an expired producer back without its sequence number.
+      recover(call, error);
     } else {
       app.history.onUnexpected("%s got %s for %s".formatted(client.name(), error, call.api()));
     }
