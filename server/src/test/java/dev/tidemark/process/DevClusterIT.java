@@ -101,7 +101,7 @@ class DevClusterIT {
   @Test
   void whenOneCannotStartTheOthersStopInOrder() throws Exception {
     Path data = installation.newFolder("data");
-    List<Integer> ports = FreePorts.inARow(2);
+    List<Integer> ports = FreePorts.take(2);
     try (ServerSocket taken = new ServerSocket()) {
       taken.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.get(1)));
       Ran ran =

@@ -3,21 +3,28 @@ package dev.tidemark.process;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Ports of this machine that nobody uses. */
+/**
+ * Ports of this machine that nobody uses. They lie below the ephemeral range, in which any outgoing
+ * connection could take one before its node listens, or while that node restarts.
+ */
 public final class FreePorts {
-  private FreePorts() {}
-
+  private static final int FIRST = 21_000;
+  private static final int RANGE = 8_000;
   private static final int ATTEMPTS = 100;
 
+  /** JVMs that run at the same time start far apart, though their ids are close. */
+  private static int next = (int) (ProcessHandle.current().pid() * 997 % RANGE);
+
+  private FreePorts() {}
+
   /** Ports that follow one another. */
-  static List<Integer> inARow(int count) throws IOException {
+  public static synchronized List<Integer> take(int count) throws IOException {
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-      int first = take(1).get(0);
-      List<Integer> ports = IntStream.range(first, first + count).boxed().toList();
+      List<Integer> ports = IntStream.range(FIRST + next, FIRST + next + count).boxed().toList();
+      next = (next + count) % RANGE;
       if (ports.stream().allMatch(FreePorts::isFree)) {
         return ports;
       }
@@ -28,22 +35,8 @@ public final class FreePorts {
   private static boolean isFree(int port) {
     try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
       return socket.isBound();
-    } catch (IOException | IllegalArgumentException e) {
+    } catch (IOException e) {
       return false;
-    }
-  }
-
-  public static List<Integer> take(int count) throws IOException {
-    List<ServerSocket> sockets = new ArrayList<>();
-    try {
-      for (int i = 0; i < count; i++) {
-        sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-      }
-      return sockets.stream().map(ServerSocket::getLocalPort).toList();
-    } finally {
-      for (ServerSocket socket : sockets) {
-        socket.close();
-      }
     }
   }
 }
