@@ -45,17 +45,12 @@ final class LogReader {
     }
     long nextOffset = Math.min(segmentEnd, end);
     if (maxBytes < limit - position) {
-      Segment.Boundary boundary =
-          segment.boundaryBefore(position, position + Math.max(maxBytes, 0));
-      limit = boundary.position();
-      nextOffset = boundary.baseOffset();
+      ReadEnd readEnd = ReadEnd.find(segment, position, startOffset, maxBytes, atLeastOne);
+      limit = readEnd.position();
       if (limit == position) {
-        if (!atLeastOne) {
-          return nothing(startOffset);
-        }
-        limit += boundary.batchBytes();
-        nextOffset = boundary.lastOffset() + 1;
+        return nothing(startOffset);
       }
+      nextOffset = Math.min(nextOffset, readEnd.nextOffset());
       state.positions().put(nextOffset, segment.baseOffset(), limit);
     }
     if (index < state.segments.count() - 1) {

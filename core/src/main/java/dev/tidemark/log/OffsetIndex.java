@@ -38,6 +38,14 @@ final class OffsetIndex {
     return entry < 0 ? 0 : entries.intAt(entry, Integer.BYTES);
   }
 
+  /** Whether an entry says that the batch at {@code position} ends with {@code lastOffset}. */
+  boolean contains(long lastOffset, int position) throws IOException {
+    int entry = entries.floor(POSITION, position);
+    return entry >= 0
+        && entries.intAt(entry, Integer.BYTES) == position
+        && baseOffset + entries.intAt(entry, 0) == lastOffset;
+  }
+
   /** As {@link #positionBefore}, but only among the newest entries, which need no file. */
   int positionInMemoryBefore(long offset) throws IOException {
     return entries.isInMemory(OFFSET, offset - baseOffset) ? positionBefore(offset) : 0;

@@ -63,9 +63,13 @@ final class OffsetSearch {
 
   private void requireInOrder(boolean isInOrder, int position) throws CorruptLog {
     if (checksOrder && !isInOrder) {
-      throw new CorruptLog(
-          "%s has a base offset that is out of order, near position %d. Run 'tidemark verify' to repair it"
-              .formatted(segment.path(), position));
+      throw outOfOrder(segment, position);
     }
+  }
+
+  static CorruptLog outOfOrder(Segment segment, int position) {
+    return new CorruptLog(
+        "%s has a base offset that is out of order, near position %d. Run 'tidemark verify' to repair it"
+            .formatted(segment.path(), position));
   }
 }

@@ -273,27 +273,6 @@ final class Segment {
     return new OffsetSearch(this, offset, true).run(offsetIndex());
   }
 
-  /** The last batch that begins at or after {@code from} and at or before {@code position}. */
-  Boundary boundaryBefore(int from, int position) throws IOException {
-    used = true;
-    int start = Math.max(from, offsetIndex().boundaryBefore(position));
-    BatchScanner scanner = near(start);
-    while (scanner.next()) {
-      if (scanner.nextPosition() > position) {
-        return new Boundary(
-            (int) scanner.position(),
-            scanner.header().baseOffset(),
-            (int) scanner.header().sizeInBytes(),
-            scanner.header().lastOffset());
-      }
-    }
-    throw new IOException(
-        path() + " holds no batch across position " + position + " of " + size + faultOf(scanner));
-  }
-
-  /** A batch that begins before a position and ends after it. */
-  record Boundary(int position, long baseOffset, int batchBytes, long lastOffset) {}
-
   BatchScanner near(int position) throws IOException {
     return new BatchScanner(file(), position, size, BatchScanner.NEAR_BYTES);
   }
@@ -317,7 +296,7 @@ final class Segment {
     return size;
   }
 
-  private static String faultOf(BatchScanner scanner) {
+  static String faultOf(BatchScanner scanner) {
     return scanner.fault() == null ? "" : " " + scanner.fault();
   }
 

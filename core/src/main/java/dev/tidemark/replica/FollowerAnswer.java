@@ -1,9 +1,7 @@
 package dev.tidemark.replica;
 
 import dev.tidemark.log.EpochEnd;
-import dev.tidemark.log.EpochStart;
 import dev.tidemark.log.LogRead;
-import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *     that was asked for; then there are no records. Also with OFFSET_OUT_OF_RANGE: what was asked
  *     for lies below the log start, and the follower has records that were never here
  * @param read the records, null with an error or a divergence
- * @param epochs those of the records; empty if the follower knows them
+ * @param range what the follower checks the records against
  * @param purged null unless the follower may have missed tombstones or markers
  */
 public record FollowerAnswer(
@@ -27,13 +25,13 @@ public record FollowerAnswer(
     long logEndOffset,
     @Nullable EpochEnd diverging,
     @Nullable LogRead read,
-    List<EpochStart> epochs,
+    AnnouncedRange range,
     @Nullable PurgeNotice purged) {
   static FollowerAnswer refused(Errors error) {
     return refused(error, null);
   }
 
   static FollowerAnswer refused(Errors error, @Nullable EpochEnd diverging) {
-    return new FollowerAnswer(error, -1, -1, -1, diverging, null, List.of(), null);
+    return new FollowerAnswer(error, -1, -1, -1, diverging, null, AnnouncedRange.NONE, null);
   }
 }

@@ -2,12 +2,10 @@ package dev.tidemark.replica;
 
 import dev.tidemark.env.Probe;
 import dev.tidemark.log.EpochEnd;
-import dev.tidemark.log.EpochStart;
 import dev.tidemark.log.LogRead;
 import dev.tidemark.log.OffsetOutOfRange;
 import dev.tidemark.log.PurgeMark;
 import java.io.IOException;
-import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,13 +33,13 @@ final class FollowerReads {
           Divergence.of(leader.log(), fetch.fetchOffset(), fetch.lastFetchedEpoch());
       if (diverging != null) {
         Probe.FETCH_DIVERGES.reached();
-        return answer(diverging, null, List.of(), null);
+        return answer(diverging, null, AnnouncedRange.NONE, null);
       }
       long end = leader.log().logEndOffset();
       PurgeNotice notice = purgeNotice(fetch);
       LogRead read =
           leader.log().read(fetch.fetchOffset(), fetch.maxBytes(), fetch.atLeastOneBatch(), end);
-      return answer(null, read, AnnouncedEpochs.of(leader, fetch, read), notice);
+      return answer(null, read, AnnouncedRange.of(leader, fetch, read), notice);
     } catch (OffsetOutOfRange e) {
       Probe.FETCH_OUT_OF_RANGE.reached();
       return FollowerAnswer.refused(Errors.OFFSET_OUT_OF_RANGE, divergingOutside(fetch));
@@ -101,7 +99,7 @@ final class FollowerReads {
   private FollowerAnswer answer(
       @Nullable EpochEnd diverging,
       @Nullable LogRead read,
-      List<EpochStart> epochs,
+      AnnouncedRange range,
       @Nullable PurgeNotice notice) {
     return new FollowerAnswer(
         Errors.NONE,
@@ -110,7 +108,7 @@ final class FollowerReads {
         leader.log().logEndOffset(),
         diverging,
         read,
-        epochs,
+        range,
         notice);
   }
 }

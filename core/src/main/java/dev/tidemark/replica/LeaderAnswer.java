@@ -1,9 +1,7 @@
 package dev.tidemark.replica;
 
 import dev.tidemark.log.EpochEnd;
-import dev.tidemark.log.EpochStart;
 import java.nio.ByteBuffer;
-import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param epochVerified the leader could check the last fetched epoch although it ends at its log
  *     start
  * @param finalEnd the leader appends nothing more in its epoch
- * @param epochs those that the leader has announced for the records, if any
+ * @param range what the leader has announced about the records
  * @param purged null unless this log may have missed tombstones or markers
  */
 public record LeaderAnswer(
@@ -32,7 +30,7 @@ public record LeaderAnswer(
     @Nullable ByteBuffer records,
     boolean epochVerified,
     boolean finalEnd,
-    List<EpochStart> epochs,
+    AnnouncedRange range,
     @Nullable PurgeNotice purged) {
 
   /** A response without flags. */
@@ -52,7 +50,7 @@ public record LeaderAnswer(
         records,
         false,
         false,
-        List.of(),
+        AnnouncedRange.NONE,
         null);
   }
 

@@ -263,9 +263,9 @@ public final class PartitionFollower extends PartitionReplica {
     ByteBuffer records = answer.records();
     boolean hasRecords = records != null && records.hasRemaining();
     long leaderStart = answer.logStartOffset();
-    if (hasRecords && !AnnouncedEpochs.match(requireNonNull(records), asked, answer.epochs())) {
+    if (hasRecords && !answer.range().matches(requireNonNull(records), asked)) {
       LOG.warn(
-          "[Partition {}] Dropped a Fetch response of broker {} with batches of other leader epochs than it had read. Its log was truncated meanwhile, or is damaged",
+          "[Partition {}] Dropped a Fetch response of broker {} whose batches have other leader epochs or offsets than it announced. Its log was truncated meanwhile, or is damaged",
           log().id(),
           leaderId);
       return FollowerStep.BACK_OFF;

@@ -263,4 +263,25 @@ class DamagedHeaderTest {
         .isInstanceOf(CorruptLog.class)
         .hasMessageContaining("out of order");
   }
+
+  /**
+   * The list of aborted transactions in a Fetch response reaches as far as the read says it does.
+   */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 5_000})
+  void aReadDoesNotEndBelowItsBatchesIfTheNextBaseOffsetWasLowered(int valueBytes)
+      throws Exception {
+    PartitionLog log = recover(0);
+    log.roll();
+    long before = log.sizeInBytes();
+    for (int i = 0; i < 3; i++) {
+      fixture.append(log, 5, "x".repeat(valueBytes)); // a large one has an index entry
+    }
+    int bytes = (int) (log.sizeInBytes() - before) / 3;
+    fixture.overwrite(FileNames.of(6, FileNames.LOG), 2 * bytes + Long.BYTES - 1, (byte) 6);
+
+    assertThatThrownBy(() -> log.read(6, 2 * bytes, true, 9))
+        .isInstanceOf(CorruptLog.class)
+        .hasMessageContaining("out of order");
+  }
 }

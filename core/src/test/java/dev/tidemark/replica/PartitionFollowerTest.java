@@ -406,7 +406,16 @@ class PartitionFollowerTest {
       follower.onAnswer(
           follower.position(),
           new LeaderAnswer(
-              Errors.NONE, 1, 0, 2, null, batch(1, epoch, "b"), false, false, announced, null));
+              Errors.NONE,
+              1,
+              0,
+              2,
+              null,
+              batch(1, epoch, "b"),
+              false,
+              false,
+              new AnnouncedRange(announced, 2),
+              null));
       assertThat(cluster.end(2)).isEqualTo(epoch == 5 ? 2 : 1);
     }
     assertThat(follower.onAnswer(follower.position(), records(1, batch(2, 3, "c"))))

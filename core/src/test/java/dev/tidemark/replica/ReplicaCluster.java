@@ -220,7 +220,11 @@ final class ReplicaCluster {
         answer.diverging(),
         answer.read() == null || answer.read().slice() == null
             ? null
-            : StoredRecord.bytes(answer.read().slice()));
+            : StoredRecord.bytes(answer.read().slice()),
+        false,
+        false,
+        answer.range(),
+        null);
   }
 
   /** An answer arrives. */

@@ -285,7 +285,7 @@ public final class FollowerFetcher {
             FetchedPartitionData.recordsOf(data),
             FetchedPartitionData.isEpochVerified(data),
             FetchedPartitionData.isFinalEnd(data),
-            ReplicaFetchFields.epochsIn(data),
+            ReplicaFetchFields.rangeIn(data),
             ReplicaFetchFields.purgeNoticeIn(data));
     try {
       return follower.onAnswer(told, answer);

@@ -2,6 +2,8 @@ package dev.tidemark.replica.fetch;
 
 import dev.tidemark.log.EpochStart;
 import dev.tidemark.log.PurgeMark;
+import dev.tidemark.protocol.FetchedPartitionData;
+import dev.tidemark.replica.AnnouncedRange;
 import dev.tidemark.replica.FollowerAnswer;
 import dev.tidemark.replica.FollowerFetch;
 import dev.tidemark.replica.PurgeNotice;
@@ -28,6 +30,9 @@ final class ReplicaFetchFields {
   /** In the response: int64 end offset, int64 stamp, int8 counted flag. */
   private static final int PURGED_TAG = 10_043;
 
+  /** In the response: int64 end offset of the records, if that is below the log end offset. */
+  private static final int RECORDS_END_TAG = 10_044;
+
   private static final int EPOCH_BYTES = Integer.BYTES + Long.BYTES;
   private static final int PURGED_BYTES = 2 * Long.BYTES + 1;
 
@@ -45,9 +50,10 @@ final class ReplicaFetchFields {
 
   /** Must be called after all other tagged fields were added, as tags ascend. */
   static void addTo(PartitionData data, FollowerAnswer response) {
-    if (!response.epochs().isEmpty()) {
-      ByteBuffer field = ByteBuffer.allocate(response.epochs().size() * EPOCH_BYTES);
-      response.epochs().forEach(one -> field.putInt(one.epoch()).putLong(one.startOffset()));
+    AnnouncedRange range = response.range();
+    if (!range.epochs().isEmpty()) {
+      ByteBuffer field = ByteBuffer.allocate(range.epochs().size() * EPOCH_BYTES);
+      range.epochs().forEach(one -> field.putInt(one.epoch()).putLong(one.startOffset()));
       data.unknownTaggedFields().add(new RawTaggedField(EPOCHS_TAG, field.array()));
     }
     PurgeNotice purged = response.purged();
@@ -59,9 +65,19 @@ final class ReplicaFetchFields {
               .put((byte) (purged.isCounted() ? 1 : 0));
       data.unknownTaggedFields().add(new RawTaggedField(PURGED_TAG, field.array()));
     }
+    if (range.endOffset() < response.logEndOffset()) {
+      byte[] field = ByteBuffer.allocate(Long.BYTES).putLong(range.endOffset()).array();
+      data.unknownTaggedFields().add(new RawTaggedField(RECORDS_END_TAG, field));
+    }
   }
 
-  static List<EpochStart> epochsIn(PartitionData data) {
+  static AnnouncedRange rangeIn(PartitionData data) {
+    ByteBuffer field = find(data, RECORDS_END_TAG, Long.BYTES);
+    long endOffset = field == null ? FetchedPartitionData.logEndOffsetOf(data) : field.getLong();
+    return new AnnouncedRange(epochsIn(data), endOffset < 0 ? Long.MAX_VALUE : endOffset);
+  }
+
+  private static List<EpochStart> epochsIn(PartitionData data) {
     ByteBuffer field = find(data, EPOCHS_TAG, EPOCH_BYTES);
     if (field == null) {
       return List.of();
