@@ -1,7 +1,7 @@
 package dev.tidemark.virtual;
 
 import java.nio.ByteBuffer;
-import java.util.List;
+import java.util.NavigableSet;
 
 /** A checker's view of a directory: it meets no fault, takes no time and leaves no trace. */
 public final class StoredFiles {
@@ -16,9 +16,9 @@ public final class StoredFiles {
     this.folder = found == null ? new VirtualFolder() : found;
   }
 
-  /** In ascending order. */
-  public List<String> names() {
-    return folder.names();
+  /** A view, which is valid until the next event. */
+  public NavigableSet<String> names() {
+    return folder.nameSet();
   }
 
   /** A copy of up to {@code length} bytes; empty if there is no such file. */

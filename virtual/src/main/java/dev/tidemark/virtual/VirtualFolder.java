@@ -1,8 +1,10 @@
 package dev.tidemark.virtual;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +17,10 @@ final class VirtualFolder {
 
   List<String> names() {
     return new ArrayList<>(entries.keySet());
+  }
+
+  NavigableSet<String> nameSet() {
+    return Collections.unmodifiableNavigableSet(entries.navigableKeySet());
   }
 
   boolean has(String name) {

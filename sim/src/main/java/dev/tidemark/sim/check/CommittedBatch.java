@@ -9,6 +9,10 @@ import org.jspecify.annotations.Nullable;
 final class CommittedBatch {
   final RecordBatch batch;
 
+  // Copied from the header, since every search of the model compares them.
+  final long baseOffset;
+  final long lastOffset;
+
   /** The transaction that it belongs to or ends. */
   final @Nullable TransactionSpan span;
 
@@ -19,6 +23,8 @@ final class CommittedBatch {
 
   CommittedBatch(RecordBatch batch, @Nullable TransactionSpan span, long committedAtMs) {
     this.batch = batch;
+    this.baseOffset = batch.baseOffset();
+    this.lastOffset = batch.lastOffset();
     this.span = span;
     this.committedAtMs = committedAtMs;
   }
@@ -32,8 +38,8 @@ final class CommittedBatch {
 
   /** Whether {@code other} is this batch, perhaps with fewer records. */
   boolean isSourceOf(RecordBatch other) {
-    return batch.baseOffset() == other.baseOffset()
-        && batch.lastOffset() == other.lastOffset()
+    return baseOffset == other.baseOffset()
+        && lastOffset == other.lastOffset()
         && batch.partitionLeaderEpoch() == other.partitionLeaderEpoch()
         && (batch.producerId() == other.producerId() || Objects.equals(other.countOrNull(), 0));
   }

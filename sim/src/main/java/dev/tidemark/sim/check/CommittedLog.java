@@ -127,7 +127,7 @@ final class CommittedLog {
 
   /** Whether a log has the batch or has deleted it, going by its leader epochs. */
   static boolean has(PartitionLog log, CommittedBatch one) {
-    long offset = one.batch.lastOffset();
+    long offset = one.lastOffset;
     return offset < log.logStartOffset()
         || (offset < log.logEndOffset()
             && log.epochForOffset(offset) == one.batch.partitionLeaderEpoch());
@@ -149,8 +149,10 @@ final class CommittedLog {
   }
 
   @Nullable CommittedBatch at(long offset) {
-    List<CommittedBatch> found = between(offset, offset + 1);
-    return found.isEmpty() ? null : found.get(0);
+    int index = firstWhere(one -> one.lastOffset >= offset);
+    return index < batches.size() && batches.get(index).baseOffset <= offset
+        ? batches.get(index)
+        : null;
   }
 
   /** The batches with an offset in the range. */
@@ -158,8 +160,7 @@ final class CommittedLog {
     return start >= end
         ? List.of()
         : batches.subList(
-            firstWhere(one -> one.batch.lastOffset() >= start),
-            firstWhere(one -> one.batch.baseOffset() >= end));
+            firstWhere(one -> one.lastOffset >= start), firstWhere(one -> one.baseOffset >= end));
   }
 
   private int firstWhere(Predicate<CommittedBatch> holdsFromSomeBatchOn) {
@@ -187,7 +188,7 @@ final class CommittedLog {
 
   /** The leader epoch of a record; beyond the end, that of the last one. */
   int epochAt(long offset) {
-    int count = firstWhere(one -> one.batch.baseOffset() > offset);
+    int count = firstWhere(one -> one.baseOffset > offset);
     return count == 0 ? -1 : batches.get(count - 1).batch.partitionLeaderEpoch();
   }
 

@@ -99,7 +99,7 @@ final class ReplicaTrack {
     if (end < endOffset && (end == 0 || end > log.logStartOffset()) && !isCopiedAgain) {
       requireListed(checks, nodeId, end);
     }
-    if (log.latestEpoch() != latestEpoch) {
+    if (end != endOffset && log.latestEpoch() != latestEpoch) {
       latestEpoch = log.latestEpoch();
       epochs = log.epochStarts();
     }

@@ -5,7 +5,6 @@ import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.virtual.StoredFiles;
 import dev.tidemark.virtual.VirtualDisk;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -16,6 +15,7 @@ import org.apache.kafka.common.record.internal.Records;
  */
 final class SegmentReader {
   private static final String SUFFIX = ".log";
+  private static final int NAME_DIGITS = 20;
 
   private final VirtualDisk disk;
   private final PartitionLog log;
@@ -40,14 +40,28 @@ final class SegmentReader {
     if (offset >= endOffset) {
       return;
     }
-    List<String> segments = files.names().stream().filter(name -> name.endsWith(SUFFIX)).toList();
-    for (int i = 0; i < segments.size() && offset < endOffset; i++) {
-      if (i + 1 == segments.size() || baseOffset(segments.get(i + 1)) > offset) {
-        segment = segments.get(i);
+    for (String name : files.names().tailSet(segmentOf(files, offset), true)) {
+      if (name.endsWith(SUFFIX)) {
+        segment = name;
         position = 0;
         offset = readSegment(files, offset, endOffset, reader);
+        if (offset >= endOffset) {
+          return;
+        }
       }
     }
+  }
+
+  /** The name of the last segment that starts at or below the offset; empty if there is none. */
+  private static String segmentOf(StoredFiles files, long offset) {
+    String digits = Long.toString(offset);
+    String highest = "0".repeat(NAME_DIGITS - digits.length()) + digits + SUFFIX;
+    for (String name : files.names().headSet(highest, true).descendingSet()) {
+      if (name.endsWith(SUFFIX)) {
+        return name;
+      }
+    }
+    return "";
   }
 
   /** Whether the batch that is being passed on would survive a power loss. */
@@ -81,9 +95,5 @@ final class SegmentReader {
       }
     }
     return offset;
-  }
-
-  private static long baseOffset(String segment) {
-    return Long.parseLong(segment.substring(0, segment.length() - SUFFIX.length()));
   }
 }
