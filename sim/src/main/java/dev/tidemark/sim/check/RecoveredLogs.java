@@ -3,6 +3,7 @@ package dev.tidemark.sim.check;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.node.NodeInsight;
+import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.sim.ClusterNode;
 import java.io.IOException;
@@ -32,7 +33,7 @@ final class RecoveredLogs {
   /**
    * A log as the process saw it last.
    *
-   * @param truncatedFrom the end offset before a truncation that failed; -1 without one
+   * @param truncatedFrom the end offset before a truncation that is not durable; -1 without one
    */
   private record Before(
       List<BatchChain.Link> batches,
@@ -75,11 +76,17 @@ final class RecoveredLogs {
               log.logStartOffset(),
               log.syncedEndOffset(),
               replica.safeEndOffset(),
-              String.valueOf(log.failure()).startsWith("truncation failed")
-                  ? replica.endBeforeTruncation
-                  : -1,
+              mayUndoTruncation(replica, losesPower) ? replica.endBeforeTruncation : -1,
               losesPower));
     }
+  }
+
+  /** A truncation is durable only with its sync, and the follower does not fetch before that. */
+  private static boolean mayUndoTruncation(ReplicaTrack replica, boolean losesPower) {
+    return String.valueOf(replica.log.failure()).startsWith("truncation failed")
+        || (losesPower
+            && replica.replica.role() instanceof PartitionFollower follower
+            && follower.isTruncating());
   }
 
   /** A replica is moved away from a node that is down, and what it alone had goes with it. */
@@ -160,7 +167,8 @@ final class RecoveredLogs {
     start = compacted ? Math.max(start, before.safeEndOffset) : start;
     List<BatchChain.Link> had = from(start, before.batches);
     now = from(start, now);
-    // A truncation whose sync failed may be undone, which brings back what the files no longer had.
+    // A truncation that was not synced may be undone, which brings back what the files no longer
+    // had.
     long hadEnd = had.isEmpty() ? start : had.get(had.size() - 1).lastOffset() + 1;
     now =
         now.stream()
