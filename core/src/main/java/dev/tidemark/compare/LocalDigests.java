@@ -39,11 +39,11 @@ final class LocalDigests {
   /** Calls back once, in a later event. */
   void digest(PartitionReplica replica, DigestQuery query, Consumer<RangeDigest> callback) {
     Key key = new Key(replica, query);
-    List<Consumer<RangeDigest>> waiting = running.computeIfAbsent(key, any -> new ArrayList<>(2));
-    waiting.add(callback);
-    if (waiting.size() == 1) {
+    if (!running.containsKey(key)) {
       step(key, new DigestScan(replica.log(), replica.marks().expectedStartOffset(), query));
     }
+    // Only now: if the scan did not start, later requests for the range must not wait for it.
+    running.computeIfAbsent(key, any -> new ArrayList<>(2)).add(callback);
   }
 
   private void step(Key key, DigestScan scan) {

@@ -137,4 +137,19 @@ class InjectedExceptionsTest {
                         .find(0)
                         .errorCode())));
   }
+
+  @Test
+  void aFollowerIsComparedAfterItsDigestWasNotStarted() throws IOException {
+    ClusterDriver cluster =
+        new ClusterDriver(1, 2, Map.of("tidemark.replica.compare.interval.ms", "1000"));
+    cluster.create("a", List.of(1, 2));
+    ExceptionTrap trap = setTrap(cluster.broker(2), "LocalDigests", PortCall.BACKGROUND);
+    assertThat(cluster.produceAll(1, "a", "x")).isEqualTo(Errors.NONE);
+
+    cluster.runForMs(20_000);
+
+    assertThat(trap.thrown()).isNotNull();
+    assertThat(cluster.broker(2).insight().replica("a", 0).marks().verifiedOffset()).isEqualTo(1);
+    assertThat(uncaught).isEmpty();
+  }
 }
