@@ -51,7 +51,9 @@ final class LogReader {
         return nothing(startOffset);
       }
       nextOffset = Math.min(nextOffset, readEnd.nextOffset());
-      state.positions().put(nextOffset, segment.baseOffset(), limit);
+      if (readEnd.isBatchStart()) {
+        state.positions().put(readEnd.nextOffset(), segment.baseOffset(), limit);
+      }
     }
     if (index < state.segments.count() - 1) {
       segment.requireAllOf(segment.file().size()); // a slice is sent without being read
@@ -77,6 +79,21 @@ final class LogReader {
     }
     int cached = state.positions().get(offset, segment.baseOffset());
     return cached >= 0 ? cached : segment.checkedPositionOf(offset);
+  }
+
+  /** A lookup checks a base offset against its neighbours, but a cached position skips that. */
+  void checkBaseOffset(long offset) throws IOException {
+    if (offset < state.logStartOffset || offset >= state.logEndOffset) {
+      return;
+    }
+    Segment segment = state.segments.get(Math.max(0, state.segments.floor(offset)));
+    int cached = state.positions().get(offset, segment.baseOffset());
+    if (cached >= 0) {
+      BatchScanner scanner = segment.near(cached);
+      if (scanner.next() && scanner.header().baseOffset() != offset) {
+        throw OffsetSearch.outOfOrder(segment, cached);
+      }
+    }
   }
 
   long bytesBelow(long offset) throws IOException {

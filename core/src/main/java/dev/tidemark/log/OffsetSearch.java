@@ -14,7 +14,7 @@ final class OffsetSearch {
   /**
    * @param checksOrder whether to throw {@link CorruptLog} at a base offset that its neighbours
    *     contradict. No CRC covers it, and a reader would skip records or get others in their place.
-   *     Truncation and repair have to get past such a batch.
+   *     The same goes for a gap after a damaged batch. Repair has to get past such a batch.
    */
   OffsetSearch(Segment segment, long offset, boolean checksOrder) {
     this.segment = segment;
@@ -39,6 +39,7 @@ final class OffsetSearch {
   private int scanFrom(int start) throws IOException {
     BatchScanner scanner = segment.near(start);
     long expectedOffset = segment.baseOffset();
+    int previous = NOT_THERE;
     while (scanner.next()) {
       BatchHeader batch = scanner.header();
       int position = (int) scanner.position();
@@ -52,13 +53,31 @@ final class OffsetSearch {
         if (checksOrder && baseOffset > expectedOffset && scanner.next()) {
           requireInOrder(scanner.header().baseOffset() > lastOffset, position);
         }
-        return position;
+        return baseOffset > offset ? afterGap(previous, position) : position;
       }
       expectedOffset = lastOffset + 1;
+      previous = position;
     }
     return start == 0 || scanner.position() == segment.size()
-        ? segment.requireWhole(scanner)
+        ? afterGap(previous, segment.requireWhole(scanner))
         : NOT_THERE;
+  }
+
+  /**
+   * Returns {@code position} unless the gap before it is damage to the previous batch. A raised
+   * length can cover whole batches, and a lowered last offset hides records; the CRC shows both.
+   */
+  private int afterGap(int previous, int position) throws IOException {
+    if (checksOrder && previous != NOT_THERE) {
+      BatchScanner scanner =
+          new BatchScanner(segment.file(), previous, position, BatchScanner.FAR_BYTES);
+      if (!scanner.next() || !scanner.crcMatches()) {
+        throw new CorruptLog(
+            "%s has a batch whose CRC does not match, at position %d. Run 'tidemark verify' to repair it"
+                .formatted(segment.path(), previous));
+      }
+    }
+    return position;
   }
 
   private void requireInOrder(boolean isInOrder, int position) throws CorruptLog {

@@ -263,6 +263,16 @@ public final class PartitionLog implements AutoCloseable {
     }
   }
 
+  /** Before a read whose reader cannot tell whether the first base offset is damaged. */
+  public void checkBaseOffset(long startOffset) throws IOException {
+    requireOpen();
+    try {
+      reader().checkBaseOffset(startOffset);
+    } catch (IOException e) {
+      throw status.readFailed(e);
+    }
+  }
+
   /** For a {@link Prefetch}, which may open the files that a read would. */
   LogState stateForRead() throws IOException {
     requireOpen();
@@ -525,6 +535,7 @@ public final class PartitionLog implements AutoCloseable {
     try {
       cut.run();
     } catch (IOException e) {
+      scrubbing().condemnIfDamaged(e);
       throw status.failedHalfway("truncation", e);
     } catch (RuntimeException e) {
       throw failUnexpectedly("truncation", e);

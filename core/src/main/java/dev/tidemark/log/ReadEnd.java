@@ -1,6 +1,5 @@
 package dev.tidemark.log;
 
-import dev.tidemark.protocol.BatchHeader;
 import java.io.IOException;
 
 /**
@@ -11,8 +10,13 @@ import java.io.IOException;
  *
  * @param position the position after the last batch of the read
  * @param nextOffset the offset at which the next read starts
+ * @param isBatchStart whether the batch at {@code position} is known to start with {@code
+ *     nextOffset}. A gap may be damage, so the next read has to look it up again.
  */
-record ReadEnd(int position, long nextOffset) {
+record ReadEnd(int position, long nextOffset, boolean isBatchStart) {
+  private static final long NO_PREVIOUS = -1;
+  private static final long NO_BATCH = -2;
+
   /**
    * Finds the end of the whole batches that start at {@code from} and fit in {@code maxBytes}.
    *
@@ -26,31 +30,44 @@ record ReadEnd(int position, long nextOffset) {
     int limit = from + Math.max(maxBytes, 0);
     OffsetIndex index = segment.offsetIndex();
     BatchScanner scanner = segment.near(Math.max(from, index.boundaryBefore(limit)));
-    long previousEnd = scanTo(segment, scanner, limit);
-    BatchHeader next = scanner.header();
-    int position = (int) scanner.position();
-    if (position == from) {
-      if (!atLeastOneBatch) {
-        return new ReadEnd(from, startOffset);
-      }
-      if (next.baseOffset() != startOffset) {
-        confirm(segment, startOffset, from);
-      }
-      return new ReadEnd((int) scanner.nextPosition(), next.lastOffset() + 1);
+    long previousEnd = scanTo(scanner, limit);
+    if (previousEnd == NO_PREVIOUS
+        && index.contains(scanner.header().lastOffset(), (int) scanner.position())
+        && scanner.position() != from) {
+      return new ReadEnd((int) scanner.position(), scanner.header().baseOffset(), true);
     }
-    if (previousEnd < 0) {
-      if (index.contains(next.lastOffset(), position)) {
-        return new ReadEnd(position, next.baseOffset());
-      }
-      // The index or the header is wrong. The batch before this one decides.
+    if (previousEnd < 0 && scanner.position() != from) {
+      // The index or a header is wrong. The batches decide.
       scanner = segment.near(from);
-      previousEnd = scanTo(segment, scanner, limit);
-      position = (int) scanner.position();
+      previousEnd = scanTo(scanner, limit);
     }
-    if (scanner.header().baseOffset() != previousEnd) {
+    int position = (int) scanner.position();
+    if (previousEnd == NO_BATCH) {
+      throw new CorruptLog(
+          "%s at position %d%s. Run 'tidemark verify' to repair it"
+              .formatted(segment.path(), position, Segment.faultOf(scanner)));
+    }
+    if (position == from) {
+      return atLeastOneBatch
+          ? afterFirstBatch(segment, scanner, startOffset)
+          : new ReadEnd(from, startOffset, false);
+    }
+    boolean isContiguous = scanner.header().baseOffset() == previousEnd;
+    if (!isContiguous) {
       confirm(segment, previousEnd, position);
     }
-    return new ReadEnd(position, previousEnd);
+    return new ReadEnd(position, previousEnd, isContiguous);
+  }
+
+  private static ReadEnd afterFirstBatch(Segment segment, BatchScanner scanner, long startOffset)
+      throws IOException {
+    if (scanner.header().baseOffset() != startOffset) {
+      confirm(segment, startOffset, (int) scanner.position());
+    }
+    int position = (int) scanner.nextPosition();
+    long nextOffset = scanner.header().lastOffset() + 1;
+    return new ReadEnd(
+        position, nextOffset, scanner.next() && scanner.header().baseOffset() == nextOffset);
   }
 
   /** Tells a gap left by compaction from a damaged base offset, by the neighbouring batches. */
@@ -62,18 +79,16 @@ record ReadEnd(int position, long nextOffset) {
 
   /**
    * Advances to the first batch that ends after {@code limit}. Returns the end offset of the batch
-   * before it, or -1 if the scan started there.
+   * before it, {@link #NO_PREVIOUS} if the scan started there, or {@link #NO_BATCH} at a fault.
    */
-  private static long scanTo(Segment segment, BatchScanner scanner, int limit) throws IOException {
-    long previousEnd = -1;
+  private static long scanTo(BatchScanner scanner, int limit) throws IOException {
+    long previousEnd = NO_PREVIOUS;
     while (scanner.next()) {
       if (scanner.nextPosition() > limit) {
         return previousEnd;
       }
       previousEnd = Math.max(0, scanner.header().lastOffset() + 1);
     }
-    throw new IOException(
-        "%s has no batch that spans position %d of %d%s"
-            .formatted(segment.path(), limit, segment.size(), Segment.faultOf(scanner)));
+    return NO_BATCH;
   }
 }

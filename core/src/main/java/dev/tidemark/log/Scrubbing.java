@@ -100,6 +100,16 @@ public final class Scrubbing {
     status.condemn("it is damaged at " + damage);
   }
 
+  /**
+   * The same if damage has failed a truncation. It cannot wait for a repair, since the other
+   * replicas may not have those batches.
+   */
+  public void condemnIfDamaged(Throwable failure) {
+    if (failure instanceof CorruptLog damage && !CorruptLog.isLoss(damage)) {
+      status.condemn("truncation failed, " + damage.getMessage());
+    }
+  }
+
   /** Throws if the log was condemned. May run wherever the log is closed. */
   public void requireNotCondemned() throws CorruptLog {
     if (status.isCondemned()) {

@@ -110,11 +110,16 @@ public final class TailCopy {
   }
 
   /** Counts batches; returns how many bytes of them are to be kept. */
-  private int note(ByteBuffer batches) {
+  private int note(ByteBuffer batches) throws CorruptLog {
     int keep = 0;
     int at = 0;
     while (at < batches.limit()) {
-      header.wrap(batches, at);
+      int left = batches.limit() - at;
+      if (left < BatchHeader.SIZE
+          || header.wrap(batches, at).sizeInBytes() < BatchHeader.SIZE
+          || header.sizeInBytes() > left) {
+        throw new CorruptLog("the tail of " + log.id() + " has a batch with an invalid length");
+      }
       int size = (int) header.sizeInBytes();
       note(size);
       at += size;

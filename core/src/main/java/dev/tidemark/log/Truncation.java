@@ -45,6 +45,7 @@ final class Truncation {
         state.id,
         state.folder.path(),
         offset);
+    Boundary boundary = boundary(state.segments.get(state.segments.floor(offset)), offset);
     state.snapshots.deleteAbove(offset);
     if (state.settings.compact() && state.segments.active().baseOffset() > offset) {
       // A segment that may be compacted becomes the active one.
@@ -59,7 +60,8 @@ final class Truncation {
     if (dropped) {
       Probe.TRUNCATION_DROPS_A_SEGMENT.reached();
     }
-    long end = cutActive(offset, dropped);
+    cut(state.segments.active(), boundary.position(), boundary.offset(), dropped);
+    long end = Math.min(boundary.offset(), offset); // the log ends with a whole batch
     endAt(end);
     restoreProducers(end, current);
   }
@@ -75,19 +77,15 @@ final class Truncation {
     }
   }
 
-  /** Cuts the active segment; the log ends with whole batches, so perhaps before the offset. */
-  private long cutActive(long offset, boolean afterNames) throws IOException {
-    Segment active = state.segments.active();
-    Boundary boundary = boundary(active, offset);
-    cut(active, boundary.position(), boundary.offset(), afterNames);
-    return Math.min(boundary.offset(), offset);
-  }
-
   /** The position and base offset of the first batch that a truncation removes. */
   record Boundary(int position, long offset) {}
 
+  /**
+   * Throws {@link CorruptLog} at a damaged base offset. Truncating at a raised one would remove
+   * records below {@code offset} along with the damage, and leave what looks like a gap.
+   */
   static Boundary boundary(Segment segment, long offset) throws IOException {
-    int position = segment.positionOf(offset);
+    int position = segment.checkedPositionOf(offset);
     if (position == segment.size()) {
       return new Boundary(position, offset);
     }

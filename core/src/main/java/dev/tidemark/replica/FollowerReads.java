@@ -37,6 +37,9 @@ final class FollowerReads {
       }
       long end = leader.log().logEndOffset();
       PurgeNotice notice = purgeNotice(fetch);
+      if (mayBeEmpty(fetch) && (fetch.maxBytes() > 0 || fetch.atLeastOneBatch())) {
+        leader.log().checkBaseOffset(fetch.fetchOffset());
+      }
       LogRead read =
           leader.log().read(fetch.fetchOffset(), fetch.maxBytes(), fetch.atLeastOneBatch(), end);
       return answer(null, read, AnnouncedRange.of(leader, fetch, read), notice);
@@ -44,6 +47,11 @@ final class FollowerReads {
       Probe.FETCH_OUT_OF_RANGE.reached();
       return FollowerAnswer.refused(Errors.OFFSET_OUT_OF_RANGE, divergingOutside(fetch));
     }
+  }
+
+  /** An empty log accepts a first batch that starts below its end, as after DeleteRecords. */
+  private static boolean mayBeEmpty(FollowerFetch fetch) {
+    return fetch.lastFetchedEpoch() < 0 || fetch.fetchOffset() <= fetch.logStartOffset();
   }
 
   private @Nullable PurgeNotice purgeNotice(FollowerFetch fetch) throws IOException {

@@ -136,6 +136,7 @@ final class TailRemoval {
   private void fail(Throwable failure) {
     undo(null);
     if (!cancelled) {
+      log.scrubbing().condemnIfDamaged(failure);
       end.onDone(failure);
     }
   }

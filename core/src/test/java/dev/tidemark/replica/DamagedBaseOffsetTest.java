@@ -1,6 +1,7 @@
 package dev.tidemark.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.log.CorruptLog;
 import dev.tidemark.log.PartitionLog;
@@ -42,6 +43,29 @@ class DamagedBaseOffsetTest {
             .isEqualTo(values((int) cluster.end(2)));
       }
     }
+  }
+
+  /** An empty log accepts a first batch that starts below its end, and nothing precedes it. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anEmptyFollowerCopiesNoBatchWhoseBaseOffsetWasLowered(boolean leaderHasDeleted)
+      throws Exception {
+    ReplicaCluster cluster = new ReplicaCluster(2, 1).start();
+    PartitionLog log = cluster.node(1).log;
+    cluster.produce(1, false, "a");
+    cluster.catchUp();
+    int position = (int) log.sizeInBytes();
+    cluster.produce(1, false, "b", "c");
+    cluster.produce(1, false, "d");
+    if (leaderHasDeleted) {
+      cluster.leader(1).deleteRecordsBelow(1);
+    }
+    cluster.node(2).log.truncateFullyAndStartAt(1);
+    String segment = "%s/%020d.log".formatted(log.folder().path(), 0);
+    cluster.node(1).disk.rot(segment, position + Long.BYTES - 1, 1);
+
+    assertThatThrownBy(() -> cluster.fetch(2)).isInstanceOf(CorruptLog.class);
+    assertThat(cluster.end(2)).isOne();
   }
 
   private static List<String> values(int count) {

@@ -1,0 +1,57 @@
+package dev.tidemark.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.tidemark.log.PartitionLog;
+import java.io.IOException;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A follower has to truncate, and a batch near that offset has a damaged header. */
+class DamagedTruncationTest {
+  private static final int COMMITTED = 4;
+  private static final int BATCHES = 7;
+
+  private ReplicaCluster cluster;
+
+  /** Broker 1 has led, and holds three records that its successor never got. */
+  private PartitionLog divergeWithDamage(int damaged, int field, int mask) throws IOException {
+    cluster = new ReplicaCluster(2, 1).start();
+    for (int i = 0; i < BATCHES; i++) {
+      if (i == COMMITTED) {
+        cluster.catchUp();
+      }
+      cluster.produce(1, false, "v" + i);
+    }
+    cluster.elect(2);
+    cluster.produce(2, false, "new");
+    PartitionLog log = cluster.node(1).log;
+    int position = damaged * (int) (log.sizeInBytes() / BATCHES) + field;
+    cluster.node(1).disk.rot("%s/%020d.log".formatted(log.folder().path(), 0), position, mask);
+    return log;
+  }
+
+  /** It would remove the damage along with committed records, and fetch from above them. */
+  @ParameterizedTest
+  @CsvSource({"1, 7, 64", "3, 7, 4", "0, 2, 1"})
+  void aRaisedBaseOffsetDoesNotMoveTheTruncationDown(int damaged, int field, int mask)
+      throws IOException {
+    PartitionLog log = divergeWithDamage(damaged, field, mask);
+
+    cluster.fetch(1);
+
+    assertThat(log.logEndOffset()).isEqualTo(BATCHES);
+    assertThat(log.isDamaged()).isTrue();
+  }
+
+  /** No other replica has these records, so no repair would ever let the truncation go on. */
+  @ParameterizedTest
+  @CsvSource({"5, 9, 1", "6, 11, 1", "5, 8, 128"})
+  void aTailThatCannotBeReadFailsTheReplica(int damaged, int field, int mask) throws IOException {
+    PartitionLog log = divergeWithDamage(damaged, field, mask);
+
+    cluster.fetch(1);
+
+    assertThat(log.isDamaged()).isTrue();
+  }
+}
