@@ -58,8 +58,10 @@ public final class Prefetch {
       Runnable action,
       int roundsLeft) {
     Prefetch prefetch = new Prefetch(maxBytes);
-    if (roundsLeft > 0
-        && prefetch.add(log, startOffset, maxBytes, Long.MAX_VALUE) == Ready.WHEN_LOADED) {
+    if (roundsLeft > 0) {
+      prefetch.add(log, startOffset, maxBytes, Long.MAX_VALUE);
+    }
+    if (!prefetch.isEmpty()) {
       prefetch.start(
           background, () -> before(log, startOffset, maxBytes, background, action, roundsLeft - 1));
     } else {
@@ -96,7 +98,44 @@ public final class Prefetch {
   }
 
   private Ready add(LogState state, long startOffset, int maxBytes) throws IOException {
-    Segment segment = state.segments.get(Math.max(0, state.segments.floor(startOffset)));
+    int first = Math.max(0, state.segments.floor(startOffset));
+    int bytesBefore = bytesLeft;
+    Ready ready = add(state, state.segments.get(first), startOffset, maxBytes);
+    if (ready == Ready.LATER || !mayEndBelow(state, first, startOffset)) {
+      return ready;
+    }
+    int next = first + 1;
+    while (next + 1 < state.segments.count() && state.segments.get(next).size() == 0) {
+      next++;
+    }
+    int bytesAfter = bytesLeft;
+    bytesLeft = bytesBefore; // the read takes its batches from only one of the two
+    Segment following = state.segments.get(next);
+    Ready nextReady =
+        following.size() == 0 ? Ready.NOW : add(state, following, startOffset, maxBytes);
+    bytesLeft = Math.min(bytesLeft, bytesAfter);
+    return ready == Ready.NOW ? nextReady : ready;
+  }
+
+  /** Whether compaction may have removed the rest of a segment, so that the read skips it. */
+  private static boolean mayEndBelow(LogState state, int index, long offset) throws IOException {
+    Segment segment = state.segments.get(index);
+    if (!state.settings.compact()
+        || index == state.segments.count() - 1
+        || state.positions().get(offset, segment.baseOffset()) >= 0) {
+      return false;
+    }
+    OffsetIndex offsets = segment.offsetIndex();
+    FileSlice entries = offsets.entries.sliceUnlessResident();
+    if (entries != null) {
+      entries.release();
+      return true;
+    }
+    return offsets.positionBefore(offset) == offsets.lastPosition();
+  }
+
+  private Ready add(LogState state, Segment segment, long startOffset, int maxBytes)
+      throws IOException {
     LogFile file = segment.file();
     int size = segment.size();
     long indexedOffset = OffsetSearch.checkedFrom(startOffset);

@@ -68,6 +68,37 @@ class PrefetchTest {
     assertThat(disk.slicesInUse()).isZero();
   }
 
+  /** As in a compacted log, where a read that starts in a gap may go on in the next segment. */
+  @Test
+  void aReadInAGapFindsTheBatchesAfterItLoaded() throws Exception {
+    log.updateSettings(LogSettings.defaults().withCompact(true));
+    long start = log.logEndOffset();
+    for (int i = 0; i < 60; i++) {
+      if (i % 10 == 0) {
+        log.roll();
+      }
+      log.appendReplicated(
+          Batches.plain(shard.clock().wallMs(), "x".repeat(random.nextInt(9_000)))
+              .putLong(0, log.logEndOffset() + 2)
+              .putInt(12, 0));
+      if (i % 10 == 9 && i < 59) {
+        log.appendReplicated(
+            Batches.plain(shard.clock().wallMs(), "x")
+                .putLong(0, log.logEndOffset() + 2)
+                .putInt(12, 0));
+        log.truncateTo(log.logEndOffset() - 1);
+      }
+    }
+    for (int maxBytes : new int[] {1, 3_000, 20_000}) {
+      for (long offset = start; offset < log.logEndOffset(); offset++) {
+        cache.evictAll();
+        prefetch(offset, maxBytes);
+        read(offset, maxBytes);
+      }
+    }
+    assertThat(cache.coldReads).isEmpty();
+  }
+
   @Test
   void aSequentialReaderWaitsForFewOfItsReads() throws Exception {
     cache.evictAll();
