@@ -424,7 +424,7 @@ final class LogRecovery {
 
   private void settleProducers() throws IOException {
     state.snapshots.deleteAbove(state.logEndOffset);
-    new ProducerReplay(state, true).run(state.logEndOffset);
+    new ProducerReplay(state, true).at(opening).run(state.logEndOffset);
     state.snapshots.deleteStray(state.segments);
   }
 

@@ -72,9 +72,7 @@ final class OffsetSearch {
       BatchScanner scanner =
           new BatchScanner(segment.file(), previous, position, BatchScanner.FAR_BYTES);
       if (!scanner.next() || !scanner.crcMatches()) {
-        throw new CorruptLog(
-            "%s has a batch whose CRC does not match, at position %d. Run 'tidemark verify' to repair it"
-                .formatted(segment.path(), previous));
+        throw wrongCrc(segment, previous);
       }
     }
     return position;
@@ -89,6 +87,12 @@ final class OffsetSearch {
   static CorruptLog outOfOrder(Segment segment, int position) {
     return new CorruptLog(
         "%s has a base offset that is out of order, near position %d. Run 'tidemark verify' to repair it"
+            .formatted(segment.path(), position));
+  }
+
+  static CorruptLog wrongCrc(Segment segment, int position) {
+    return new CorruptLog(
+        "%s has a batch whose CRC does not match, at position %d. Run 'tidemark verify' to repair it"
             .formatted(segment.path(), position));
   }
 }

@@ -13,6 +13,8 @@ final class ProducerReplay {
 
   private final LogState state;
   private final boolean fillsTxnIndexes;
+  private boolean checksOrder = true;
+  private long nextOffset;
 
   /**
    * @param fillsTxnIndexes true at opening: the transaction indexes of segments that were rebuilt
@@ -21,6 +23,15 @@ final class ProducerReplay {
   ProducerReplay(LogState state, boolean fillsTxnIndexes) {
     this.state = state;
     this.fillsTxnIndexes = fillsTxnIndexes;
+  }
+
+  /**
+   * A replay that goes by a damaged header can miss an open transaction, so it throws {@link
+   * CorruptLog}. A log without another replica opens anyway, as nothing could replace it.
+   */
+  ProducerReplay at(LogOpening opening) {
+    checksOrder = opening.isReplicated();
+    return this;
   }
 
   /** Where the first segment begins whose transaction index must be filled. */
@@ -72,10 +83,16 @@ final class ProducerReplay {
 
   private void replay(Segment segment, long from, long endOffset, long evictedOffset)
       throws IOException {
-    int start = from <= segment.baseOffset() ? 0 : segment.positionOf(from);
+    int start = 0;
+    if (from > segment.baseOffset()) {
+      start = checksOrder ? segment.checkedPositionOf(from) : segment.positionOf(from);
+    }
     BatchScanner scanner = segment.far(start);
     while (scanner.next() && scanner.header().baseOffset() < endOffset) {
       BatchHeader batch = scanner.header();
+      if (checksOrder) {
+        check(segment, scanner);
+      }
       if (!batch.hasProducerId()
           || (batch.lastOffset() <= evictedOffset && !batch.isTransactional())) {
         continue;
@@ -87,6 +104,31 @@ final class ProducerReplay {
       if (aborted != null && segment.isRebuilt() && fillsTxnIndexes) {
         segment.txnIndex().append(aborted);
       }
+    }
+    if (checksOrder && scanner.position() != segment.size()) {
+      checkEarlyEnd(segment, scanner, endOffset);
+    }
+  }
+
+  /** An opening leaves a wrong CRC to the scrubber, which can repair it in place. */
+  private void check(Segment segment, BatchScanner scanner) throws IOException {
+    if (scanner.header().baseOffset() < Math.max(nextOffset, segment.baseOffset())) {
+      throw OffsetSearch.outOfOrder(segment, (int) scanner.position());
+    }
+    if (!fillsTxnIndexes && !scanner.crcMatches()) {
+      throw OffsetSearch.wrongCrc(segment, (int) scanner.position());
+    }
+    nextOffset = scanner.header().lastOffset() + 1;
+  }
+
+  private void checkEarlyEnd(Segment segment, BatchScanner scanner, long endOffset)
+      throws IOException {
+    if (scanner.fault() != null) {
+      segment.requireWhole(scanner);
+    }
+    if (state.segments.get(state.segments.floor(endOffset)).baseOffset() != segment.baseOffset()
+        || segment.checkedPositionOf(endOffset) != scanner.position()) {
+      throw OffsetSearch.outOfOrder(segment, (int) scanner.position());
     }
   }
 }
