@@ -87,7 +87,7 @@ public final class LogDirectorySet {
       return assigned;
     }
     for (LogDirectory folder : folders) {
-      if (folder.holds(id) && id.topicId().equals(folder.topicIdIn(id.folderName()))) {
+      if (folder.holds(id) && isOwnDirectory(folder, id, assigned)) {
         LOG.warn(
             "{} lies in {}, not in the folder with directory.id {} that it was assigned to; it is"
                 + " served from there",
@@ -113,6 +113,18 @@ public final class LogDirectorySet {
               .formatted(assigned.directory().path()));
     }
     return assigned;
+  }
+
+  /**
+   * A topic id that cannot be read does not make a directory another topic's. The checkpoint or an
+   * interrupted move can still show that it belongs to this partition.
+   */
+  private static boolean isOwnDirectory(
+      LogDirectory folder, LogId id, @Nullable LogDirectory assigned) {
+    Uuid found = folder.topicIdIn(id.folderName());
+    return found != null
+        ? found.equals(id.topicId())
+        : folder.isKnownAs(id) || (assigned != null && assigned.hasCopyOf(id));
   }
 
   /** True when the partition's own folder has it as well. */

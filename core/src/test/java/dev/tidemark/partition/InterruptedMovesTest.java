@@ -345,4 +345,15 @@ class InterruptedMovesTest {
       assertThat(folder(name).list()).as(name).noneMatch(one -> one.startsWith(TOPIC));
     }
   }
+
+  @Test
+  void afterAKillDuringAMoveAnUnreadableTopicIdDoesNotHideThePartition() throws Exception {
+    atEachStepOfAMove(
+        () -> disk.processKill(),
+        () -> {
+          folder(home()).directory(PARTITION).delete("partition.metadata");
+          broker = SimBroker.started(disk, clock, FOLDERS);
+          assertServes();
+        });
+  }
 }
