@@ -47,6 +47,9 @@ final class AclChanges {
   /** Every filter lists its matches, so overlapping filters could ask for a huge response. */
   private static final int MAX_MATCHES = 10 * MAX_CHANGES;
 
+  /** Of a filter with an ACL. One filter may always visit every ACL. */
+  private static final int MAX_COMPARISONS = 250_000;
+
   private AclChanges() {}
 
   static Decision<CreateAclsResponseData> create(
@@ -126,18 +129,14 @@ final class AclChanges {
     if (filters.size() > MAX_CHANGES) {
       throw tooManyDeletions();
     }
-    List<Stored> all = new ArrayList<>();
-    image.acls().acls().forEach((id, acl) -> all.add(new Stored(id, acl.toBinding())));
-    Map<String, List<Stored>> byName =
-        all.stream().collect(Collectors.groupingBy(one -> one.acl().pattern().name()));
+    List<List<Stored>> candidates = candidates(image, filters);
     Set<Uuid> deleted = new LinkedHashSet<>();
     DeleteAclsResponseData response = new DeleteAclsResponseData();
     int matches = 0;
-    for (AclBindingFilter filter : filters) {
-      ResourcePatternFilter pattern = filter.patternFilter();
-      boolean byExactName = pattern.name() != null && pattern.patternType() != PatternType.MATCH;
+    for (int i = 0; i < filters.size(); i++) {
+      AclBindingFilter filter = filters.get(i);
       DeleteAclsFilterResult result = new DeleteAclsFilterResult();
-      for (Stored one : byExactName ? byName.getOrDefault(pattern.name(), List.of()) : all) {
+      for (Stored one : candidates.get(i)) {
         if (filter.matches(one.acl())) {
           deleted.add(one.id());
           result.matchingAcls().add(DeleteAclsResponse.matchingAcl(one.acl(), ApiError.NONE));
@@ -156,6 +155,33 @@ final class AclChanges {
                         new RemoveAccessControlEntryRecord().setId(id), (short) 0))
             .toList(),
         response);
+  }
+
+  /** For each filter, the ACLs of its resource name or of its principal, whichever are fewer. */
+  private static List<List<Stored>> candidates(
+      MetadataImage image, List<AclBindingFilter> filters) {
+    List<Stored> all = new ArrayList<>();
+    image.acls().acls().forEach((id, acl) -> all.add(new Stored(id, acl.toBinding())));
+    Map<String, List<Stored>> byName =
+        all.stream().collect(Collectors.groupingBy(one -> one.acl().pattern().name()));
+    Map<String, List<Stored>> byPrincipal =
+        all.stream().collect(Collectors.groupingBy(one -> one.acl().entry().principal()));
+    List<List<Stored>> candidates = new ArrayList<>(filters.size());
+    for (AclBindingFilter filter : filters) {
+      ResourcePatternFilter pattern = filter.patternFilter();
+      String principal = filter.entryFilter().principal();
+      boolean byExactName = pattern.name() != null && pattern.patternType() != PatternType.MATCH;
+      List<Stored> ofName = byExactName ? byName.getOrDefault(pattern.name(), List.of()) : all;
+      List<Stored> ofPrincipal =
+          principal == null ? all : byPrincipal.getOrDefault(principal, List.of());
+      candidates.add(ofName.size() <= ofPrincipal.size() ? ofName : ofPrincipal);
+    }
+    if (candidates.stream().mapToLong(List::size).sum() > Math.max(MAX_COMPARISONS, all.size())) {
+      throw invalid(
+          "The filters need more than %d comparisons with ACLs; send fewer, or give each a principal or an exact resource name."
+              .formatted(MAX_COMPARISONS));
+    }
+    return candidates;
   }
 
   private record Stored(Uuid id, AclBinding acl) {}

@@ -3,9 +3,11 @@ package dev.tidemark.controller;
 import dev.tidemark.metadata.Refusal;
 import dev.tidemark.protocol.ElectionTargetField;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
@@ -82,8 +84,24 @@ final class LeaderElection {
   /** Partitions that need no election are left out, as in Kafka; their topics are not. */
   private void askAll(MetadataImage image) {
     for (TopicImage topic : new TreeMap<>(image.topics().topicsByName()).values()) {
-      ask(topic.name(), new TreeSet<>(topic.partitions().keySet()), false);
+      List<Integer> needed = new ArrayList<>();
+      topic
+          .partitions()
+          .forEach(
+              (index, partition) -> {
+                if (isNeeded(partition)) {
+                  needed.add(index);
+                }
+              });
+      Collections.sort(needed);
+      ask(topic.name(), needed, false);
     }
+  }
+
+  private boolean isNeeded(PartitionRegistration partition) {
+    return !(type == ElectionType.PREFERRED
+        ? partition.hasPreferredLeader()
+        : partition.hasLeader());
   }
 
   private void ask(String topic, Iterable<Integer> partitions, boolean isWanted) {
@@ -105,7 +123,7 @@ final class LeaderElection {
         elect(draft, one.result.topic(), result);
       } catch (Refusal e) {
         if (e.error() == Errors.ELECTION_NOT_NEEDED && !one.isWanted) {
-          continue;
+          continue; // no longer, after an earlier batch of this request
         }
         result.setErrorCode(e.error().code()).setErrorMessage(e.message());
       }
@@ -124,7 +142,7 @@ final class LeaderElection {
           "There is no partition %s-%d.".formatted(topicName, partition));
     }
     boolean preferred = type == ElectionType.PREFERRED;
-    if (preferred ? found.hasPreferredLeader() : found.hasLeader()) {
+    if (!isNeeded(found)) {
       throw new Refusal(
           Errors.ELECTION_NOT_NEEDED,
           "Broker %d leads %s-%d already.".formatted(found.leader, topicName, partition));
