@@ -31,6 +31,7 @@ import org.apache.kafka.server.authorizer.Action;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.apache.kafka.server.authorizer.AuthorizationResult;
 import org.apache.kafka.server.authorizer.Authorizer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Kafka's {@link StandardAuthorizer}, kept up to date with a node's metadata. Its decisions are
@@ -148,6 +149,7 @@ public final class Authorization {
     private final KafkaPrincipal principal;
     private final InetAddress address;
     private final String request;
+    private @Nullable Map<Check, Boolean> remembered;
 
     Caller(KafkaPrincipal principal, InetAddress address, String request) {
       this.principal = principal;
@@ -163,7 +165,7 @@ public final class Authorization {
 
     @Override
     public boolean has(AclOperation operation, ResourceType type, String name) {
-      return decide(new Check(principal, address, operation, type, requireNonNull(name)), request);
+      return decision(new Check(principal, address, operation, type, requireNonNull(name)));
     }
 
     @Override
@@ -171,8 +173,19 @@ public final class Authorization {
       return audited(new Check(principal, address, operation, ResourceType.TOPIC, null));
     }
 
+    @Override
+    public void rememberDecisions() {
+      remembered = remembered == null ? new HashMap<>() : remembered;
+    }
+
+    private boolean decision(Check check) {
+      return remembered == null
+          ? decide(check, request)
+          : remembered.computeIfAbsent(check, unknown -> decide(unknown, request));
+    }
+
     private boolean audited(Check check) {
-      boolean allowed = decide(check, request);
+      boolean allowed = decision(check);
       audit.decided(check, request, allowed);
       return allowed;
     }

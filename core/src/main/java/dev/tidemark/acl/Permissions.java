@@ -25,6 +25,12 @@ public interface Permissions {
   /** The topics as of the ACLs. Requests may name a topic by id, ACLs only by name. */
   TopicsImage topics();
 
+  /**
+   * From now on, a repeated check gets the decision that it got first, at the cost of one lookup. A
+   * request with many checks can thus make them ahead, over several events.
+   */
+  void rememberDecisions();
+
   default boolean allowsOnCluster(AclOperation operation) {
     return allows(operation, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
   }

@@ -3,6 +3,7 @@ package dev.tidemark.api;
 import dev.tidemark.acl.Permissions;
 import java.util.List;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
@@ -72,6 +73,12 @@ public final class AuthorizedOperations {
       }
     }
     return granted;
+  }
+
+  /** Does the same to a topic of a Metadata response, and returns it. */
+  public static MetadataResponseTopic grant(MetadataResponseTopic topic, Permissions caller) {
+    return topic.setTopicAuthorizedOperations(
+        granted(topic.topicAuthorizedOperations(), caller, ResourceType.TOPIC, topic.name()));
   }
 
   private static int bits(List<AclOperation> operations) {

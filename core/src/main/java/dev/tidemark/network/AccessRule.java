@@ -1,6 +1,7 @@
 package dev.tidemark.network;
 
 import dev.tidemark.acl.Permissions;
+import java.util.Collection;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -17,6 +18,15 @@ public interface AccessRule {
    * denied resources from the request, and report them through {@link Request#beforeAnswer}.
    */
   boolean admit(Request request, Permissions caller);
+
+  /** A rule that may have to check more topics than one event has time for. */
+  interface OnManyTopics extends AccessRule {
+    /**
+     * The topics on which the rule may check {@code Describe}, if slices do not bound their number.
+     * Many are checked ahead in {@link Steps}, which changes only the time that the rule takes.
+     */
+    Collection<String> topicsToDescribe(Request request, Permissions caller);
+  }
 
   /** Fails the request with CLUSTER_AUTHORIZATION_FAILED unless the operation is allowed. */
   static AccessRule cluster(AclOperation operation) {

@@ -273,7 +273,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
       } else {
         handleWithin(throttle, request);
       }
-      kept = request.keep(frame);
+      kept = request.keep(frame::release);
       takingLonger |= request.isTakingLonger();
     } catch (RuntimeException | StackOverflowError e) {
       reject(e);

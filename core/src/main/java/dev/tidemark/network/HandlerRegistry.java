@@ -5,7 +5,9 @@ import dev.tidemark.acl.Permissions;
 import dev.tidemark.env.Shard;
 import dev.tidemark.protocol.LargeRequests;
 import dev.tidemark.protocol.RequestSlices;
+import java.util.Collection;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.acl.AclOperation;
@@ -13,6 +15,7 @@ import org.apache.kafka.common.errors.AuthorizerNotReadyException;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersionCollection;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,11 +70,39 @@ public final class HandlerRegistry {
   private RequestHandler guarded(AccessRule rule, RequestHandler handler) {
     Authorization enforcing = authorization;
     return request -> {
-      if (request.checkLimits()
-          && (enforcing == null || rule.admit(request, permissionsOf(request, enforcing)))) {
+      if (!request.checkLimits()) {
+        return;
+      }
+      if (enforcing == null) {
         handler.handle(request);
+      } else {
+        handleIfAdmitted(request, permissionsOf(request, enforcing), rule, handler);
       }
     };
+  }
+
+  private static void handleIfAdmitted(
+      Request request, Permissions caller, AccessRule rule, RequestHandler handler) {
+    Collection<String> topics =
+        rule instanceof AccessRule.OnManyTopics many
+            ? many.topicsToDescribe(request, caller)
+            : List.of();
+    if (topics.size() <= RequestSlices.MAX_ENTRIES) {
+      if (rule.admit(request, caller)) {
+        handler.handle(request);
+      }
+      return;
+    }
+    caller.rememberDecisions();
+    Steps.forEach(
+        request,
+        List.copyOf(topics),
+        topic -> caller.has(AclOperation.DESCRIBE, ResourceType.TOPIC, topic),
+        () -> {
+          if (rule.admit(request, caller)) {
+            request.goOnWith(topics.size(), () -> handler.handle(request));
+          }
+        });
   }
 
   /** Null without an authorizer. */

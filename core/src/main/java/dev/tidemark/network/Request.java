@@ -1,6 +1,5 @@
 package dev.tidemark.network;
 
-import dev.tidemark.env.InboundFrame;
 import dev.tidemark.env.OutboundFrame;
 import dev.tidemark.protocol.ErrorText;
 import dev.tidemark.protocol.FileRecords;
@@ -15,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -47,9 +47,10 @@ public final class Request {
   private final AtomicLong spent;
   private @Nullable OutboundFrame frame;
   private @Nullable Runnable onAbandoned;
-  private @Nullable InboundFrame keptFrame;
+  private @Nullable Runnable releaseKeptFrame;
   private BooleanSupplier mayLeave = () -> true;
   private Consumer<ApiMessage> beforeAnswer = response -> {};
+  private Function<ApiMessage, List<Runnable>> checksAhead = response -> List.of();
   private int frameUsers;
   private boolean takesLonger;
   private boolean blocksConnection;
@@ -152,6 +153,15 @@ public final class Request {
   /** Lets the API's access rule amend the response, also an error response, before encoding. */
   public void beforeAnswer(Consumer<ApiMessage> amendment) {
     beforeAnswer = amendment;
+  }
+
+  /** Lets the access rule name checks that {@link Steps#answer} makes ahead of the amendment. */
+  public void checksAhead(Function<ApiMessage, List<Runnable>> ofResponse) {
+    checksAhead = ofResponse;
+  }
+
+  List<Runnable> checksAheadOf(ApiMessage response) {
+    return checksAhead.apply(response);
   }
 
   /** Hands over the answer, which the caller must not change afterwards. */
@@ -317,10 +327,10 @@ public final class Request {
   }
 
   /** Takes over the frame if the handler still uses it. */
-  boolean keep(InboundFrame frame) {
+  boolean keep(Runnable release) {
     blockIfTakingLonger();
-    keptFrame = takesLonger || frameUsers > 0 ? frame : null;
-    return keptFrame != null;
+    releaseKeptFrame = takesLonger || frameUsers > 0 ? release : null;
+    return releaseKeptFrame != null;
   }
 
   /** The handler has returned. If it takes longer, {@link #tookIn} notifies the owner. */
@@ -339,10 +349,10 @@ public final class Request {
   }
 
   private void releaseFrameIfUnused() {
-    InboundFrame frame = keptFrame;
-    if (frame != null && !takesLonger && frameUsers == 0) {
-      keptFrame = null;
-      frame.release();
+    Runnable release = releaseKeptFrame;
+    if (release != null && !takesLonger && frameUsers == 0) {
+      releaseKeptFrame = null;
+      release.run();
     }
   }
 

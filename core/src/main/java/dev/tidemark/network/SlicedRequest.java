@@ -1,7 +1,6 @@
 package dev.tidemark.network;
 
 import dev.tidemark.env.Background;
-import dev.tidemark.env.InboundFrame;
 import dev.tidemark.env.OutboundFrame;
 import dev.tidemark.env.Shard;
 import dev.tidemark.protocol.JoinedResponse;
@@ -73,19 +72,6 @@ final class SlicedRequest implements RequestOwner {
     }
   }
 
-  /** A slice's use of the whole request's frame, which has its records. */
-  private record FrameShare(Request whole) implements InboundFrame {
-    @Override
-    public ByteBuffer buffer() {
-      throw new UnsupportedOperationException("a slice is already parsed");
-    }
-
-    @Override
-    public void release() {
-      whole.releaseFrame();
-    }
-  }
-
   SlicedRequest(
       Request whole,
       RequestSlices slices,
@@ -147,7 +133,7 @@ final class SlicedRequest implements RequestOwner {
     Request slice = whole.slice(received, this);
     unanswered.put(slice, started++);
     slice.goOn(() -> handler.handle(slice));
-    if (!slice.keep(new FrameShare(whole))) {
+    if (!slice.keep(whole::releaseFrame)) {
       whole.releaseFrame();
     }
     if (ended) {

@@ -34,10 +34,13 @@ final class ConsumerReads {
   /** Returns an action that cancels the wait, or null if the fetch has completed. */
   @Nullable Runnable fetch(
       ConsumerFetch fetch, Consumer<FetchResult> done, Consumer<RuntimeException> onFailure) {
+    if (SteppedRead.isNeededFor(fetch)) {
+      return fetchWhenFresh(fetch, done, onFailure); // each step prefetches for itself
+    }
     return new PrefetchedRead(
             shard.background(),
-            () -> plan(fetch),
-            () -> fetchResident(fetch, done, onFailure),
+            () -> plan(fetch.partitions(), fetch.maxBytes()),
+            () -> fetchWhenFresh(fetch, done, onFailure),
             onFailure)
         .start();
   }
@@ -55,9 +58,9 @@ final class ConsumerReads {
             .start());
   }
 
-  private Prefetch plan(ConsumerFetch fetch) {
-    Prefetch prefetch = new Prefetch(fetch.maxBytes());
-    for (PartitionFetch one : fetch.partitions()) {
+  private Prefetch plan(List<PartitionFetch> wanted, int maxBytes) {
+    Prefetch prefetch = new Prefetch(maxBytes);
+    for (PartitionFetch one : wanted) {
       PartitionReplica replica = one.key().roleIn(partitions);
       if (replica != null) {
         prefetch.add(replica.log(), one.fetchOffset(), one.maxBytes(), replica.highWatermark());
@@ -86,7 +89,7 @@ final class ConsumerReads {
     return prefetch;
   }
 
-  private @Nullable Runnable fetchResident(
+  private @Nullable Runnable fetchWhenFresh(
       ConsumerFetch fetch, Consumer<FetchResult> done, Consumer<RuntimeException> onFailure) {
     if (gates.topics().areAllDefault()) {
       return read(fetch, replica -> Errors.NONE, done, onFailure);
@@ -115,39 +118,71 @@ final class ConsumerReads {
       Function<PartitionReplica, Errors> staleness,
       Consumer<FetchResult> done,
       Consumer<RuntimeException> onFailure) {
+    if (SteppedRead.isNeededFor(fetch)) {
+      return readInSteps(fetch, staleness, done, onFailure);
+    }
     FetchAttempt first = attempt(fetch, staleness);
-    if (first.answerNow()
-        || first.bytes() >= fetch.minBytes()
-        || fetch.maxWaitMs() <= 0
-        || fetch.partitions().isEmpty()) {
+    if (suffices(first, fetch)) {
       done.accept(first.complete(fetch));
       return null;
     }
-    List<PartitionReplica> watched = new ArrayList<>(first.parts().size());
+    Runnable readAgain =
+        () -> {
+          try {
+            done.accept(attempt(fetch, staleness).complete(fetch));
+          } catch (RuntimeException e) {
+            onFailure.accept(e); // must not fail the append that ended the wait
+          }
+        };
+    return awaitMore(first, fetch, readAgain)::cancel;
+  }
+
+  private Runnable readInSteps(
+      ConsumerFetch fetch,
+      Function<PartitionReplica, Errors> staleness,
+      Consumer<FetchResult> done,
+      Consumer<RuntimeException> onFailure) {
+    SteppedRead steps =
+        new SteppedRead(
+            shard,
+            fetch.partitions(),
+            this::plan,
+            () -> new FetchAttempt(partitions, fetch, selector, staleness),
+            onFailure);
+    Consumer<FetchAttempt> respond = attempt -> done.accept(attempt.complete(fetch));
+    steps.read(
+        first -> {
+          if (suffices(first, fetch)) {
+            respond.accept(first);
+          } else {
+            DelayedFetch delayed = awaitMore(first, fetch, () -> steps.read(respond));
+            steps.whenCancelled(delayed::cancel);
+            delayed.catchUp();
+          }
+        });
+    return steps::cancel;
+  }
+
+  private static boolean suffices(FetchAttempt first, ConsumerFetch fetch) {
+    return first.answerNow()
+        || first.bytes() >= fetch.minBytes()
+        || fetch.maxWaitMs() <= 0
+        || fetch.partitions().isEmpty();
+  }
+
+  /** Releases what was read, and waits for the missing bytes or the fetch's timeout. */
+  private DelayedFetch awaitMore(FetchAttempt first, ConsumerFetch fetch, Runnable readAgain) {
     for (FetchAttempt.Part part : first.parts()) {
-      if (part.partition() != null) {
-        watched.add(part.partition());
-        if (fetch.reader().urgent()) {
-          gates.refreshHighWatermark(part.partition());
-        }
+      if (part.partition() != null && fetch.reader().urgent()) {
+        gates.refreshHighWatermark(part.partition());
       }
     }
     long missingBytes = (long) fetch.minBytes() - first.bytes();
-    first.release();
     DelayedFetch delayed =
-        new DelayedFetch(
-            watched,
-            fetch.reader().readCommitted(),
-            missingBytes,
-            () -> {
-              try {
-                done.accept(attempt(fetch, staleness).complete(fetch));
-              } catch (RuntimeException e) {
-                onFailure.accept(e); // must not fail the append that ended the wait
-              }
-            });
+        new DelayedFetch(first.parts(), fetch.reader().readCommitted(), missingBytes, readAgain);
+    first.release();
     delayed.start(shard.timers(), fetch.maxWaitMs());
-    return delayed::cancel;
+    return delayed;
   }
 
   private FetchAttempt attempt(ConsumerFetch fetch, Function<PartitionReplica, Errors> staleness) {

@@ -6,6 +6,7 @@ import dev.tidemark.replica.PartitionReplica;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,24 +22,36 @@ final class DelayedFetch {
   private boolean done;
 
   /**
+   * @param read what was found so far; the bytes beyond it count
    * @param readCommitted true if records of open transactions do not count
    * @param missingBytes what has to be added before the fetch is answered, at least 1
    * @param answer called once
    */
   DelayedFetch(
-      List<PartitionReplica> partitions,
-      boolean readCommitted,
-      long missingBytes,
-      Runnable answer) {
+      List<FetchAttempt.Part> read, boolean readCommitted, long missingBytes, Runnable answer) {
     this.readCommitted = readCommitted;
     this.missingBytes = missingBytes;
     this.answer = answer;
-    partitions.forEach(partition -> parts.add(new Part(partition)));
+    for (FetchAttempt.Part part : read) {
+      if (part.partition() != null) {
+        PartitionData data = part.data();
+        parts.add(
+            new Part(
+                part.partition(), readCommitted ? data.lastStableOffset() : data.highWatermark()));
+      }
+    }
   }
 
   void start(Timers timers, long maxWaitMs) {
     parts.forEach(Part::begin);
     timer = timers.schedule(maxWaitMs, this::finish);
+  }
+
+  /** Counts what has happened between the read and {@link #start}, if they were separate events. */
+  void catchUp() {
+    if (parts.stream().anyMatch(Part::endsWait)) {
+      finish();
+    }
   }
 
   private void finish() {
@@ -62,12 +75,12 @@ final class DelayedFetch {
     private final PartitionReplica partition;
     private long countedTo;
 
-    Part(PartitionReplica partition) {
+    Part(PartitionReplica partition, long countedTo) {
+      this.countedTo = countedTo;
       this.partition = partition;
     }
 
     void begin() {
-      countedTo = readableEnd();
       partition.addListener(this);
     }
 
@@ -84,11 +97,15 @@ final class DelayedFetch {
       if (done) {
         return false;
       }
-      if (partition.isStopped() || hasEnough()) {
+      if (endsWait()) {
         finish();
         return false;
       }
       return true;
+    }
+
+    boolean endsWait() {
+      return partition.isStopped() || hasEnough();
     }
 
     private boolean hasEnough() {

@@ -31,7 +31,6 @@ final class FetchAttempt {
   private final FetchReader reader;
   private final ReplicaSelector readReplicas;
   private final Function<PartitionReplica, Errors> staleness;
-  private final boolean mayLead;
   private final boolean mayExceed;
   private final List<Part> parts = new ArrayList<>();
   private int bytesLeft;
@@ -50,7 +49,6 @@ final class FetchAttempt {
     this.mayExceed = fetch.mayExceed();
     this.reader = fetch.reader();
     this.readReplicas = readReplicas;
-    this.mayLead = partitions.mayServe();
   }
 
   List<Part> parts() {
@@ -67,9 +65,16 @@ final class FetchAttempt {
     return answerNow;
   }
 
+  /** What further partitions may add to the response. */
+  int bytesLeft() {
+    return bytesLeft;
+  }
+
+  /** Reads these partitions after those of earlier calls, which may have been in other events. */
   void readAll(List<PartitionFetch> wanted) {
+    boolean mayLead = partitions.mayServe();
     for (PartitionFetch one : wanted) {
-      PartitionReplica partition = find(one);
+      PartitionReplica partition = find(one, mayLead);
       PartitionData data = readOrRelease(one, partition);
       data.setErrorCode(LegacyErrors.forFetch(data.errorCode(), reader.version()));
       answerNow |=
@@ -99,7 +104,7 @@ final class FetchAttempt {
     }
   }
 
-  private @Nullable PartitionReplica find(PartitionFetch wanted) {
+  private @Nullable PartitionReplica find(PartitionFetch wanted, boolean mayLead) {
     PartitionReplica role = wanted.key().roleIn(partitions);
     if (role instanceof PartitionLeader) {
       isLeaders |= mayLead;

@@ -19,9 +19,13 @@ public final class FilteredField {
     return request;
   }
 
+  public static boolean isAsked(Message request) {
+    return isFiltered(request).isPresent();
+  }
+
   /** Adds the field to {@code response} if {@code request} asks for it. */
   public static void respond(Message request, Message response, BooleanSupplier isFiltered) {
-    if (isFiltered(request).isPresent()) {
+    if (isAsked(request)) {
       TaggedLong.put(response, TAG, isFiltered.getAsBoolean() ? 1 : 0);
     }
   }

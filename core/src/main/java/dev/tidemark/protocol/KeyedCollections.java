@@ -1,7 +1,6 @@
 package dev.tidemark.protocol;
 
 import java.util.List;
-import java.util.function.Predicate;
 import org.apache.kafka.common.utils.internals.ImplicitLinkedHashCollection;
 
 /** Avoids the growth of Kafka's keyed collections, whose cost {@link KeyHashes} describes. */
@@ -14,20 +13,7 @@ public final class KeyedCollections {
   /** Makes room for {@code total} entries, including those that it has. */
   public static <E extends ImplicitLinkedHashCollection.Element> void reserve(
       ImplicitLinkedHashCollection<E> collection, int total) {
-    refill(collection, List.copyOf(collection), total);
-  }
-
-  /** As {@code removeIf} with the opposite test, which reseats a whole run for each removal. */
-  public static <E extends ImplicitLinkedHashCollection.Element> void retain(
-      ImplicitLinkedHashCollection<E> collection, Predicate<E> stays) {
-    List<E> kept = collection.stream().filter(stays).toList();
-    if (kept.size() < collection.size()) {
-      refill(collection, kept, kept.size());
-    }
-  }
-
-  private static <E extends ImplicitLinkedHashCollection.Element> void refill(
-      ImplicitLinkedHashCollection<E> collection, List<E> entries, int total) {
+    List<E> entries = List.copyOf(collection);
     collection.clear(ROOM_PER_ENTRY * (total + 1));
     for (E entry : entries) {
       entry.setPrev(ImplicitLinkedHashCollection.INVALID_INDEX);

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -27,10 +28,12 @@ import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
+import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -293,14 +296,11 @@ class LargeRequestsTest {
 
   @Test
   void aRequestThatTakesEffectAsAWholeGetsAnErrorBeyondItsLimit() {
-    var partition = new OffsetCommitRequestData.OffsetCommitRequestPartition();
-    var topic =
-        new OffsetCommitRequestData.OffsetCommitRequestTopic()
-            .setName("t")
-            .setPartitions(Collections.nCopies(64_000, partition));
-    var commit = new OffsetCommitRequestData().setGroupId("g").setTopics(List.of(topic));
+    var member = new LeaveGroupRequestData.MemberIdentity();
+    var leave =
+        new LeaveGroupRequestData().setGroupId("g").setMembers(Collections.nCopies(64_001, member));
 
-    assertThat(call(commit, 8).errorCounts()).containsOnlyKeys(Errors.INVALID_REQUEST);
+    assertThat(call(leave, 5).errorCounts()).containsOnlyKeys(Errors.INVALID_REQUEST);
   }
 
   @Test
@@ -375,14 +375,67 @@ class LargeRequestsTest {
   }
 
   @Test
-  void aLargeFetchIsCheckedReadAndEncodedInEventsOfTheirOwn() {
+  void aLargeFetchIsReadInStepsAndEncodedInAnEventOfItsOwn() {
     client.create("t", 1);
 
-    assertThat(eventsFor(fetch(0, 1_001)) - eventsFor(fetch(0, 1_000))).isEqualTo(4);
+    assertThat(eventsFor(fetch(0, 1_001)) - eventsFor(fetch(0, 1_000))).isEqualTo(6);
+    assertThat(eventsFor(fetch(0, 5_001)) - eventsFor(fetch(0, 1_001))).isEqualTo(4);
+  }
+
+  @Test
+  void largeListingsAreFilteredByAclsInSteps() {
+    node =
+        SimBroker.create(
+            Map.of(
+                "authorizer.class.name",
+                AuthorizerConfigs.STANDARD_AUTHORIZER,
+                "allow.everyone.if.no.acl.found",
+                "true"));
+    List<String> visible = numbered("t%04d", 1_500);
+    var creation = new CreateTopicsRequestData();
+    var commit = new OffsetCommitRequestData().setGroupId("g");
+    var partition = new OffsetCommitRequestData.OffsetCommitRequestPartition();
+    for (String name : Stream.concat(visible.stream(), Stream.of("hidden")).toList()) {
+      var topic = new CreateTopicsRequestData.CreatableTopic().setName(name);
+      creation.topics().add(topic.setNumPartitions(1).setReplicationFactor((short) 1));
+      var offsets = new OffsetCommitRequestData.OffsetCommitRequestTopic().setName(name);
+      commit.topics().add(offsets.setPartitions(List.of(partition)));
+    }
+    call(creation, 7);
+    call(new FindCoordinatorRequestData().setKey("g"), 3);
+    call(commit, 8);
+    var others = new AccessControlEntry("User:x", "*", AclOperation.ALL, AclPermissionType.ALLOW);
+    for (String name : List.of("hidden", "__consumer_offsets")) {
+      var acl =
+          new AclBinding(
+              new ResourcePattern(ResourceType.TOPIC, name, PatternType.LITERAL), others);
+      call(
+          new CreateAclsRequestData().setCreations(List.of(CreateAclsRequest.aclCreation(acl))), 3);
+    }
+
+    var metadata = (MetadataResponseData) inSteps(new MetadataRequestData().setTopics(null), 12);
+    var page =
+        (DescribeTopicPartitionsResponseData) inSteps(new DescribeTopicPartitionsRequestData(), 0);
+    var offsets =
+        (OffsetFetchResponseData)
+            inSteps(new OffsetFetchRequestData().setGroupId("g").setTopics(null), 7);
+
+    assertThat(metadata.topics().stream().map(topic -> topic.name())).isEqualTo(visible);
+    assertThat(page.topics().stream().map(topic -> topic.name())).isEqualTo(visible);
+    assertThat(offsets.topics().stream().map(topic -> topic.name()).sorted()).isEqualTo(visible);
+  }
+
+  private ApiMessage inSteps(ApiMessage data, int version) {
+    SimExchange exchange = node.post(request(data, version));
+    assertThat(eventsUntilAnswered(exchange)).as("events").isGreaterThan(6);
+    return exchange.answer().data();
   }
 
   private int eventsFor(FetchRequestData fetch) {
-    SimExchange exchange = node.post(request(fetch, 12));
+    return eventsUntilAnswered(node.post(request(fetch, 12)));
+  }
+
+  private int eventsUntilAnswered(SimExchange exchange) {
     int events = 0;
     for (; !exchange.isAnswered(); events++) {
       assertThat(node.runNext()).isTrue();

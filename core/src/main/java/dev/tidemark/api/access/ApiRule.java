@@ -3,12 +3,19 @@ package dev.tidemark.api.access;
 import dev.tidemark.acl.Permissions;
 import dev.tidemark.network.AccessRule;
 import dev.tidemark.network.Request;
+import dev.tidemark.protocol.FilteredField;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
+import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
  * The rules of the APIs that need more than one permission on the cluster, as in Kafka's broker and
  * controller. An enum, so that a node without an authorizer loads none of their code.
  */
-public enum ApiRule implements AccessRule {
+public enum ApiRule implements AccessRule.OnManyTopics {
   PRODUCE,
   /** Consumers are checked by the handler, which knows the partitions of their sessions. */
   FETCH,
@@ -47,6 +54,20 @@ public enum ApiRule implements AccessRule {
   INCREMENTAL_ALTER_CONFIGS,
   DESCRIBE_LOG_DIRS,
   ALTER_REPLICA_LOG_DIRS;
+
+  @Override
+  public Collection<String> topicsToDescribe(Request request, Permissions caller) {
+    ApiMessage data = request.body().data();
+    if (data instanceof ConsumerGroupHeartbeatRequestData heartbeat) {
+      return Objects.requireNonNullElse(heartbeat.subscribedTopicNames(), List.of());
+    }
+    if (data instanceof DescribeTopicPartitionsRequestData page && !page.topics().isEmpty()) {
+      return Filter.map(page.topics(), topic -> topic.name());
+    }
+    boolean checksAll =
+        this == DESCRIBE_TOPIC_PARTITIONS || (this == METADATA && FilteredField.isAsked(data));
+    return checksAll ? caller.topics().topicsByName().keySet() : List.of();
+  }
 
   @Override
   public boolean admit(Request request, Permissions caller) {

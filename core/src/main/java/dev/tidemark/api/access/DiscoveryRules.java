@@ -12,6 +12,7 @@ import dev.tidemark.network.Request;
 import dev.tidemark.protocol.FilteredField;
 import dev.tidemark.protocol.KeyedCollections;
 import dev.tidemark.protocol.RequestedKeys;
+import java.util.function.ToIntFunction;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
@@ -41,6 +42,7 @@ final class DiscoveryRules {
 
   /**
    * The permission to create a missing topic is checked by the handler, which knows if it would.
+   * The handler also filters the listing of all topics, since that takes several events.
    */
   static boolean metadata(Request request, Permissions caller) {
     Filter<MetadataResponseData> filter = new Filter<>(request, MetadataResponseData.class);
@@ -58,14 +60,8 @@ final class DiscoveryRules {
           if (!all && data.topics().isEmpty()) {
             response.topics().clear();
           }
-          if (all) {
-            KeyedCollections.retain(
-                response.topics(), topic -> caller.has(DESCRIBE, TOPIC, topic.name()));
-          }
-          for (MetadataResponseTopic topic : response.topics()) {
-            topic.setTopicAuthorizedOperations(
-                AuthorizedOperations.granted(
-                    topic.topicAuthorizedOperations(), caller, TOPIC, topic.name()));
+          if (!all) {
+            response.topics().forEach(topic -> AuthorizedOperations.grant(topic, caller));
           }
           response.setClusterAuthorizedOperations(
               onCluster(response.clusterAuthorizedOperations(), caller));
@@ -122,14 +118,17 @@ final class DiscoveryRules {
       }
     }
     int named = data.topics().size();
+    ToIntFunction<DescribeTopicPartitionsResponseTopic> granted =
+        topic ->
+            AuthorizedOperations.granted(
+                topic.topicAuthorizedOperations(), caller, TOPIC, topic.name());
     return new Filter<>(request, DescribeTopicPartitionsResponseData.class)
+        .checkAhead(caller, response -> response.topics().stream(), granted::applyAsInt)
         .amend(
             response -> {
               KeyedCollections.reserve(response.topics(), named);
               for (DescribeTopicPartitionsResponseTopic topic : response.topics()) {
-                topic.setTopicAuthorizedOperations(
-                    AuthorizedOperations.granted(
-                        topic.topicAuthorizedOperations(), caller, TOPIC, topic.name()));
+                topic.setTopicAuthorizedOperations(granted.applyAsInt(topic));
               }
             })
         .remove(

@@ -1,5 +1,6 @@
 package dev.tidemark.api.access;
 
+import dev.tidemark.acl.Permissions;
 import dev.tidemark.network.Request;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -8,6 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -74,6 +76,19 @@ final class Filter<R extends ApiMessage> {
   /** Amendments and denials are applied to the response in the order of the calls. */
   Filter<R> amend(Consumer<R> amendment) {
     amendments.add(amendment);
+    return this;
+  }
+
+  /** Names the checks that the amendments will make for each entry of a large listing. */
+  <T> Filter<R> checkAhead(Permissions caller, Function<R, Stream<T>> entries, Consumer<T> check) {
+    request.checksAhead(
+        response -> {
+          caller.rememberDecisions();
+          return entries
+              .apply(type.cast(response))
+              .<Runnable>map(entry -> () -> check.accept(entry))
+              .toList();
+        });
     return this;
   }
 

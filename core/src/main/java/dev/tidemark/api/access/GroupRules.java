@@ -59,6 +59,10 @@ final class GroupRules {
   static boolean list(Request request, Permissions caller) {
     return caller.hasOnCluster(DESCRIBE)
         || new Filter<>(request, ListGroupsResponseData.class)
+            .checkAhead(
+                caller,
+                response -> response.groups().stream(),
+                group -> caller.has(DESCRIBE, GROUP, group.groupId()))
             .amend(
                 response ->
                     response.setGroups(

@@ -172,7 +172,12 @@ final class OffsetRules {
             (response, topic, error) -> denyFetch(response.groups().get(index), topic, error));
       }
     }
-    return filter.admitIfAny(data.groups());
+    return filter
+        .checkAhead(
+            caller,
+            response -> response.groups().stream().flatMap(group -> group.topics().stream()),
+            topic -> caller.has(DESCRIBE, TOPIC, topic.name()))
+        .admitIfAny(data.groups());
   }
 
   private static void denyFetch(
@@ -197,6 +202,10 @@ final class OffsetRules {
       Request request, OffsetFetchRequestData data, Permissions caller) {
     Filter<OffsetFetchResponseData> filter = new Filter<>(request, OffsetFetchResponseData.class);
     if (data.topics() == null) {
+      filter.checkAhead(
+          caller,
+          response -> response.topics().stream(),
+          topic -> caller.has(DESCRIBE, TOPIC, topic.name()));
       filter.amend(
           response ->
               response.setTopics(

@@ -113,6 +113,10 @@ final class TxnRules {
 
   static boolean list(Request request, Permissions caller) {
     return new Filter<>(request, ListTransactionsResponseData.class)
+        .checkAhead(
+            caller,
+            response -> response.transactionStates().stream(),
+            state -> caller.has(DESCRIBE, TRANSACTIONAL_ID, state.transactionalId()))
         .amend(
             response -> {
               int all = response.transactionStates().size();

@@ -56,7 +56,14 @@ public final class DescribeLogDirsHandler implements RequestHandler {
             moves.<List<FutureReplica>>gather(
                 (owner, done) -> done.accept(owner.underWay()),
                 all ->
-                    respond(request, asked, replicas, all.stream().flatMap(List::stream).toList()),
+                    request.goOnWith(
+                        replicas.size(),
+                        () ->
+                            respond(
+                                request,
+                                asked,
+                                replicas,
+                                all.stream().flatMap(List::stream).toList())),
                 request::onHandlerFailure),
         request::onHandlerFailure);
   }
@@ -77,7 +84,9 @@ public final class DescribeLogDirsHandler implements RequestHandler {
       }
       response.results().add(result);
     }
-    VolumeQueries questions = new VolumeQueries(timers, () -> request.answer(response));
+    VolumeQueries questions =
+        new VolumeQueries(
+            timers, () -> request.goOnWith(replicas.size(), () -> request.answer(response)));
     for (int i = 0; i < all.size(); i++) {
       questions.ask(all.get(i), response.results().get(i));
     }

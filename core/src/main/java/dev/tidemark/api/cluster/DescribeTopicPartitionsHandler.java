@@ -4,6 +4,7 @@ import dev.tidemark.api.AuthorizedOperations;
 import dev.tidemark.api.ClusterNodes;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
+import dev.tidemark.network.Steps;
 import dev.tidemark.protocol.KeyedCollections;
 import java.util.TreeSet;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -36,7 +37,8 @@ public final class DescribeTopicPartitionsHandler implements RequestHandler {
   public void handle(Request request) {
     DescribeTopicPartitionsRequestData data =
         request.data(DescribeTopicPartitionsRequestData.class);
-    request.answer(describe(data, request.client().listenerName()));
+    DescribeTopicPartitionsResponseData page = describe(data, request.client().listenerName());
+    Steps.answer(request, page, page.topics().size());
   }
 
   DescribeTopicPartitionsResponseData describe(

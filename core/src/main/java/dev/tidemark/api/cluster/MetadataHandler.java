@@ -1,16 +1,20 @@
 package dev.tidemark.api.cluster;
 
 import static org.apache.kafka.common.acl.AclOperation.CREATE;
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
 import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
 import dev.tidemark.acl.Permissions;
+import dev.tidemark.api.AuthorizedOperations;
 import dev.tidemark.api.AutoTopicCreation;
 import dev.tidemark.api.ClusterNodes;
 import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
+import dev.tidemark.network.Steps;
 import dev.tidemark.protocol.RequestedKeys;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
@@ -20,7 +24,10 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
 /** Metadata: where the brokers and the partitions' leaders are; may create topics. */
@@ -51,7 +58,7 @@ public final class MetadataHandler implements RequestHandler {
     MetadataRequestData data = request.data(MetadataRequestData.class);
     MetadataResponseBuilder answer = new MetadataResponseBuilder(nodes, request);
     if (body.isAllTopics()) {
-      request.answer(answer.ofAllTopics());
+      answerAllTopics(request, answer);
       return;
     }
     checkNames(request.version(), data);
@@ -67,6 +74,28 @@ public final class MetadataHandler implements RequestHandler {
     } else {
       request.answer(answer.of(data.topics(), Set.of()));
     }
+  }
+
+  /** The access rule leaves this listing's checks to the handler, which can take steps. */
+  private void answerAllTopics(Request request, MetadataResponseBuilder answer) {
+    Permissions caller = permissions.apply(request);
+    List<TopicImage> all = new ArrayList<>(nodes.image().topics().topicsByName().values());
+    all.sort(Comparator.comparing(TopicImage::name));
+    List<MetadataResponseTopic> visible = new ArrayList<>();
+    Steps.forEach(
+        request,
+        all,
+        topic -> {
+          if (caller == null) {
+            visible.add(answer.known(topic));
+          } else if (caller.has(DESCRIBE, TOPIC, topic.name())) {
+            visible.add(AuthorizedOperations.grant(answer.known(topic), caller));
+          }
+        },
+        () -> {
+          MetadataResponseData response = answer.ofDescribed(visible);
+          request.goOnWith(visible.size(), () -> request.answer(response));
+        });
   }
 
   private boolean isUnknownId(MetadataRequestTopic topic) {

@@ -6,10 +6,8 @@ import dev.tidemark.network.Request;
 import dev.tidemark.protocol.KeyedCollections;
 import dev.tidemark.protocol.LegacyErrors;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeMap;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
@@ -49,13 +47,10 @@ final class MetadataResponseBuilder {
             && version <= LAST_VERSION_WITH_CLUSTER_OPERATIONS;
   }
 
-  MetadataResponseData ofAllTopics() {
+  MetadataResponseData ofDescribed(List<MetadataResponseTopic> topics) {
     MetadataResponseData response = brokers();
-    Collection<TopicImage> sorted = new TreeMap<>(nodes.image().topics().topicsByName()).values();
-    KeyedCollections.reserve(response.topics(), sorted.size());
-    for (TopicImage topic : sorted) {
-      response.topics().add(known(topic));
-    }
+    KeyedCollections.reserve(response.topics(), topics.size());
+    topics.forEach(response.topics()::add);
     return response;
   }
 
@@ -101,7 +96,7 @@ final class MetadataResponseBuilder {
             : Errors.INVALID_TOPIC_EXCEPTION.code());
   }
 
-  private MetadataResponseTopic known(TopicImage topic) {
+  MetadataResponseTopic known(TopicImage topic) {
     MetadataResponseTopic answer =
         new MetadataResponseTopic()
             .setErrorCode(Errors.NONE.code())

@@ -4,6 +4,8 @@ import static org.apache.kafka.common.acl.AclOperation.READ;
 import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
 import dev.tidemark.acl.Permissions;
+import dev.tidemark.network.Request;
+import dev.tidemark.network.Steps;
 import dev.tidemark.partition.FetchResult;
 import dev.tidemark.partition.PartitionFetch;
 import java.util.ArrayList;
@@ -12,6 +14,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchResponse;
@@ -26,25 +29,32 @@ import org.jspecify.annotations.Nullable;
  */
 record DeniedPartitions(List<FetchedPartition> others, SortedMap<Integer, PartitionData> errors) {
 
-  /** {@code caller} is null without an authorizer. */
-  static DeniedPartitions among(List<FetchedPartition> wanted, @Nullable Permissions caller) {
+  /** Checks in {@link Steps}; {@code caller} is null without an authorizer. */
+  static void among(
+      List<FetchedPartition> wanted,
+      Request request,
+      @Nullable Permissions caller,
+      Consumer<DeniedPartitions> done) {
     if (caller == null) {
-      return new DeniedPartitions(wanted, Collections.emptySortedMap());
+      done.accept(new DeniedPartitions(wanted, Collections.emptySortedMap()));
+      return;
     }
     DeniedPartitions denied = new DeniedPartitions(new ArrayList<>(wanted.size()), new TreeMap<>());
-    for (int i = 0; i < wanted.size(); i++) {
-      PartitionFetch.Key key = wanted.get(i).key();
-      Errors error =
-          key.topic() == null
-              ? caller.checkTopic(READ, key.topicId())
-              : caller.check(READ, TOPIC, key.topic());
-      if (error == Errors.NONE) {
-        denied.others.add(wanted.get(i));
-      } else {
-        denied.errors.put(i, FetchResponse.partitionResponse(key.partition(), error));
-      }
+    Steps.forEach(request, wanted, next -> denied.check(next, caller), () -> done.accept(denied));
+  }
+
+  private void check(FetchedPartition next, Permissions caller) {
+    PartitionFetch.Key key = next.key();
+    Errors error =
+        key.topic() == null
+            ? caller.checkTopic(READ, key.topicId())
+            : caller.check(READ, TOPIC, key.topic());
+    if (error == Errors.NONE) {
+      others.add(next);
+    } else {
+      int position = others.size() + errors.size();
+      errors.put(position, FetchResponse.partitionResponse(key.partition(), error));
     }
-    return denied;
   }
 
   boolean areAll() {

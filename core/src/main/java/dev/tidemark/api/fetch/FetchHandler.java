@@ -87,12 +87,19 @@ public final class FetchHandler implements RequestHandler {
       refuseFollower(request, session, wanted);
       return;
     }
-    request.goOnWith(wanted.size(), () -> serve(request, session, wanted, lookup.incremental()));
+    DeniedPartitions.among(
+        wanted,
+        request,
+        permissions.apply(request),
+        denied -> serve(request, session, wanted, denied, lookup.incremental()));
   }
 
   private void serve(
-      Request request, FetchSession session, List<FetchedPartition> wanted, boolean incremental) {
-    DeniedPartitions denied = DeniedPartitions.among(wanted, permissions.apply(request));
+      Request request,
+      FetchSession session,
+      List<FetchedPartition> wanted,
+      DeniedPartitions denied,
+      boolean incremental) {
     Consumer<FetchResult> respond =
         result -> {
           request.whenAbandoned(null); // the response releases the records from here on

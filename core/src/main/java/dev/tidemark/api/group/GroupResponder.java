@@ -3,6 +3,7 @@ package dev.tidemark.api.group;
 import dev.tidemark.network.Request;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiMessage;
 
@@ -13,6 +14,15 @@ final class GroupResponder {
   /** Answers once {@code future} is done; {@code response} makes the answer of its result. */
   static <T> void whenDone(
       Request request, CompletableFuture<T> future, Function<T, ApiMessage> response) {
+    afterwards(request, future, result -> request.answer(response.apply(result)));
+  }
+
+  static <T extends ApiMessage> void whenDone(Request request, CompletableFuture<T> future) {
+    whenDone(request, future, result -> result);
+  }
+
+  /** Goes on with the request once {@code future} has a result, or fails it. */
+  static <T> void afterwards(Request request, CompletableFuture<T> future, Consumer<T> step) {
     // The future of this is not needed: a failure of the answer itself is the connection's matter.
     var unused =
         future.whenComplete(
@@ -20,13 +30,9 @@ final class GroupResponder {
               if (failure != null) {
                 request.fail(cause(failure));
               } else {
-                request.goOn(() -> request.answer(response.apply(result)));
+                request.goOn(() -> step.accept(result));
               }
             });
-  }
-
-  static <T extends ApiMessage> void whenDone(Request request, CompletableFuture<T> future) {
-    whenDone(request, future, result -> result);
   }
 
   /** What a future failed with. */

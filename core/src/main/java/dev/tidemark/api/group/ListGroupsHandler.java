@@ -3,6 +3,7 @@ package dev.tidemark.api.group;
 import dev.tidemark.group.GroupCoordination;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
+import dev.tidemark.network.Steps;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 
 /** ListGroups: the groups of this broker, by state and type (KIP-518, KIP-848). */
@@ -15,10 +16,11 @@ public final class ListGroupsHandler implements RequestHandler {
 
   @Override
   public void handle(Request request) {
-    GroupResponder.whenDone(
+    GroupResponder.afterwards(
         request,
         groups
             .coordinator()
-            .listGroups(request.context(), request.data(ListGroupsRequestData.class)));
+            .listGroups(request.context(), request.data(ListGroupsRequestData.class)),
+        response -> Steps.answer(request, response, response.groups().size()));
   }
 }

@@ -4,6 +4,7 @@ import dev.tidemark.group.GroupCoordination;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
+import dev.tidemark.network.Steps;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -50,14 +51,20 @@ public final class OffsetFetchHandler implements RequestHandler {
     for (OffsetFetchRequestGroup group : body.groups()) {
       answers.add(fetch(request, group, byId, body.requireStable()));
     }
-    short version = request.version();
-    GroupResponder.whenDone(
+    GroupResponder.afterwards(
         request,
         CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new)),
-        done ->
-            new OffsetFetchResponse.Builder(answers.stream().map(CompletableFuture::join).toList())
-                .build(version)
-                .data());
+        done -> answer(request, answers.stream().map(CompletableFuture::join).toList()));
+  }
+
+  private static void answer(Request request, List<OffsetFetchResponseGroup> fetched) {
+    Steps.answer(
+        request,
+        new OffsetFetchResponse.Builder(fetched).build(request.version()).data(),
+        fetched.stream()
+            .flatMap(group -> group.topics().stream())
+            .mapToInt(topic -> topic.partitions().size())
+            .sum());
   }
 
   private CompletableFuture<OffsetFetchResponseGroup> fetch(

@@ -6,6 +6,7 @@ import dev.tidemark.api.RegexLimit;
 import dev.tidemark.env.Background;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
+import dev.tidemark.network.Steps;
 import dev.tidemark.transaction.TransactionCoordinator;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -35,10 +36,14 @@ public final class ListTransactionsHandler implements RequestHandler {
     ListTransactionsRequestData data = request.data(ListTransactionsRequestData.class);
     String regex = data.transactionalIdPattern();
     if (regex == null || regex.isEmpty()) {
-      request.answer(coordinator.list(data, id -> true));
+      answer(request, coordinator.list(data, id -> true));
     } else {
       new Matching(request, regex, coordinator.list(data, id -> true)).continueInBackground();
     }
+  }
+
+  private static void answer(Request request, ListTransactionsResponseData response) {
+    Steps.answer(request, response, response.transactionStates().size());
   }
 
   private static Pattern compile(String regex) {
@@ -74,7 +79,7 @@ public final class ListTransactionsHandler implements RequestHandler {
             if (failure != null) {
               request.onHandlerFailure(failure);
             } else if (Boolean.FALSE.equals(hasMore)) {
-              request.goOn(() -> request.answer(response));
+              request.goOn(() -> answer(request, response));
             } else if (!request.isAbandoned()) {
               continueInBackground();
             }
