@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
@@ -23,7 +24,11 @@ import org.apache.kafka.common.errors.InvalidCommitOffsetSizeException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResultCollection;
 import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
@@ -56,6 +61,7 @@ public final class GroupCoordination implements MetadataListener {
   private final OffsetsPartitions partitions;
   private final MetadataView view;
   private final Shard shard;
+  private final ShardEvents events;
   private final int nodeId;
   private final GroupHeapUsage heapUsage;
   private final Map<String, String> properties;
@@ -87,6 +93,7 @@ public final class GroupCoordination implements MetadataListener {
     this.partitions = partitions;
     this.view = view;
     this.shard = shard;
+    this.events = new ShardEvents(shard);
     this.nodeId = nodeId;
     this.properties = new TreeMap<>(properties);
     this.maxMessageBytes = maxMessageBytes;
@@ -94,6 +101,10 @@ public final class GroupCoordination implements MetadataListener {
 
   /** The coordinator; made by the first call. */
   public GroupCoordinator coordinator() {
+    return started().coordinator();
+  }
+
+  private ShardGroupCoordinator started() {
     ShardGroupCoordinator made = coordinator;
     if (made == null) {
       if (stopped) {
@@ -103,7 +114,7 @@ public final class GroupCoordination implements MetadataListener {
       coordinator = made;
       start(made.coordinator());
     }
-    return made.coordinator();
+    return made;
   }
 
   /**
@@ -125,28 +136,48 @@ public final class GroupCoordination implements MetadataListener {
    * Each offset's record repeats the group's id, and the coordinator builds all records before it
    * checks their size. It does so too for all offsets of a group that it deletes.
    *
+   * @param spend counts bytes, and returns those of the request's earlier slices
    * @throws InvalidCommitOffsetSizeException when they would take too much memory
    */
   public <T> void checkOffsets(
-      String groupId, List<T> topics, Function<T, String> name, Function<T, List<?>> offsets) {
+      String groupId,
+      List<T> topics,
+      Function<T, String> name,
+      Function<T, List<?>> offsets,
+      LongUnaryOperator spend) {
     long stored =
         groupId.length() > RequestText.ORDINARY_LENGTH ? heapUsage.offsetCount(groupId) : 0;
     long maxBytes = Math.max(RequestText.MAX_REPEATED_CHARS, maxMessageBytes.applyAsInt(OFFSETS));
     long idBytes = Utils.utf8Length(groupId);
-    long bytes = stored * idBytes;
+    long bytes = 0;
     for (T topic : topics) {
       bytes += offsets.apply(topic).size() * (idBytes + name.apply(topic).length());
     }
-    if (bytes > maxBytes) {
+    if (bytes + Math.max(stored * idBytes, spend.applyAsLong(bytes)) > maxBytes) {
       throw new InvalidCommitOffsetSizeException(
           "The keys of the group's offsets exceed %d bytes. Use a shorter group id or commit fewer offsets."
               .formatted(maxBytes));
     }
   }
 
-  /** Whether this broker leads the group's partition of the offsets topic. */
-  public boolean coordinates(String groupId) {
-    return elected.containsKey(coordinator().partitionFor(groupId));
+  /**
+   * As the coordinator's method, for a member that joins. Its event runs within one that checks the
+   * group first, so that nothing changes the group in between.
+   */
+  public CompletableFuture<ConsumerGroupHeartbeatResponseData> joinConsumerGroup(
+      RequestContext context, ConsumerGroupHeartbeatRequestData request) {
+    ShardGroupCoordinator current = started();
+    return events.divert(
+        () -> current.coordinator().consumerGroupHeartbeat(context, request),
+        join ->
+            current.whenConvertible(
+                request.groupId(), () -> ShardEvents.run(join), join::complete));
+  }
+
+  /** Deletes those of the groups that are empty, with their offsets. */
+  public CompletableFuture<DeletableGroupResultCollection> deleteGroups(
+      RequestContext context, List<String> groupIds) {
+    return new GroupDeletion(started(), heapUsage, shard, context, groupIds).start();
   }
 
   /** Throws a retriable error if the group is new and the heap has no room for it. */
@@ -237,7 +268,7 @@ public final class GroupCoordination implements MetadataListener {
         new ShardGroupCoordinator.Environment(
             time,
             new ShardTimer(shard),
-            new ShardEvents(shard),
+            events,
             new ShardExecutor(shard),
             new NoRuntimeMetrics(),
             new GroupCoordinatorMetrics(new MetricsRegistry(), new Metrics(time)));

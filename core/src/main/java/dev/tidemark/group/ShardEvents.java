@@ -3,8 +3,11 @@ package dev.tidemark.group;
 import dev.tidemark.env.Shard;
 import java.util.ArrayDeque;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorEvent;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorEventProcessor;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the coordinator's events one after the other on the shard of the offsets partitions. */
 final class ShardEvents implements CoordinatorEventProcessor {
@@ -13,6 +16,7 @@ final class ShardEvents implements CoordinatorEventProcessor {
 
   private final Shard shard;
   private final ArrayDeque<CoordinatorEvent> events = new ArrayDeque<>();
+  private @Nullable Consumer<CoordinatorEvent> diversion;
   private boolean scheduled;
   private boolean closed;
 
@@ -27,8 +31,27 @@ final class ShardEvents implements CoordinatorEventProcessor {
       return;
     }
     refuseWhenClosed();
-    events.addLast(event);
-    schedule();
+    Consumer<CoordinatorEvent> receiver = diversion;
+    diversion = null;
+    if (receiver == null) {
+      events.addLast(event);
+      schedule();
+    } else {
+      receiver.accept(event);
+    }
+  }
+
+  /**
+   * Calls the coordinator, and passes the event that it enqueues, if any, to {@code receiver},
+   * which must run or complete it.
+   */
+  <T> T divert(Supplier<T> call, Consumer<CoordinatorEvent> receiver) {
+    diversion = receiver;
+    try {
+      return call.get();
+    } finally {
+      diversion = null;
+    }
   }
 
   private void enqueueResult(CoordinatorEvent event) {
@@ -72,7 +95,7 @@ final class ShardEvents implements CoordinatorEventProcessor {
 
   // The runtime expects that whatever an event throws ends in the event's own completion.
   @SuppressWarnings("CatchingUnchecked")
-  private static void run(CoordinatorEvent event) {
+  static void run(CoordinatorEvent event) {
     try {
       event.run();
     } catch (RuntimeException | StackOverflowError e) {

@@ -3,12 +3,16 @@ package dev.tidemark.protocol;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.RequestHeaderData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.protocol.types.Schema;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -156,6 +160,17 @@ public final class LargeRequests {
                       .formatted(MAX_CHANGES)));
     }
     ReceivedRequest first = slices.read(0);
+    long committedIdBytes =
+        (long) Utils.utf8Length(committingGroup(first)) * (body.entries() - body.children().size());
+    if (first.excess() == null && committedIdBytes > RequestText.MAX_REPEATED_CHARS) {
+      // Now, since the handler would notice it only once it has committed some slices.
+      slices =
+          slices.failingWith(
+              Errors.INVALID_COMMIT_OFFSET_SIZE.exception(
+                  "The group id times the offsets exceeds %d bytes. Use a shorter group id or commit fewer offsets."
+                      .formatted(RequestText.MAX_REPEATED_CHARS)));
+      first = slices.read(0);
+    }
     return new ReceivedRequest(
         header,
         first.body(),
@@ -163,6 +178,15 @@ public final class LargeRequests {
         sizeInBytes,
         first.excess(),
         slices.count() == 1 ? null : slices);
+  }
+
+  /** Empty if the request commits no offsets. */
+  private static String committingGroup(ReceivedRequest request) {
+    ApiMessage data = request.body().data();
+    if (data instanceof OffsetCommitRequestData commit) {
+      return commit.groupId();
+    }
+    return data instanceof TxnOffsetCommitRequestData commit ? commit.groupId() : "";
   }
 
   /** As the controller's; null for an API without that limit. */

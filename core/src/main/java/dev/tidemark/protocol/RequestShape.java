@@ -14,6 +14,12 @@ record RequestShape(int sliceDepth, int sliceEntries, int maxEntries) {
   /** Kafka's validation takes about 0.1 ms for the configs of each. */
   private static final int CONFIGURED_PER_SLICE = 250;
 
+  /** Their configs are validated, and applied to logs or groups that exist. */
+  private static final int ALTERED_PER_SLICE = 100;
+
+  /** Each slice is one batch in the offsets topic, so ordinary commits stay atomic. */
+  private static final int COMMITTED_PER_SLICE = 4_000;
+
   /** For lists of users, filters, listeners and configs. */
   private static final int FEW = 5_000;
 
@@ -30,8 +36,7 @@ record RequestShape(int sliceDepth, int sliceEntries, int maxEntries) {
   static RequestShape of(ApiKeys api) {
     return switch (api) {
       case CREATE_TOPICS -> new RequestShape(1, CONFIGURED_PER_SLICE, PARTITIONS);
-      case ALTER_CONFIGS, INCREMENTAL_ALTER_CONFIGS ->
-          new RequestShape(1, CONFIGURED_PER_SLICE, FEW);
+      case ALTER_CONFIGS, INCREMENTAL_ALTER_CONFIGS -> new RequestShape(1, ALTERED_PER_SLICE, FEW);
       case CREATE_PARTITIONS -> new RequestShape(1, PARTITIONS);
       case METADATA,
           FIND_COORDINATOR,
@@ -54,9 +59,8 @@ record RequestShape(int sliceDepth, int sliceEntries, int maxEntries) {
           LIST_PARTITION_REASSIGNMENTS ->
           new RequestShape(2, FEW);
       case OFFSET_FETCH, ADD_PARTITIONS_TO_TXN, ALTER_REPLICA_LOG_DIRS -> new RequestShape(3, FEW);
-      case OFFSET_COMMIT,
-          TXN_OFFSET_COMMIT,
-          CONSUMER_GROUP_HEARTBEAT,
+      case OFFSET_COMMIT, TXN_OFFSET_COMMIT -> new RequestShape(2, COMMITTED_PER_SLICE, FEW);
+      case CONSUMER_GROUP_HEARTBEAT,
           SYNC_GROUP,
           LEAVE_GROUP,
           WRITE_TXN_MARKERS,

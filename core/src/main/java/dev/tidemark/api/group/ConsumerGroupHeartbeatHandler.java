@@ -47,6 +47,9 @@ public final class ConsumerGroupHeartbeatHandler implements RequestHandler {
       data.setMemberId(RandomIds.next(randomness).toString());
     }
     GroupResponder.whenDone(
-        request, groups.coordinator().consumerGroupHeartbeat(request.context(), data));
+        request,
+        data.memberEpoch() == JOIN
+            ? groups.joinConsumerGroup(request.context(), data)
+            : groups.coordinator().consumerGroupHeartbeat(request.context(), data));
   }
 }

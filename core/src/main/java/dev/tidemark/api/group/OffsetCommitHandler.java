@@ -31,10 +31,6 @@ public final class OffsetCommitHandler implements RequestHandler {
   @Override
   public void handle(Request request) {
     OffsetCommitRequestData data = request.data(OffsetCommitRequestData.class);
-    request.goOnWith(data.topics().size(), () -> commit(request, data));
-  }
-
-  private void commit(Request request, OffsetCommitRequestData data) {
     groups.checkRoomFor(data.groupId());
     boolean byId = OffsetCommitResponse.useTopicIds(request.version());
     OffsetCommitResponse.Builder response = OffsetCommitResponse.newBuilder(byId);
@@ -63,7 +59,8 @@ public final class OffsetCommitHandler implements RequestHandler {
       request.answer(response.build().data());
       return;
     }
-    groups.checkOffsets(data.groupId(), known, topic -> topic.name(), topic -> topic.partitions());
+    groups.checkOffsets(
+        data.groupId(), known, topic -> topic.name(), topic -> topic.partitions(), request::spend);
     data.setTopics(known);
     GroupResponder.whenDone(
         request,

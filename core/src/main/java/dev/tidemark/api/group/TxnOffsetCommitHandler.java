@@ -52,7 +52,8 @@ public final class TxnOffsetCommitHandler implements RequestHandler {
               : Errors.INVALID_PRODUCER_EPOCH)
           .exception();
     }
-    groups.checkOffsets(data.groupId(), known, topic -> topic.name(), topic -> topic.partitions());
+    groups.checkOffsets(
+        data.groupId(), known, topic -> topic.name(), topic -> topic.partitions(), request::spend);
     GroupResponder.whenDone(
         request,
         groups

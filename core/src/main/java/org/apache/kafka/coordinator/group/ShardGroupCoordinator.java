@@ -2,15 +2,26 @@ package org.apache.kafka.coordinator.group;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.internals.Plugin;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResult;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DeleteGroupsRequest;
+import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorEventProcessor;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorLoader;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorOperationExceptionHelper;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorResult;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime;
@@ -132,6 +143,82 @@ public final class ShardGroupCoordinator {
     service.onMetadataUpdate(new MetadataDelta.Builder().setImage(image).build(), image);
     runtime.onMetadataUpdate(
         new KRaftCoordinatorMetadataDelta(delta), new KRaftCoordinatorMetadataImage(image));
+  }
+
+  /**
+   * Runs {@code join} within a coordinator event, unless the group is a classic one that cannot
+   * become a consumer group yet; {@code onFailure} then gets a retriable error.
+   */
+  public void whenConvertible(String groupId, Runnable join, Consumer<Throwable> onFailure) {
+    var unused =
+        runtime
+            .scheduleReadOperation(
+                "check-conversion",
+                partitionOf(groupId),
+                (shard, committedOffset) -> {
+                  if (ShardInternals.awaitsProtocol(shard, groupId)) {
+                    throw Errors.COORDINATOR_LOAD_IN_PROGRESS.exception(
+                        "The classic group is selecting its protocol. Retry after its rebalance.");
+                  }
+                  join.run();
+                  return true;
+                })
+            .whenComplete(
+                (joined, failure) -> {
+                  if (failure != null) {
+                    onFailure.accept(failure);
+                  }
+                });
+  }
+
+  /**
+   * Deletes empty groups, and passes on each group's result. Kafka's own method first looks for
+   * share groups, and logs an error for each group whose partition is not available.
+   */
+  public CompletableFuture<Void> deleteGroups(
+      RequestContext context, List<String> groupIds, Consumer<DeletableGroupResult> results) {
+    Map<Integer, List<String>> byPartition =
+        groupIds.stream()
+            .collect(
+                Collectors.groupingBy(service::partitionFor, TreeMap::new, Collectors.toList()));
+    return CompletableFuture.allOf(
+        byPartition.values().stream()
+            .map(
+                ids ->
+                    runtime
+                        .scheduleWriteOperation(
+                            "delete-groups",
+                            partitionOf(ids.get(0)),
+                            shard -> shard.deleteGroups(context, ids))
+                        .exceptionally(
+                            failure ->
+                                DeleteGroupsRequest.getErrorResultCollection(
+                                    ids, deletionError(ids, failure)))
+                        .thenAccept(some -> some.forEach(one -> results.accept(one.duplicate()))))
+            .toArray(CompletableFuture[]::new));
+  }
+
+  /** Deletes up to {@code maxOffsets} of a group, if the whole group could be deleted now. */
+  public CompletableFuture<Errors> deleteSomeOffsets(String groupId, int maxOffsets) {
+    return runtime
+        .scheduleWriteOperation(
+            "delete-groups",
+            partitionOf(groupId),
+            shard -> {
+              List<CoordinatorRecord> all = ShardInternals.offsetTombstones(shard, groupId);
+              return new CoordinatorResult<>(
+                  all.subList(0, Math.min(maxOffsets, all.size())), Errors.NONE);
+            })
+        .exceptionally(failure -> deletionError(List.of(groupId), failure));
+  }
+
+  private static Errors deletionError(List<String> groupIds, Throwable failure) {
+    return CoordinatorOperationExceptionHelper.handleOperationException(
+        "delete-groups", groupIds, failure, (error, message) -> error, LOG);
+  }
+
+  private TopicPartition partitionOf(String groupId) {
+    return new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, service.partitionFor(groupId));
   }
 
   /** Schedules the removal of deleted topics' offsets from one loaded partition. */
