@@ -18,11 +18,13 @@ import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -50,8 +52,15 @@ final class Administrator {
   private static final int MAX_METRIC_LINE_BYTES = 2_000;
 
   private final VirtualNode node;
+  private final String user;
 
   Administrator(VirtualNode node) {
+    this(node, NAME);
+  }
+
+  /** Sends its requests as another user. */
+  Administrator(VirtualNode node, String user) {
+    this.user = user;
     this.node = node;
   }
 
@@ -96,6 +105,19 @@ final class Administrator {
     }
     succeed(topics);
     node.advanceMs(500);
+  }
+
+  /** Creates groups with one offset each, and as many transactional ids. */
+  void createGroupsAndTransactionalIds(int count) {
+    var topic =
+        new OffsetCommitRequestData.OffsetCommitRequestTopic()
+            .setTopicId(node.image().topics().getTopic(OWN_TOPIC).id())
+            .setPartitions(List.of(new OffsetCommitRequestData.OffsetCommitRequestPartition()));
+    for (int i = 0; i < count; i++) {
+      succeed(new OffsetCommitRequestData().setGroupId("g" + i).setTopics(List.of(topic)));
+      succeed(
+          new InitProducerIdRequestData().setTransactionalId("x" + i).setTransactionTimeoutMs(1));
+    }
   }
 
   void changeAcls() {
@@ -192,11 +214,11 @@ final class Administrator {
     }
   }
 
-  private AbstractResponse call(ApiMessage request) {
+  AbstractResponse call(ApiMessage request) {
     ApiKeys api = ApiKeys.forId(request.apiKey());
     short version = api.latestVersion(false);
     RequestHeader header = new RequestHeader(api, version, NAME, 0);
-    Peer peer = new Peer(node, api.id, NAME, false);
+    Peer peer = new Peer(node, api.id, user, false);
     ByteBuffer frame =
         RequestUtils.serialize(header.data(), header.headerVersion(), request, version);
     node.events().measure(() -> peer.write(frame));

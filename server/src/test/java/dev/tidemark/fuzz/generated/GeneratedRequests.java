@@ -15,6 +15,10 @@ final class GeneratedRequests {
 
   private static final long MAX_EPISODE_CPU_MS = 30_000;
   private static final int MAX_FAILURES = 5;
+
+  /** A long run goes on after more failures, so that one kind does not hide the others. */
+  private static final int REQUESTS_PER_FAILURE = 2_000;
+
   private static final int MAX_CHARS = 400;
   private static final int MAX_FRAMES = 12;
 
@@ -36,10 +40,11 @@ final class GeneratedRequests {
   }
 
   private static void run(long firstSeed, int requests) {
-    LogWatch log = new LogWatch();
+    LogWatch log = LogWatch.ofProcess();
     int sent = 0;
     int failed = 0;
-    for (long next = firstSeed; sent < requests && failed < MAX_FAILURES; next++) {
+    int maxFailures = Math.max(MAX_FAILURES, requests / REQUESTS_PER_FAILURE);
+    for (long next = firstSeed; sent < requests && failed < maxFailures; next++) {
       seed = next;
       startedCpuMs = WorkMeter.cpuMs(Thread.currentThread());
       current = new Episode(seed, log);

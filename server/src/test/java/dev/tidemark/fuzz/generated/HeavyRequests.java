@@ -1,19 +1,37 @@
 package dev.tidemark.fuzz.generated;
 
+import dev.tidemark.protocol.FilteredField;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DeleteAclsRequestData;
+import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.DescribeAclsRequestData;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
+import org.apache.kafka.common.message.ElectLeadersRequestData;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.ListConfigResourcesRequestData;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.ListTransactionsRequestData;
+import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -26,37 +44,74 @@ import org.apache.kafka.image.TopicsImage;
 final class HeavyRequests {
   private static final String TOPIC = "heavy";
   private static final int PARTITIONS = 10_000;
+  private static final int CONFIGURED = 10_000;
   private static final int ACLS = 10_000;
+  private static final int BROAD_FILTERS = 25;
+  private static final int SUBSCRIBED = 2_000;
   private static final String GRANTEE = "User:heavy";
-
-  /** They fit the default max.message.bytes. */
-  private static final int OFFSETS = 12_000;
 
   private static final int RECORDS_PER_BATCH = 100_000;
   private static final int BATCHES = 40;
 
   private HeavyRequests() {}
 
-  /** By what they do, in the order to send them. The node has the topics t0, t1 and so on. */
-  static Map<String, ApiMessage> all(TopicsImage topics) {
-    Map<String, ApiMessage> all = new LinkedHashMap<>();
-    all.put("Produce: 40 MB of empty records", produce(topics));
-    all.put("OffsetCommit: 12,000 topics", commit(topics));
-    all.put("ConsumerGroupHeartbeat: the largest pattern", subscribe("[a-z]{1000}".repeat(9)));
-    all.put("CreateTopics: 10,000 partitions", create());
-    all.put("CreatePartitions: 10,000 more", grow());
+  /** {@code user} sends {@code request}. */
+  record Heavy(String user, ApiMessage request) {}
+
+  /**
+   * By what they do, in the order to send them. The node has the topics t0, t1 and so on. The
+   * tenant sends what it may, since a super user's permissions take no search among the ACLs.
+   */
+  static Map<String, Heavy> all(TopicsImage topics, int run) {
+    Map<String, Heavy> all = new LinkedHashMap<>();
+    BiConsumer<String, ApiMessage> admin =
+        (what, request) -> all.put(what, new Heavy(Administrator.NAME, request));
+    BiConsumer<String, ApiMessage> tenant =
+        (what, request) -> all.put(what, new Heavy(Administrator.TENANT, request));
+    admin.accept("CreateAcls: 10,000", grant());
+    tenant.accept("Produce: 40 MB of empty records", produce(topics));
+    tenant.accept("Fetch: 20,000 partitions, no records", fetch(topics, BATCHES));
+    tenant.accept("Fetch: 20,000 partitions, some with records", fetch(topics, 0));
+    tenant.accept("OffsetCommit: 20,000 topics", commit(topics));
+    var group = new OffsetFetchRequestData.OffsetFetchRequestGroup().setGroupId("heavy");
+    tenant.accept(
+        "OffsetFetch: all of those",
+        new OffsetFetchRequestData().setGroups(List.of(group.setTopics(null))));
+    tenant.accept(
+        "DeleteGroups: that group", new DeleteGroupsRequestData().setGroupsNames(List.of("heavy")));
+    var metadata = new MetadataRequestData().setIncludeTopicAuthorizedOperations(true);
+    tenant.accept("Metadata: all topics", FilteredField.ask(metadata.setTopics(null)));
+    tenant.accept("DescribeTopicPartitions: all topics", new DescribeTopicPartitionsRequestData());
+    tenant.accept("ListGroups: 20,000", new ListGroupsRequestData());
+    tenant.accept("ListTransactions: 20,000", new ListTransactionsRequestData());
+    tenant.accept(
+        "ConsumerGroupHeartbeat: the largest pattern",
+        join("pattern").setSubscribedTopicRegex("[a-z]{1000}".repeat(9)));
+    for (int count : List.of(SUBSCRIBED, ShardTimes.TOPICS)) {
+      tenant.accept(
+          "ConsumerGroupHeartbeat: %,d topics".formatted(count),
+          join("names-" + count + "-" + run)
+              .setSubscribedTopicNames(IntStream.range(0, count).mapToObj(i -> "t" + i).toList()));
+    }
+    admin.accept("DescribeLogDirs: all", new DescribeLogDirsRequestData().setTopics(null));
+    admin.accept("ListConfigResources: all", new ListConfigResourcesRequestData());
+    admin.accept("ElectLeaders: all", new ElectLeadersRequestData().setTopicPartitions(null));
+    admin.accept("ListPartitionReassignments: all", new ListPartitionReassignmentsRequestData());
+    admin.accept("AlterConfigs: 10,000 topics", configure(run));
+    admin.accept("CreateTopics: 10,000 partitions", create());
+    admin.accept("CreatePartitions: 10,000 more", grow());
     var deleted = new DeleteTopicsRequestData.DeleteTopicState().setName(TOPIC);
-    all.put(
+    admin.accept(
         "DeleteTopics: that topic",
         new DeleteTopicsRequestData().setTimeoutMs(60_000).setTopics(List.of(deleted)));
-    all.put("CreateAcls: 10,000", grant());
-    var filter = new DeleteAclsRequestData.DeleteAclsFilter().setPrincipalFilter(GRANTEE);
-    filter.setResourceNameFilter(null).setHostFilter(null);
-    filter
-        .setResourceTypeFilter(ResourceType.ANY.code())
-        .setPatternTypeFilter(PatternType.ANY.code());
-    filter.setOperation(AclOperation.ANY.code()).setPermissionType(AclPermissionType.ANY.code());
-    all.put("DeleteAcls: those", new DeleteAclsRequestData().setFilters(List.of(filter)));
+    admin.accept("DescribeAcls: all", describeAcls());
+    admin.accept(
+        "DeleteAcls: 10,000 filters by principal",
+        revoke(IntStream.range(0, ACLS).mapToObj(i -> "User:" + i).toList()));
+    DeleteAclsRequestData broad = revoke(Collections.nCopies(BROAD_FILTERS, GRANTEE));
+    broad.filters().forEach(filter -> filter.setHostFilter("other"));
+    admin.accept("DeleteAcls: 250,000 comparisons", broad);
+    admin.accept("DeleteAcls: one filter that matches 10,000", revoke(List.of(GRANTEE)));
     return all;
   }
 
@@ -79,10 +134,72 @@ final class HeavyRequests {
     return request;
   }
 
+  private static ApiMessage fetch(TopicsImage topics, int firstTopic) {
+    FetchRequestData request = new FetchRequestData().setMinBytes(1).setMaxWaitMs(500);
+    for (int i = firstTopic; i < ShardTimes.TOPICS; i++) {
+      var partition = new FetchRequestData.FetchPartition().setPartitionMaxBytes(1 << 20);
+      request
+          .topics()
+          .add(
+              new FetchRequestData.FetchTopic()
+                  .setTopicId(topics.getTopic("t" + i).id())
+                  .setPartitions(List.of(partition)));
+    }
+    return request;
+  }
+
+  /** With this config, the next run's fetches also check that each replica is fresh. */
+  private static ApiMessage configure(int run) {
+    AlterConfigsRequestData request = new AlterConfigsRequestData();
+    for (int i = 0; i < CONFIGURED; i++) {
+      var resource =
+          new AlterConfigsRequestData.AlterConfigsResource()
+              .setResourceType(ConfigResource.Type.TOPIC.id())
+              .setResourceName("t" + i);
+      resource
+          .configs()
+          .mustAdd(
+              new AlterConfigsRequestData.AlterableConfig()
+                  .setName("tidemark.read.max.staleness.ms")
+                  .setValue(Long.toString(Duration.ofDays(run).toMillis())));
+      request.resources().mustAdd(resource);
+    }
+    return request;
+  }
+
+  private static ApiMessage describeAcls() {
+    return new DescribeAclsRequestData()
+        .setResourceTypeFilter(ResourceType.ANY.code())
+        .setResourceNameFilter(null)
+        .setPatternTypeFilter(PatternType.ANY.code())
+        .setPrincipalFilter(null)
+        .setHostFilter(null)
+        .setOperation(AclOperation.ANY.code())
+        .setPermissionType(AclPermissionType.ANY.code());
+  }
+
+  private static DeleteAclsRequestData revoke(List<String> principals) {
+    DeleteAclsRequestData request = new DeleteAclsRequestData();
+    for (String principal : principals) {
+      request
+          .filters()
+          .add(
+              new DeleteAclsRequestData.DeleteAclsFilter()
+                  .setResourceTypeFilter(ResourceType.ANY.code())
+                  .setResourceNameFilter(null)
+                  .setPatternTypeFilter(PatternType.ANY.code())
+                  .setPrincipalFilter(principal)
+                  .setHostFilter(null)
+                  .setOperation(AclOperation.ANY.code())
+                  .setPermissionType(AclPermissionType.ANY.code()));
+    }
+    return request;
+  }
+
   private static ApiMessage commit(TopicsImage topics) {
     OffsetCommitRequestData request = new OffsetCommitRequestData().setGroupId("heavy");
     var partition = new OffsetCommitRequestData.OffsetCommitRequestPartition();
-    for (int i = 0; i < OFFSETS; i++) {
+    for (int i = 0; i < ShardTimes.TOPICS; i++) {
       request
           .topics()
           .add(
@@ -93,12 +210,11 @@ final class HeavyRequests {
     return request;
   }
 
-  private static ApiMessage subscribe(String pattern) {
+  private static ConsumerGroupHeartbeatRequestData join(String group) {
     return new ConsumerGroupHeartbeatRequestData()
-        .setGroupId("pattern")
+        .setGroupId(group)
         .setMemberId("member")
         .setRebalanceTimeoutMs(60_000)
-        .setSubscribedTopicRegex(pattern)
         .setTopicPartitions(List.of());
   }
 

@@ -13,11 +13,14 @@ final class LogWatch extends Handler {
   private LogRecord first;
   private BooleanSupplier areReplicasRemoved = () -> false;
 
-  LogWatch() {
+  /** Removes the process's other handlers. */
+  static LogWatch ofProcess() {
+    LogWatch watch = new LogWatch();
     ServerLogging.server();
     Logger root = Logger.getLogger("");
     Arrays.stream(root.getHandlers()).forEach(root::removeHandler);
-    root.addHandler(this);
+    root.addHandler(watch);
+    return watch;
   }
 
   /** The controller must report partitions whose only replica an authorized request has removed. */

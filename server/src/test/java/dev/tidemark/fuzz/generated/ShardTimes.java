@@ -11,7 +11,6 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
  * Measures how long requests hold a shard, for docs/limits.md. It fills each array of each API with
@@ -23,7 +22,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * <p>The optional argument is a regular expression for the names of the APIs.
  */
 final class ShardTimes {
-  private static final int TOPICS = 20_000;
+  static final int TOPICS = 20_000;
   private static final int TOPICS_PER_REQUEST = 10_000;
 
   /** Just below the limits, also for entries that have one or two entries within them. */
@@ -57,14 +56,16 @@ final class ShardTimes {
     for (int first = 0; first < TOPICS; first += TOPICS_PER_REQUEST) {
       administrator.createNumbered(first, TOPICS_PER_REQUEST);
     }
+    administrator.createGroupsAndTransactionalIds(TOPICS);
   }
 
   public static void main(String[] args) throws IOException {
-    var unused = new LogWatch();
+    var unused = LogWatch.ofProcess();
     ShardTimes times = new ShardTimes();
-    for (String run : List.of("first", "second")) {
-      HeavyRequests.all(times.node.image().topics())
-          .forEach((what, request) -> times.printSuccessful(what + ", " + run + " run", request));
+    for (int run = 1; run <= 2; run++) {
+      String suffix = ", run " + run;
+      HeavyRequests.all(times.node.image().topics(), run)
+          .forEach((what, request) -> times.printSuccessful(what + suffix, request));
     }
     List<ApiKeys> apis = new ArrayList<>(List.of(ApiKeys.values()));
     apis.sort(Comparator.comparing(api -> api == ApiKeys.DELETE_TOPICS)); // the others need them
@@ -78,11 +79,12 @@ final class ShardTimes {
     }
   }
 
-  private void printSuccessful(String what, ApiMessage request) {
+  private void printSuccessful(String what, HeavyRequests.Heavy heavy) {
     long unused = node.events().takeLongestMs();
-    new Administrator(node).succeed(request);
+    new Administrator(node, heavy.user()).succeed(heavy.request());
+    long ms = node.events().takeLongestMs();
     node.advanceMs(500);
-    System.out.printf("%5d ms  %s%n", node.events().takeLongestMs(), what);
+    System.out.printf("%5d ms  %s; timers: %d ms%n", ms, what, node.events().takeLongestMs());
   }
 
   private Result worstOf(ApiKeys api) {

@@ -51,6 +51,7 @@ final class VirtualNode {
   private final EventMeter events = new EventMeter();
   private Broker broker;
   private int starts;
+  private String heldQueues;
 
   VirtualNode(Setup setup) throws IOException {
     this.setup = setup;
@@ -91,6 +92,9 @@ final class VirtualNode {
     for (int i = 0; i <= setup.shards(); i++) {
       shards.add(new FakeShard(clock, 100L * starts + i));
     }
+    if (heldQueues != null) {
+      shards.get(0).hold(heldQueues);
+    }
     starts++;
     List<Shard> data = shards.stream().limit(setup.shards()).map(events::watch).toList();
     Shard control = events.watch(shards.get(setup.shards()));
@@ -128,6 +132,11 @@ final class VirtualNode {
 
   private static BrokerIncarnation.Listener listener(String name, int port) {
     return new BrokerIncarnation.Listener(name, "localhost", port, (short) 0);
+  }
+
+  /** From the next start on, the first shard's background queues with this prefix do not run. */
+  void holdDataWork(String queues) {
+    heldQueues = queues;
   }
 
   void killAndStart() {
