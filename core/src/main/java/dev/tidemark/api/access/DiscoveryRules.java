@@ -12,7 +12,6 @@ import dev.tidemark.network.Request;
 import dev.tidemark.protocol.FilteredField;
 import dev.tidemark.protocol.KeyedCollections;
 import dev.tidemark.protocol.RequestedKeys;
-import java.util.function.ToIntFunction;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
@@ -118,17 +117,13 @@ final class DiscoveryRules {
       }
     }
     int named = data.topics().size();
-    ToIntFunction<DescribeTopicPartitionsResponseTopic> granted =
-        topic ->
-            AuthorizedOperations.granted(
-                topic.topicAuthorizedOperations(), caller, TOPIC, topic.name());
     return new Filter<>(request, DescribeTopicPartitionsResponseData.class)
-        .checkAhead(caller, response -> response.topics().stream(), granted::applyAsInt)
+        .checkAhead(caller, response -> response.topics().stream(), topic -> granted(topic, caller))
         .amend(
             response -> {
               KeyedCollections.reserve(response.topics(), named);
               for (DescribeTopicPartitionsResponseTopic topic : response.topics()) {
-                topic.setTopicAuthorizedOperations(granted.applyAsInt(topic));
+                topic.setTopicAuthorizedOperations(granted(topic, caller));
               }
             })
         .remove(
@@ -142,6 +137,11 @@ final class DiscoveryRules {
                             .setName(topic.name())
                             .setErrorCode(error.code())))
         .admitIfAny(data.topics());
+  }
+
+  private static int granted(DescribeTopicPartitionsResponseTopic topic, Permissions caller) {
+    return AuthorizedOperations.granted(
+        topic.topicAuthorizedOperations(), caller, TOPIC, topic.name());
   }
 
   static boolean describeBrokers(Request request, Permissions caller) {
