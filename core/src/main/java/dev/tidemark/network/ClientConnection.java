@@ -1,6 +1,5 @@
 package dev.tidemark.network;
 
-import dev.tidemark.acl.Permissions;
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.InboundFrame;
 import dev.tidemark.env.OutboundFrame;
@@ -15,8 +14,6 @@ import dev.tidemark.quota.ClientQuotas;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Iterator;
-import java.util.regex.Pattern;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.network.ClientInformation;
@@ -54,9 +51,6 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
 
   private record LargeFrame(InboundFrame frame, UnreadFrames.Reading turn) {}
 
-  private static final Pattern BROKER_CLIENT_ID =
-      Pattern.compile("broker-\\d+-(fetcher|transactions)");
-
   private final Connection connection;
   private final Shard shard;
   private final HandlerRegistry handlers;
@@ -65,8 +59,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   private final ArrayDeque<Request> started = new ArrayDeque<>();
   private final ArrayDeque<InboundFrame> queued = new ArrayDeque<>();
   private final @Nullable SaslSession sasl;
-  private final @Nullable ClientQuotas quotas;
-  private @Nullable Throttle throttle; // from the first request that meets a cluster with quotas
+  private final ConnectionQuota quota;
   private ClientContext client;
   private int startedOthers; // started requests that are not Produce
   private boolean paused;
@@ -90,7 +83,9 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     if (saslListener == null && connection.securityProtocol().startsWith("SASL_")) {
       throw new IllegalStateException(connection.listenerName() + " has no SASL mechanisms");
     }
-    this.quotas = quotas;
+    this.quota =
+        new ConnectionQuota(
+            quotas, connection, shard, handlers, metrics, this::handle, this::onMuteChanged);
     this.mistakes = mistakes;
     this.connection = connection;
     this.shard = shard;
@@ -156,26 +151,23 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
 
   private void updateReading() {
     int limit = isAuthenticated() ? MAX_QUEUED : 1;
-    boolean pause = isMuted() || (paused ? queued.size() > limit / 2 : queued.size() >= limit);
+    boolean pause =
+        quota.isMuted() || (paused ? queued.size() > limit / 2 : queued.size() >= limit);
     if (pause != paused && !peerClosed) {
       paused = pause;
       connection.pauseReading(pause);
     }
   }
 
-  private boolean isMuted() {
-    return throttle != null && throttle.isMuted();
-  }
-
   private void onMuteChanged() {
     updateReading();
-    if (!isMuted()) {
+    if (!quota.isMuted()) {
       drainOnce(true);
     }
   }
 
   private boolean mayStart(InboundFrame frame) {
-    if (reading != null || takingLonger || isMuted()) {
+    if (reading != null || takingLonger || quota.isMuted()) {
       return false;
     }
     if (started.isEmpty()) {
@@ -262,17 +254,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
       if (request.api() != ApiKeys.PRODUCE) {
         startedOthers++;
       }
-      if (throttle == null && quotas != null && isAuthenticated() && !quotas.image().isEmpty()) {
-        throttle = new Throttle(quotas, shard, this::isFromBroker, this::onMuteChanged);
-        if (peerClosed) {
-          throttle.onPeerClosed();
-        }
-      }
-      if (throttle == null) {
-        handle(request);
-      } else {
-        handleWithin(throttle, request);
-      }
+      quota.start(request, isAuthenticated());
       kept = request.keep(frame::release);
       takingLonger |= request.isTakingLonger();
     } catch (RuntimeException | StackOverflowError e) {
@@ -292,55 +274,14 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     drainOnce(true);
   }
 
-  private void handleWithin(Throttle quota, Request request) {
-    Runnable handling =
-        () -> {
-          quota.onStart(request);
-          handle(request);
-        };
-    long holdMs = quota.holdMs(request);
-    if (holdMs > 0) {
-      request.takesLonger();
-      var unused =
-          shard
-              .timers()
-              .schedule(holdMs, () -> request.resume(() -> afterHold(quota, request, handling)));
-    } else {
-      quota.timed(request, request.startedNs() - connection.takeWriteTimeNs(), handling);
-    }
-  }
-
-  private void afterHold(Throttle quota, Request request, Runnable handling) {
-    String debt = quota.excessiveDebt(request);
-    if (debt == null) {
-      handling.run();
-    } else {
-      // Every client that expects a response retries after this, unlike after an error.
-      closeFor(debt);
-      request.answerNothing();
-    }
-  }
-
-  /** Brokers name themselves so; with an authorizer, the name alone is not enough. */
-  private boolean isFromBroker(Request request) {
-    String clientId = request.header().clientId();
-    if (clientId == null || !BROKER_CLIENT_ID.matcher(clientId).matches()) {
-      return false;
-    }
-    Permissions caller = handlers.permissionsOf(request);
-    return caller == null || caller.hasOnCluster(AclOperation.CLUSTER_ACTION);
-  }
-
   @Override
   public ApiMessage throttled(Request request, ApiMessage response) {
-    return throttle == null ? response : throttle.onResponse(request, response);
+    return quota.onResponse(request, response);
   }
 
   @Override
   public void chargeTime(Request request, long ns) {
-    if (throttle != null) {
-      throttle.timed(request, metrics.nowNs() - ns, () -> {});
-    }
+    quota.chargeTime(request, ns);
   }
 
   private void handle(Request request) {
@@ -370,11 +311,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   @Override
   public void run(Request request, Runnable step) {
     shard.requireCurrent();
-    if (throttle == null) {
-      step.run();
-    } else {
-      throttle.timed(request, metrics.nowNs(), step);
-    }
+    quota.timed(request, step);
   }
 
   @Override
@@ -517,9 +454,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   public void onClosed(Connection from) {
     shard.requireCurrent();
     peerClosed = true;
-    if (throttle != null) {
-      throttle.onPeerClosed();
-    }
+    quota.onPeerClosed();
     if (reading != null && !outlivesPeer(reading.frame())) {
       cancelReading();
     } else if (reading != null && reading.turn().backlog() > MAX_BACKLOG) {
@@ -549,9 +484,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     if (sasl != null) {
       sasl.onClosed();
     }
-    if (throttle != null) {
-      throttle.close();
-    }
+    quota.close();
     cancelReading();
     queued.forEach(InboundFrame::release);
     queued.clear();
