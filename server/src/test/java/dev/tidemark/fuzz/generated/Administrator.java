@@ -220,7 +220,8 @@ final class Administrator {
     RequestHeader header = new RequestHeader(api, version, NAME, 0);
     Peer peer = new Peer(node, api.id, user, false);
     ByteBuffer frame =
-        RequestUtils.serialize(header.data(), header.headerVersion(), request, version);
+        Peer.asReceived(
+            RequestUtils.serialize(header.data(), header.headerVersion(), request, version));
     node.events().measure(() -> peer.write(frame));
     node.runEvents();
     ByteBuffer bytes = peer.read();

@@ -29,11 +29,18 @@ final class Peer implements Connection {
     this.node = node.acceptor(toController, number).onConnected(this);
   }
 
+  /**
+   * As in a server, records are not in the heap: a shard's batch header refers to the last ones.
+   * The copy is the network's work, so callers that time {@link #write} make it beforehand.
+   */
+  static ByteBuffer asReceived(ByteBuffer bytes) {
+    return bytes.getShort(bytes.position()) == ApiKeys.PRODUCE.id && !bytes.isDirect()
+        ? ByteBuffer.allocateDirect(bytes.remaining()).put(bytes).flip()
+        : bytes;
+  }
+
   void write(ByteBuffer bytes) {
-    // As in a server, records are not in the heap: a shard's batch header refers to the last ones.
-    boolean hasRecords = bytes.getShort(bytes.position()) == ApiKeys.PRODUCE.id;
-    ByteBuffer frame =
-        hasRecords ? ByteBuffer.allocateDirect(bytes.remaining()).put(bytes).flip() : bytes;
+    ByteBuffer frame = asReceived(bytes);
     framesInUse++;
     node.onFrame(
         this,

@@ -172,7 +172,7 @@ final class ShardTimes {
   }
 
   private long longestEventMs(Case one, String user) {
-    ByteBuffer frame = frame(one);
+    ByteBuffer frame = Peer.asReceived(frame(one));
     Peer peer = new Peer(node, 0, user, !ApiKeys.brokerApis().contains(one.api()));
     long unused = node.events().takeLongestMs();
     node.events().measure(() -> peer.write(frame));
