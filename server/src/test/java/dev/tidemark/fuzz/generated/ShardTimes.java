@@ -17,7 +17,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * as many entries as a node accepts, sends that to a node with 20,000 topics as a user without ACLs
  * and as a super user, and prints the API's longest event in CPU time.
  *
- * <p>Many of those fail, so it begins with {@link HeavyRequests}, which succeed.
+ * <p>Many of those fail, so it begins with {@link HeavyRequests}, which succeed. The timers that
+ * follow each of these are printed apart, since they do the periodic work of the node.
  *
  * <p>The optional argument is a regular expression for the names of the APIs.
  */
