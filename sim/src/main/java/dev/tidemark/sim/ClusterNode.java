@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.api.records.RecordAccess;
 import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.config.HeapBudget;
 import dev.tidemark.controller.BrokerIncarnation;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Directory;
@@ -39,7 +40,10 @@ public final class ClusterNode {
 
   private static final long NS_PER_MS = 1_000_000;
   private static final long RESTART_NS = 1_000_000_000;
-  static final String CLUSTER = "cluster";
+
+  /** The cluster id. */
+  public static final String CLUSTER = "cluster";
+
   private static final String UNSET = "(unset)";
 
   /** Configs that give a node the shipped session and heartbeat interval. */
@@ -61,6 +65,7 @@ public final class ClusterNode {
   private @Nullable NodeInsight insight;
   private @Nullable Shards shards;
   private IntSupplier shardCounts = () -> 1;
+  private HeapBudget heap = HeapBudget.UNLIMITED;
   private boolean supervised;
   private int powerLosses;
   private int gaveUp;
@@ -227,7 +232,7 @@ public final class ClusterNode {
             .toList();
     data.forEach(SimShard::forbidSyncs);
     SimShard control = machine.newShard("control");
-    BrokerConfig settings = BrokerConfig.parse(properties);
+    BrokerConfig settings = BrokerConfig.parse(properties, heap);
     Broker started =
         new Broker(
             settings,
@@ -317,6 +322,11 @@ public final class ClusterNode {
   /** From now on each start takes its number of data shards from {@code counts}. */
   public void drawShards(IntSupplier counts) {
     shardCounts = counts;
+  }
+
+  /** From its next start on, the node budgets its state for a heap of this size. */
+  void limitHeap(HeapBudget budget) {
+    heap = budget;
   }
 
   /** What the HTTP API calls on the data shard of a ready broker. */

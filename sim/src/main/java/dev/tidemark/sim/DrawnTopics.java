@@ -6,6 +6,7 @@ import dev.tidemark.sim.check.ReadChecks;
 import dev.tidemark.sim.check.Violations;
 import dev.tidemark.sim.load.DrawnConsumer;
 import dev.tidemark.sim.load.DrawnProducer;
+import dev.tidemark.sim.load.InvalidBatches;
 import dev.tidemark.sim.load.LevelReader;
 import dev.tidemark.virtual.SeededRandomness;
 import java.util.ArrayList;
@@ -22,7 +23,7 @@ import org.apache.kafka.common.protocol.Errors;
 final class DrawnTopics {
   static final int REPLICAS = 3;
 
-  private static final List<String> NAMES = List.of("buoys", "kelp");
+  static final List<String> NAMES = List.of("buoys", "kelp");
   private static final List<String> POLICIES =
       List.of("compact", "compact", "delete", "compact,delete");
   private static final List<String> CODECS =
@@ -30,6 +31,7 @@ final class DrawnTopics {
   private static final int PERCENT_EACH = 45;
   private static final int PERCENT_COMPRESSED = 30;
   private static final int PERCENT_BOUNDED = 15;
+  private static final int PERCENT_INVALID = 30;
   private static final int MAX_PARTITIONS = 2;
   private static final int MAX_DELETE_RETENTION_MS = 5_000;
   private static final int MAX_RETENTION_MS = 60_000;
@@ -81,6 +83,9 @@ final class DrawnTopics {
       configs.put(
           ReadConfig.MAX_STALENESS_MS, String.valueOf(randomness.nextInt(MAX_STALENESS_MS)));
     }
+    if (reach.note(Feature.INVALID_BATCHES, randomness.fork("invalid").chance(PERCENT_INVALID))) {
+      configs.putAll(InvalidBatches.LIMITS);
+    }
     return new Topic(name, 1 + randomness.nextInt(MAX_PARTITIONS), isCompressed, configs);
   }
 
@@ -100,14 +105,21 @@ final class DrawnTopics {
   }
 
   /** Creates the topics and starts their clients. */
-  void start(Violations violations, ReadChecks reads) {
+  void start(Violations violations, ReadChecks reads, boolean hasShortLivedProducers) {
     for (Topic topic : topics) {
+      if (hasShortLivedProducers) {
+        topic.configs.put("message.timestamp.type", "CreateTime"); // so that they count as idle
+      }
       Errors created = cluster.create(1, topic.name, topic.partitions, REPLICAS, topic.configs);
       if (created != Errors.NONE) {
         throw new IllegalStateException(topic.name + " was not created: " + created);
       }
-      producers.add(
-          new DrawnProducer(cluster, topic.name, topic.partitions, topic.isCompressed, violations));
+      var options =
+          new DrawnProducer.Options(
+              topic.isCompressed,
+              topic.configs.keySet().containsAll(InvalidBatches.LIMITS.keySet()),
+              hasShortLivedProducers);
+      producers.add(new DrawnProducer(cluster, topic.name, topic.partitions, options, violations));
       new DrawnConsumer(cluster, topic.name, topic.partitions, violations);
       new LevelReader(cluster, topic.name, topic.partitions, reads);
     }

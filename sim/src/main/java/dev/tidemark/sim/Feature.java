@@ -35,7 +35,18 @@ public enum Feature {
   OPERATOR,
   /** Coordinators forget idle transactional ids. */
   EXPIRING_TRANSACTIONAL_IDS,
-  THROTTLED_REPLICATION;
+  THROTTLED_REPLICATION,
+
+  /** Topics limit their batches, and their producers send invalid ones too. */
+  INVALID_BATCHES,
+
+  /**
+   * Brokers have room for few producers and for small cleaner buffers; some producers write once.
+   */
+  SMALL_HEAP,
+
+  /** A peer sends the controllers invalid requests. */
+  MISCONFIGURED_BROKER;
 
   /** As in reports: lower case, with dashes. */
   public String word() {

@@ -1,6 +1,7 @@
 package dev.tidemark.sim;
 
 import dev.tidemark.config.AuthorizerConfigs;
+import dev.tidemark.config.HeapBudget;
 import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.sim.check.Violations;
 import dev.tidemark.sim.load.DeniedClient;
@@ -26,6 +27,7 @@ import org.apache.kafka.common.resource.ResourceType;
 /** Draws the features of nodes, and turns them on. */
 final class NodeFeatures {
   private static final String DENIED_TOPIC = "vault";
+  private static final int MIN_HEAP_BYTES = 300 << 10;
   private static final int PERCENT_LOG_DIRS = 40;
   private static final int PERCENT_OTHERS = 25;
   private static final int PERCENT_DRAWN_CONFIGS = 75;
@@ -47,13 +49,15 @@ final class NodeFeatures {
     draw(Feature.CLIENT_QUOTAS, PERCENT_OTHERS);
     draw(Feature.RACKS, PERCENT_OTHERS);
     draw(Feature.THROTTLED_REPLICATION, PERCENT_OTHERS);
+    draw(Feature.SMALL_HEAP, has(Feature.DEFAULTS) ? 0 : PERCENT_OTHERS);
+    draw(Feature.MISCONFIGURED_BROKER, PERCENT_OTHERS);
   }
 
   private void draw(Feature feature, int percent) {
     boolean unused = reach.note(feature, randomness.fork(feature.name()).chance(percent));
   }
 
-  private boolean has(Feature feature) {
+  boolean has(Feature feature) {
     return reach.features().contains(feature);
   }
 
@@ -82,6 +86,18 @@ final class NodeFeatures {
     }
     reach.noteNodeConfigs(configs.keySet());
     return configs;
+  }
+
+  /** To be called before the nodes start. */
+  void limitHeaps() {
+    if (has(Feature.SMALL_HEAP)) {
+      SeededRandomness sizes = randomness.fork("heap");
+      cluster
+          .brokers()
+          .forEach(
+              node ->
+                  node.limitHeap(new HeapBudget(MIN_HEAP_BYTES + sizes.nextInt(MIN_HEAP_BYTES))));
+    }
   }
 
   /** What a topic gets beside the configs that its workload needs. */

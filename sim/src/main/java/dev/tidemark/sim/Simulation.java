@@ -14,6 +14,7 @@ import dev.tidemark.sim.fault.FaultMix;
 import dev.tidemark.sim.fault.FaultShape;
 import dev.tidemark.sim.load.DrawnConsumer;
 import dev.tidemark.sim.load.LevelReader;
+import dev.tidemark.sim.load.MisconfiguredBroker;
 import dev.tidemark.sim.load.Operator;
 import dev.tidemark.sim.load.TransactionWorkload;
 import dev.tidemark.sim.load.Workload;
@@ -241,6 +242,7 @@ public final class Simulation {
         IntStream.range(0, roles.size())
             .mapToObj(i -> features.ofNode(i + 1, roles.get(i), settings))
             .toList());
+    features.limitHeaps();
     cluster.addTopicConfigs(features::ofTopic);
     cluster.network.tap(reach);
     surroundings.place(cluster);
@@ -266,6 +268,9 @@ public final class Simulation {
     if (expiresProducers()) {
       load.keepWritersFromExpiring();
     }
+    if (features.has(Feature.SMALL_HEAP)) {
+      load.expectThrottling();
+    }
     SeededRandomness loose = cluster.randomness(ClusterChecks.LOOSE_TOPIC);
     PartitionHistory looseHistory =
         new PartitionHistory(0, one -> violations.add(ClusterChecks.LOOSE_TOPIC + ", " + one));
@@ -288,7 +293,10 @@ public final class Simulation {
         transactionSetup == null
             ? null
             : transactionSetup.start(cluster, surroundings, transactions);
-    drawn.start(violations, checks.reads());
+    drawn.start(violations, checks.reads(), features.has(Feature.SMALL_HEAP));
+    if (features.has(Feature.MISCONFIGURED_BROKER)) {
+      new MisconfiguredBroker(cluster, TOPIC, violations);
+    }
     drawn.plainlyCompacted().ifPresent(comparison::start);
     new DrawnConsumer(cluster, TOPIC, histories.size(), violations);
     if (transactional != null) {
@@ -299,7 +307,12 @@ public final class Simulation {
     }
     Operator operator =
         reach.note(Feature.OPERATOR, cluster.randomness("operator").chance(PERCENT_OPERATOR))
-            ? new Operator(cluster, List.of(TOPIC, TransactionHistory.TOPIC), lossy, violations)
+            ? new Operator(
+                cluster,
+                List.of(TOPIC, TransactionHistory.TOPIC),
+                lossy,
+                DrawnTopics.NAMES,
+                violations)
             : null;
     FaultMix faults = runFaults(load);
     if (operator != null) {

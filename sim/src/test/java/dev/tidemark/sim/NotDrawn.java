@@ -33,10 +33,7 @@ final class NotDrawn {
               "internal.segment.bytes sets the same, without the minimum of 1 MiB"),
           Map.entry(
               "compression\\..*\\.level",
-              "It changes only the bytes of a batch that the broker compresses"),
-          Map.entry(
-              "max.(decompressed.)?message.bytes message.timestamp\\.(after|before).max.ms",
-              "The producers do not expect their batches to be rejected"));
+              "It changes only the bytes of a batch that the broker compresses"));
 
   private NotDrawn() {}
 

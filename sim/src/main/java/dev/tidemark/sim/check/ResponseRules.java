@@ -155,7 +155,10 @@ record ResponseRules(
     boolean holds = offset <= model.endOffset();
     if (target == ListOffsetsRequest.LATEST_TIMESTAMP) {
       holds &= offset >= visibleThen;
-    } else if (target == ListOffsetsRequest.EARLIEST_TIMESTAMP) {
+    } else if (target == ListOffsetsRequest.LATEST_TIERED_TIMESTAMP) {
+      holds = offset == -1;
+    } else if (target == ListOffsetsRequest.EARLIEST_TIMESTAMP
+        || target == ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP) {
       holds &= offset <= model.deletableOffset();
     } else if (target >= 0) {
       holds &=

@@ -22,6 +22,7 @@ import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,10 @@ final class Administration {
     List<ClusterNode> nodes = cluster.brokers();
     int asked = nodes.get(stage.randomness.nextInt(nodes.size())).id();
     var unused = cluster.send(asked, ClusterNode.PORT, api, version, request);
+  }
+
+  void unregister(ClusterNode broker) {
+    ask(ApiKeys.UNREGISTER_BROKER, 0, new UnregisterBrokerRequestData().setBrokerId(broker.id()));
   }
 
   void elect() {

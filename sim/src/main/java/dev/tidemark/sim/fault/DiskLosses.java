@@ -17,8 +17,12 @@ final class DiskLosses {
     this.over = over;
   }
 
+  /** Some operators unregister the broker first. */
   void replace(ClusterNode node) {
     node.kill();
+    if (node.isBroker() && stage.randomness.chance(50)) {
+      new Administration(stage).unregister(node);
+    }
     restartAfter(node, node::beginAnew);
   }
 

@@ -167,7 +167,27 @@ final class ClusterClient {
       ApiMessage request,
       long timeoutMs,
       Consumer<@Nullable ApiMessage> then) {
-    PeerConnection peer = connect(nodeId);
+    sendAndClose(connect(nodeId), api, version, request, timeoutMs, then);
+  }
+
+  /** Sends a request to a node's controller listener, over a connection of its own. */
+  void callController(
+      int nodeId,
+      ApiKeys api,
+      int version,
+      ApiMessage request,
+      Consumer<@Nullable ApiMessage> then) {
+    sendAndClose(
+        connect(nodeId, ClusterNode.CONTROLLER_PORT), api, version, request, TIMEOUT_MS, then);
+  }
+
+  private static void sendAndClose(
+      PeerConnection peer,
+      ApiKeys api,
+      int version,
+      ApiMessage request,
+      long timeoutMs,
+      Consumer<@Nullable ApiMessage> then) {
     send(
         peer,
         api,
@@ -226,7 +246,11 @@ final class ClusterClient {
   }
 
   private PeerConnection connect(int nodeId) {
-    return new PeerConnection(new VirtualDialer(shard), shard.timers(), name, "n" + nodeId, PORT);
+    return connect(nodeId, PORT);
+  }
+
+  private PeerConnection connect(int nodeId, int port) {
+    return new PeerConnection(new VirtualDialer(shard), shard.timers(), name, "n" + nodeId, port);
   }
 
   /** Asks a node who leads; one question is under way at a time. */

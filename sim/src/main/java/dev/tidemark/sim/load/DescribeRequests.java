@@ -1,6 +1,5 @@
 package dev.tidemark.sim.load;
 
-import dev.tidemark.protocol.LostTailField;
 import dev.tidemark.virtual.SeededRandomness;
 import java.util.List;
 import java.util.function.Supplier;
@@ -42,7 +41,6 @@ final class DescribeRequests {
         this::transactions,
         this::producers,
         this::logDirs,
-        this::lostTails,
         this::configs,
         this::epochEnd,
         () -> new DescribeTransactionsRequestData().setTransactionalIds(TRANSACTIONAL_IDS),
@@ -92,12 +90,6 @@ final class DescribeRequests {
 
   private ApiMessage logDirs() {
     return new DescribeLogDirsRequestData().setTopics(null);
-  }
-
-  private ApiMessage lostTails() {
-    var request = new DescribeLogDirsRequestData();
-    LostTailField.ask(request, randomness.chance(50) ? "list" : "list " + client.pick(topics));
-    return request;
   }
 
   private ApiMessage configs() {

@@ -4,6 +4,7 @@ import dev.tidemark.sim.SimulatedCluster;
 import dev.tidemark.sim.check.Violations;
 import dev.tidemark.virtual.SeededRandomness;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -28,6 +29,8 @@ public final class DrawnConsumer {
   private static final int FETCH_ZSTD_VERSION = 10;
   private static final int ISOLATION_VERSION = 2;
   private static final int MAX_TIMESTAMP_VERSION = 7;
+  private static final int TIERED_VERSION = 9;
+  private static final int LAST_FETCHED_EPOCH_VERSION = 12;
 
   private final ClusterClient client;
   private final SeededRandomness randomness;
@@ -64,6 +67,7 @@ public final class DrawnConsumer {
 
   private void fetch(int node, List<Integer> partitions) {
     int version = client.anyVersion(ApiKeys.FETCH);
+    boolean namesEpoch = version >= LAST_FETCHED_EPOCH_VERSION && randomness.chance(20);
     var topic = new FetchRequestData.FetchTopic();
     if (version >= FETCH_BY_ID_VERSION) {
       topic.setTopicId(client.topicId());
@@ -71,6 +75,11 @@ public final class DrawnConsumer {
       topic.setTopic(client.topic());
     }
     for (int partition : partitions) {
+      // Only the leader of an epoch is sure to know where all earlier epochs end.
+      int epoch =
+          namesEpoch && Objects.equals(client.leaderOf(partition), node)
+              ? client.epochOf(partition)
+              : -1;
       int end = (int) endOffsets[partition];
       int back =
           randomness.nextInt(1 + (randomness.chance(50) ? end : Math.min(end, RECENT_OFFSETS)));
@@ -80,6 +89,8 @@ public final class DrawnConsumer {
               new FetchRequestData.FetchPartition()
                   .setPartition(partition)
                   .setFetchOffset(end - back)
+                  .setCurrentLeaderEpoch(epoch)
+                  .setLastFetchedEpoch(epoch < 0 ? -1 : randomness.nextInt(1 + epoch))
                   .setPartitionMaxBytes(1 + randomness.nextInt(MAX_BYTES)));
     }
     var request =
@@ -119,11 +130,17 @@ public final class DrawnConsumer {
     var topic = new ListOffsetsRequestData.ListOffsetsTopic().setName(client.topic());
     for (int partition : partitions) {
       long timestamp =
-          switch (randomness.nextInt(version < MAX_TIMESTAMP_VERSION ? 3 : 4)) {
+          switch (randomness.nextInt(
+              version < MAX_TIMESTAMP_VERSION ? 3 : version < TIERED_VERSION ? 4 : 5)) {
             case 0 -> ListOffsetsRequest.EARLIEST_TIMESTAMP;
             case 1 -> ListOffsetsRequest.LATEST_TIMESTAMP;
             case 2 -> client.wallMs() - randomness.nextInt(MAX_AGE_MS);
-            default -> ListOffsetsRequest.MAX_TIMESTAMP;
+            case 3 -> ListOffsetsRequest.MAX_TIMESTAMP;
+            default ->
+                client.pick(
+                    List.of(
+                        ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP,
+                        ListOffsetsRequest.LATEST_TIERED_TIMESTAMP));
           };
       topic
           .partitions()

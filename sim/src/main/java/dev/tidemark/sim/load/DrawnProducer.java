@@ -3,6 +3,7 @@ package dev.tidemark.sim.load;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.tidemark.sim.SimulatedCluster;
+import dev.tidemark.sim.check.Invariant;
 import dev.tidemark.sim.check.Violations;
 import dev.tidemark.virtual.SeededRandomness;
 import java.util.List;
@@ -26,6 +27,13 @@ public final class DrawnProducer {
   private static final int PERCENT_ACKS_1 = 15;
   private static final int FIRST_ZSTD_VERSION = 7;
   private static final int LARGE_EVERY = 150;
+  private static final int PERCENT_INVALID = 15;
+
+  /** Above the ids that a run's controllers allocate. */
+  private static final long FIRST_PRODUCER_ID = 1L << 40;
+
+  /** A producer whose last timestamp is this old counts as idle. */
+  private static final long IDLE_MS = 400_000;
 
   /** Brokers validate a batch that inflates to this size in the background. */
   private static final int LARGE_BYTES = 300_000;
@@ -40,21 +48,30 @@ public final class DrawnProducer {
   private final ClusterClient client;
   private final SeededRandomness randomness;
   private final int partitions;
-  private final boolean compresses;
+  private final Options options;
   private final Violations violations;
   private int requests;
   private boolean isStopped;
+  private long nextProducerId = FIRST_PRODUCER_ID;
+
+  /**
+   * What a producer sends besides plain batches.
+   *
+   * @param sendsInvalid the topic has {@link InvalidBatches#LIMITS}
+   * @param changesProducerId each batch has a new producer id, so that brokers must evict some
+   */
+  public record Options(boolean compresses, boolean sendsInvalid, boolean changesProducerId) {}
 
   public DrawnProducer(
       SimulatedCluster cluster,
       String topic,
       int partitions,
-      boolean compresses,
+      Options options,
       Violations violations) {
     this.client = new ClusterClient(cluster, "to-" + topic, topic);
     this.randomness = client.randomness();
     this.partitions = partitions;
-    this.compresses = compresses;
+    this.options = options;
     this.violations = violations;
     client.execute(this::next);
   }
@@ -74,7 +91,8 @@ public final class DrawnProducer {
     }
     int version = client.anyVersion(ApiKeys.PRODUCE);
     boolean isLarge =
-        compresses && version >= FIRST_ZSTD_VERSION && randomness.nextInt(LARGE_EVERY) == 0;
+        options.compresses && version >= FIRST_ZSTD_VERSION && randomness.nextInt(LARGE_EVERY) == 0;
+    boolean isInvalid = options.sendsInvalid && randomness.chance(PERCENT_INVALID);
     var topic = new ProduceRequestData.TopicProduceData();
     if (version >= Requests.PRODUCE_BY_ID_VERSION) {
       topic.setTopicId(client.topicId());
@@ -88,7 +106,10 @@ public final class DrawnProducer {
             .add(
                 new ProduceRequestData.PartitionProduceData()
                     .setIndex(partition)
-                    .setRecords(isLarge ? largeBatch() : batch(version)));
+                    .setRecords(
+                        isInvalid
+                            ? InvalidBatches.draw(randomness, client.wallMs())
+                            : isLarge ? largeBatch() : batch(version)));
       }
     }
     var request =
@@ -97,29 +118,42 @@ public final class DrawnProducer {
             .setTimeoutMs(Requests.WAIT_MS);
     request.topicData().add(topic);
     requests++;
-    Set<Errors> expected = isLarge ? Set.of(Errors.RECORD_LIST_TOO_LARGE) : Set.of();
+    Set<Errors> expected =
+        isInvalid || (isLarge && options.sendsInvalid)
+            ? InvalidBatches.ERRORS
+            : isLarge ? Set.of(Errors.RECORD_LIST_TOO_LARGE) : Set.of();
     client.call(
         leader,
         ApiKeys.PRODUCE,
         version,
         request,
-        response -> later(ResponseErrors.any(client, response, expected, violations)));
+        response -> {
+          if (isInvalid && InvalidBatches.isAccepted(response)) {
+            violations.add(
+                Invariant.WRONG_ERROR, "%s for the invalid %s".formatted(response, request));
+          }
+          later(ResponseErrors.any(client, response, expected, violations));
+        });
   }
 
   private MemoryRecords batch(int version) {
+    long nowMs = client.wallMs() - (options.changesProducerId ? IDLE_MS : 0);
     SimpleRecord[] records = new SimpleRecord[1 + randomness.nextInt(MAX_RECORDS)];
     for (int i = 0; i < records.length; i++) {
       byte[] key = ("k" + (requests + randomness.nextInt(RECENT_KEYS))).getBytes(UTF_8);
       byte[] value =
           randomness.chance(PERCENT_TOMBSTONES) ? null : ("v" + requests).getBytes(UTF_8);
       // Timestamps are not in order.
-      records[i] = new SimpleRecord(client.wallMs() - randomness.nextInt(MAX_PAUSE_MS), key, value);
+      records[i] = new SimpleRecord(nowMs - randomness.nextInt(MAX_PAUSE_MS), key, value);
     }
     CompressionType codec =
-        compresses && randomness.chance(50)
+        options.compresses && randomness.chance(50)
             ? CODECS.get(randomness.nextInt(CODECS.size() - (version < FIRST_ZSTD_VERSION ? 1 : 0)))
             : CompressionType.NONE;
-    return MemoryRecords.withRecords(Compression.of(codec).build(), records);
+    Compression compression = Compression.of(codec).build();
+    return options.changesProducerId
+        ? MemoryRecords.withIdempotentRecords(compression, nextProducerId++, (short) 0, 0, records)
+        : MemoryRecords.withRecords(compression, records);
   }
 
   /** It fits into a segment unless the topic's codec compresses it less. */

@@ -24,6 +24,7 @@ public final class Operator {
   private final ClusterClient client;
   private final Violations violations;
   private final List<Supplier<ApiMessage>> requests = new ArrayList<>();
+  private final LostTailRequests lostTails;
   private boolean isStopped;
 
   /**
@@ -31,17 +32,21 @@ public final class Operator {
    *
    * @param topics those of other clients, which it looks at and elects preferred leaders of
    * @param lossyTopics those that allow unclean elections
+   * @param drawnTopics those whose lost tails it may drop
    */
   public Operator(
       SimulatedCluster cluster,
       List<String> topics,
       List<String> lossyTopics,
+      List<String> drawnTopics,
       Violations violations) {
     this.client = new ClusterClient(cluster, "operator", TopicRequests.OWN.get(0));
     this.violations = violations;
     requests.addAll(new TopicRequests(client, topics, lossyTopics).all());
     requests.addAll(new SettingRequests(client).all());
     requests.addAll(new DescribeRequests(client, topics).all());
+    this.lostTails = new LostTailRequests(client, topics, drawnTopics);
+    requests.addAll(lostTails.all());
     client.execute(this::next);
   }
 
@@ -79,11 +84,14 @@ public final class Operator {
 
   private void judge(
       ApiKeys api, short version, ApiMessage request, @Nullable ApiMessage response) {
-    if (response != null
-        && AbstractResponse.parseResponse(
-                api, MessageUtil.toByteBufferAccessor(response, version), version)
-            .errorCounts()
-            .containsKey(Errors.UNKNOWN_SERVER_ERROR)) {
+    if (response == null) {
+      return;
+    }
+    lostTails.onResponse(request, response);
+    if (AbstractResponse.parseResponse(
+            api, MessageUtil.toByteBufferAccessor(response, version), version)
+        .errorCounts()
+        .containsKey(Errors.UNKNOWN_SERVER_ERROR)) {
       violations.add(
           Invariant.WRONG_ERROR, "%s for version %d of %s".formatted(response, version, request));
     }

@@ -97,7 +97,7 @@ final class SettingRequests {
                   .setName(config.key)
                   .setValue(config.value)
                   .setConfigOperation(
-                      randomness.chance(50) ? OpType.SET.id() : (byte) randomness.nextInt(4)));
+                      randomness.chance(50) ? OpType.SET.id() : (byte) randomness.nextInt(5)));
     }
     var request = new IncrementalAlterConfigsRequestData().setValidateOnly(mostly(false, true));
     request.resources().add(resource);

@@ -1,5 +1,6 @@
 package dev.tidemark.sim.load;
 
+import dev.tidemark.protocol.ElectionTargetField;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.virtual.SeededRandomness;
 import java.util.ArrayList;
@@ -11,6 +12,9 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDir;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsAssignment;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
@@ -58,6 +62,7 @@ final class TopicRequests {
         this::reassign,
         this::elect,
         this::deleteRecords,
+        this::move,
         () -> new UnregisterBrokerRequestData().setBrokerId(UNKNOWN_BROKER));
   }
 
@@ -179,6 +184,9 @@ final class TopicRequests {
             new ElectLeadersRequestData.TopicPartitions()
                 .setTopic(isUnclean ? client.pick(lossy) : isWrong() ? name() : client.pick(others))
                 .setPartitions(List.of(0, partition())));
+    if (isUnclean && randomness.chance(50)) {
+      ElectionTargetField.put(request, isWrong() ? UNKNOWN_BROKER : client.anyNode());
+    }
     return request;
   }
 
@@ -191,5 +199,16 @@ final class TopicRequests {
         .setTimeoutMs(Requests.WAIT_MS)
         .setTopics(
             List.of(new DeleteRecordsTopic().setName(name()).setPartitions(List.of(partition))));
+  }
+
+  /** Often the path, the topic or the partition does not exist. */
+  private ApiMessage move() {
+    var target = new AlterReplicaLogDir().setPath(client.pick(List.of("/second", "/nowhere")));
+    target
+        .topics()
+        .add(new AlterReplicaLogDirTopic().setName(name()).setPartitions(List.of(partition())));
+    var request = new AlterReplicaLogDirsRequestData();
+    request.dirs().add(target);
+    return request;
   }
 }

@@ -114,4 +114,9 @@ public final class Workload {
   public SessionClient sessions() {
     return sessions;
   }
+
+  /** Brokers may run out of room for producer state, and then reject new producers for a while. */
+  public void expectThrottling() {
+    writers.forEach(Writer::expectThrottling);
+  }
 }

@@ -68,6 +68,7 @@ public final class Writer {
   private int batchesLeft;
   private long number;
   private boolean stopping;
+  private boolean mayBeThrottled;
   private int left = -1;
 
   /**
@@ -117,6 +118,10 @@ public final class Writer {
     if (!stopping) {
       lanes.forEach(Lane::begin);
     }
+  }
+
+  void expectThrottling() {
+    mayBeThrottled = true;
   }
 
   void setClockAhead(int ms) {
@@ -316,7 +321,8 @@ public final class Writer {
         batch.keys.forEach(histories.get(partition)::acknowledgedAgain);
         batches.remove(batch);
         endIfDone();
-      } else if (error == Errors.NOT_ENOUGH_REPLICAS) {
+      } else if (error == Errors.NOT_ENOUGH_REPLICAS
+          || (mayBeThrottled && error == Errors.THROTTLING_QUOTA_EXCEEDED)) {
         retryAfter(TOO_FEW_PAUSE_MS);
       } else if (isBehindAnother || RETRIABLE.contains(error)) {
         retryLater();
