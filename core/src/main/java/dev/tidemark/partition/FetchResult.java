@@ -1,5 +1,7 @@
 package dev.tidemark.partition;
 
+import dev.tidemark.protocol.FileRecords;
+import dev.tidemark.shard.ShardCalls;
 import java.util.List;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 
@@ -11,8 +13,18 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
  *     lease
  * @param urgent whether it has something that must not wait for more records, such as an error
  */
-public record FetchResult(List<PartitionData> partitions, boolean needsLease, boolean urgent) {
+public record FetchResult(List<PartitionData> partitions, boolean needsLease, boolean urgent)
+    implements ShardCalls.Releasable {
   public FetchResult(List<PartitionData> partitions, boolean needsLease) {
     this(partitions, needsLease, false);
+  }
+
+  @Override
+  public void release() {
+    for (PartitionData partition : partitions) {
+      if (partition.records() instanceof FileRecords records) {
+        records.release();
+      }
+    }
   }
 }

@@ -5,6 +5,7 @@ import dev.tidemark.freshness.Position;
 import dev.tidemark.freshness.RecordResult;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.TransactionGuard;
+import dev.tidemark.protocol.FileRecords;
 import dev.tidemark.protocol.ShardRouteField;
 import dev.tidemark.protocol.TransactionMarker;
 import dev.tidemark.shard.ShardCalls;
@@ -208,11 +209,20 @@ public final class PartitionRouter {
     if (before != null && before != leader.index()) {
       shards.run(before, owner -> owner.endFollowerSession(connectionId));
     }
-    shards.call(
+    shards.<FollowerResult>call(
         leader.index(),
-        (owner, result) -> owner.fetchForFollower(connectionId, fetch, result),
-        done,
+        (owner, result) ->
+            owner.fetchForFollower(
+                connectionId, fetch, response -> result.accept(new FollowerResult(response))),
+        result -> done.accept(result.response),
         onFailure);
+  }
+
+  private record FollowerResult(FetchResponseData response) implements ShardCalls.Releasable {
+    @Override
+    public void release() {
+      FileRecords.releaseAll(response);
+    }
   }
 
   /** Ends the session of a closed connection, if it has one. */

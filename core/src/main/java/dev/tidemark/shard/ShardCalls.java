@@ -28,6 +28,12 @@ public final class ShardCalls<T> {
     void start(T target, Consumer<R> done);
   }
 
+  /** A result that holds resources. It is released if it cannot be passed to the caller's shard. */
+  @FunctionalInterface
+  public interface Releasable {
+    void release();
+  }
+
   /** A call that may wait for long. It returns the action that cancels it. */
   @FunctionalInterface
   public interface Wait<T, R> {
@@ -156,7 +162,8 @@ public final class ShardCalls<T> {
   }
 
   private <R> Consumer<R> back(Consumer<R> done, Consumer<RuntimeException> onFailure) {
-    return result ->
+    return result -> {
+      try {
         shards
             .get(here)
             .execute(
@@ -167,5 +174,12 @@ public final class ShardCalls<T> {
                     onFailure.accept(e);
                   }
                 });
+      } catch (RuntimeException e) {
+        if (result instanceof Releasable held) {
+          held.release();
+        }
+        throw e;
+      }
+    };
   }
 }

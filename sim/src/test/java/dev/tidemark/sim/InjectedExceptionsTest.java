@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
@@ -17,6 +18,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Exceptions that a request catches, after they have passed through what other requests use. */
 class InjectedExceptionsTest {
@@ -151,5 +154,39 @@ class InjectedExceptionsTest {
     assertThat(trap.thrown()).isNotNull();
     assertThat(cluster.broker(2).insight().replica("a", 0).marks().verifiedOffset()).isEqualTo(1);
     assertThat(uncaught).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ConsumerReads", "FollowerSessions"})
+  void aFetchResultThatDidNotReachItsShardReleasesItsFileSlices(String reader) throws IOException {
+    ClusterDriver cluster = new ClusterDriver(1, 2);
+    ClusterNode leader = cluster.broker(1);
+    leader.kill();
+    leader.drawShards(() -> 4);
+    leader.start();
+    cluster.await(leader::isReady);
+    List<String> topics = List.of("a", "b", "c", "d");
+    topics.forEach(topic -> cluster.create(topic, List.of(1, 2), "min.insync.replicas", "1"));
+    cluster.broker(2).kill();
+    cluster.runForMs(15_000);
+    topics.forEach(topic -> assertThat(cluster.produceAll(1, topic, "x")).isEqualTo(Errors.NONE));
+    ExceptionTrap trap = setTrap(leader, reader, PortCall.EXECUTE);
+
+    cluster.broker(2).start();
+    for (String topic : topics) {
+      var partition = new FetchRequestData.FetchPartition().setPartitionMaxBytes(1_000);
+      var fetch =
+          new FetchRequestData()
+              .setTopics(
+                  List.of(
+                      new FetchRequestData.FetchTopic()
+                          .setTopic(topic)
+                          .setPartitions(List.of(partition))));
+      cluster.answer(cluster.send(1, ApiKeys.FETCH, (short) 12, fetch, response -> ""));
+    }
+    cluster.runForMs(20_000);
+
+    assertThat(trap.thrown()).isNotNull();
+    assertThat(cluster.heldFrames()).noneMatch(holder -> holder.contains(".log"));
   }
 }
