@@ -32,6 +32,9 @@ final class BatchReader {
    */
   ByteBuffer read(LogFile file, int position, CleaningPlan.Source source) throws IOException {
     int end = source.size();
+    if (end - position < BatchHeader.SIZE) {
+      throw damaged(file, position);
+    }
     if (position != nextPosition || !source.equals(lastSource)) {
       nextOffset = source.baseOffset();
     }
