@@ -19,10 +19,7 @@ final class ClientConfig {
     SINGLE_BATCH
   }
 
-  /**
-   * With this end of a client id, a leader without a lease confirms its role before it states an
-   * end offset, and a follower asks for the high watermark when a fetch has to wait.
-   */
+  /** For a client id with this suffix, a leader without a lease confirms its role before it returns an end offset, and a follower requests the high watermark when a fetch has to wait. */
   private static final String READ_POINTS_SUFFIX = "-read-points";
 
   private static final String WAIT = "tidemark.read.wait.ms";
@@ -53,11 +50,11 @@ final class ClientConfig {
       }
       if (key.startsWith("tidemark.")) {
         throw new ConfigException(
-            "Unknown client config " + key + ". The only one of its kind is " + WAIT + ".");
+            "Unknown client config " + key + ". The only tidemark.* client config is " + WAIT + ".");
       }
     }
     if (!Set.of("all", "-1", "1").contains(acks())) {
-      throw new ConfigException("acks", acks(), "a token needs an acknowledgement; use all or 1");
+      throw new ConfigException("acks", acks(), "a token needs an acknowledgment; use all or 1");
     }
   }
 
@@ -91,7 +88,7 @@ final class ClientConfig {
 
   Map<String, Object> admin() {
     Map<String, Object> configs = common("admin");
-    // Kafka's 30 s would spend a whole call on a frozen broker.
+    // With Kafka's default of 30 s, one frozen broker would use up a call's whole timeout.
     configs.putIfAbsent("request.timeout.ms", 5_000);
     return configs;
   }

@@ -83,7 +83,8 @@ public final class Fences {
     NewTopic topic =
         new NewTopic(FenceTopic.NAME, 1, replicas).configs(FenceTopic.configs(replicas));
     try {
-      // The result's topic id would need DescribeConfigs, and to await, null means a timeout.
+      // Map the result to true: await treats null as a timeout, and the topic id would need
+      // DescribeConfigs.
       deadline.await(
           admin.createTopics(List.of(topic)).all().thenApply(created -> true),
           "the creation of " + FenceTopic.NAME);

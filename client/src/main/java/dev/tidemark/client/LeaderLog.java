@@ -10,11 +10,9 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's committed log as of a new read point. Only it can reject a token, because a follower
- * may merely be behind.
+ * The leader's committed log as of a new read point. Only the leader's log can reject a token, because a follower may merely be behind.
  *
- * <p>Verdicts use batch headers, not OffsetForLeaderEpoch: on a replica that was copied from a
- * compacted log, epochs start too late, and a lost record would pass.
+ * <p>Verdicts use batch headers, not OffsetForLeaderEpoch: on a replica that was copied from a compacted log, epochs start too late, and a lost record would pass.
  */
 final class LeaderLog {
   /** An election or a deletion has invalidated the read point. */
@@ -127,7 +125,7 @@ final class LeaderLog {
     }
   }
 
-  /** The verdict when {@link #batchAt} a committed offset did not return the expected record. */
+  /** The verdict when {@link #batchAt} did not find the expected record at a committed offset. */
   PositionException mismatch(@Nullable Page batch, long offset, @Nullable Token token) {
     boolean overwritten =
         batch != null

@@ -13,11 +13,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Serves a read from the nearest replica if that meets its level in time, or else from the leader.
- */
+/** Serves a read from the nearest replica if that meets the consistency level in time, or else from the leader. */
 final class PartitionReader {
-  /** A read from {@code offset} that must include the tokens and reach the point. */
+  /** A read from {@code offset} that must include the tokens and reach the read point. */
   record Read(
       TopicPartition partition,
       long offset,
@@ -53,7 +51,7 @@ final class PartitionReader {
   /** A result, with the page that it was made from. */
   record Served(Page page, ReadResult result) {}
 
-  /** How long reads skip a lagging follower, so that not each of them waits for it. */
+  /** How long reads skip a lagging follower, so that they do not all wait for it. */
   private static final Duration REDIRECT_TIME = Duration.ofSeconds(5);
 
   private final ClientConfig config;
@@ -121,7 +119,7 @@ final class PartitionReader {
     return result(read, page, read.point() == null && reached ? newest : read.point(), route);
   }
 
-  /** Verifies last: a consumer can move on to a newer history between fetches, but never back. */
+  /** Verifies after reading: a consumer can move on to a newer history between fetches, but never back. */
   private @Nullable Page readAndVerify(Cursor cursor, Read read) {
     Duration wait = read.requiredEnd() == 0 ? Cursor.RESPONSE_WAIT : config.followerWait();
     Page page = cursor.read(Math.max(0, read.offset()), read.requiredEnd(), wait, read.deadline());

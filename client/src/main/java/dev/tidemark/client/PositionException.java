@@ -17,7 +17,7 @@ public final class PositionException extends KafkaException {
     POSITION_EXPIRED("can no longer be verified, because it was deleted or compacted."),
     /** The record was not committed before the timeout. A retry may succeed. */
     POSITION_PENDING("is not committed yet. Retry, and check the ISR if this persists."),
-    /** The topic has another id than the token. */
+    /** The topic's id differs from the token's. */
     TOPIC_REPLACED(
         "belongs to another topic id: the topic was recreated, or the token is for another topic.");
 

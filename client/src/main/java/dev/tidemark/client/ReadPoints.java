@@ -29,7 +29,7 @@ final class ReadPoints {
     return point != null && point.topicId().equals(topicId) ? point : null;
   }
 
-  /** Returns the point that a read must reach, or null if its level needs none. */
+  /** Returns the read point that a read must reach, or null if its consistency level needs none. */
   @Nullable ReadPoint requiredBy(Consistency level, TopicPartition partition, Deadline deadline) {
     Duration bound = level.maxStaleness();
     if (bound == null) {
@@ -41,7 +41,7 @@ final class ReadPoints {
         : request(partition, deadline);
   }
 
-  /** Returns a point that was requested after this call began. */
+  /** Returns a read point that was requested after this call started. */
   ReadPoint request(TopicPartition partition, Deadline deadline) {
     while (true) {
       Uuid topicId = topics.id(partition, deadline);

@@ -58,12 +58,12 @@ public final class Session {
     return token;
   }
 
-  /** Replaces the partition's tokens, usually by {@link PositionException#currentToken}. */
+  /** Replaces the partition's tokens, usually with {@link PositionException#currentToken}. */
   public synchronized void adopt(String topic, Token token) {
     tokens.put(new TopicPartition(topic, token.partition()), List.of(token));
   }
 
-  /** Returns what the next read must include: one token per leader epoch since the last read. */
+  /** Returns the tokens that the next read must include: one per leader epoch since the last read. */
   public synchronized List<Token> tokens(TopicPartition partition) {
     return tokens.getOrDefault(partition, List.of());
   }

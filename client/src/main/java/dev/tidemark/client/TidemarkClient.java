@@ -26,7 +26,7 @@ import org.apache.kafka.common.serialization.Serdes;
  * }</pre>
  */
 public final class TidemarkClient implements AutoCloseable {
-  /** The offset that makes {@link #read} begin at the log start offset. */
+  /** The offset that makes {@link #read} start at the log start offset. */
   public static final long EARLIEST = -2;
 
   private final ClientConfig config;
@@ -144,10 +144,7 @@ public final class TidemarkClient implements AutoCloseable {
     return topics.partitionCount(topic, begin());
   }
 
-  /**
-   * Asks the leader for its epoch. All clients see the same one, so it cannot fence them from each
-   * other.
-   */
+  /** Requests the leader's current epoch. All clients see the same epoch, so it cannot fence them from each other. */
   public int leaderEpoch(TopicPartition partition) {
     return points.request(partition, begin()).leaderEpoch();
   }

@@ -34,7 +34,7 @@ final class TokenWriter implements AutoCloseable {
   private final AtomicLong sequence = new AtomicLong();
   private boolean closed;
 
-  /** Runs at most one thread per partition with unresolved acknowledgements. */
+  /** Runs at most one thread per partition with unresolved acknowledgments. */
   private final ExecutorService executor =
       Executors.newCachedThreadPool(
           task -> {
@@ -57,7 +57,7 @@ final class TokenWriter implements AutoCloseable {
   }
 
   Token write(ProducerRecord<byte[], byte[]> record, String acks) {
-    // One timeout for the acknowledgement, and one for the token.
+    // One timeout for the acknowledgment, and one for the token.
     return Deadline.after(config.timeout().multipliedBy(2))
         .await(send(record, acks), "a write to " + record.topic() + ", which may still succeed");
   }
@@ -108,7 +108,7 @@ final class TokenWriter implements AutoCloseable {
     return token;
   }
 
-  /** The partition must be known before the send, to have a read point from before it. */
+  /** Chooses the partition before the send, because the token needs an earlier read point of that partition. */
   private TopicPartition partitionOf(ProducerRecord<byte[], byte[]> record, Deadline deadline) {
     if (record.partition() != null) {
       return new TopicPartition(record.topic(), record.partition());

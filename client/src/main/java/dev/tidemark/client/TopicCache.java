@@ -40,10 +40,7 @@ final class TopicCache {
     return get(partition, deadline).topicId();
   }
 
-  /**
-   * Returns whether the topic still has this id. Ids are never reused, so the requests made by name
-   * since the id was learned have reached that topic.
-   */
+  /** Returns whether the topic still has this id. Ids are never reused, so if it does, all requests by name since the id was cached have reached that topic. */
   boolean isCurrent(String topic, Uuid id, Deadline deadline) {
     try {
       topics.put(
@@ -90,7 +87,7 @@ final class TopicCache {
     return topic;
   }
 
-  /** Asks a broker; returns null if it does not know the topic. */
+  /** Requests the topic's description from a broker; returns null if the topic is unknown there. */
   @Nullable TopicDescription describe(String name, Deadline deadline) {
     try {
       TopicDescription topic =

@@ -33,7 +33,7 @@ class FailoverAtEveryStepTest {
       this.action = action;
     }
 
-    /** Other writers then fill the offsets that it has freed. */
+    /** Applies the change. Other writers then fill the offsets that it has freed. */
     void applyTo(FakeCluster cluster) {
       action.accept(cluster);
       while (cluster.leader().highWatermark() < 6) {
@@ -105,7 +105,7 @@ class FailoverAtEveryStepTest {
     return change == Change.RECREATION ? Reason.TOPIC_REPLACED : Reason.POSITION_LOST;
   }
 
-  /** The log does not start at 0, so a read from its start takes the long way, by a read point. */
+  /** The log does not start at 0, so a read from its start takes the slow path, through a read point. */
   private static void atEveryStep(Change change, BiConsumer<FakeCluster, TidemarkClient> call) {
     AtomicBoolean changed = new AtomicBoolean(true);
     int step = 0;

@@ -93,7 +93,7 @@ final class FakeCluster implements ClientFactory {
     leader = new FakePartition(new Uuid(1, leader.topicId().getLeastSignificantBits() + 1));
   }
 
-  /** The replica in the client's rack stays as the leader is now. */
+  /** Freezes the replica in the client's rack at the leader's current state. */
   synchronized void holdFollower() {
     heldFollower = leader.copy();
   }
@@ -113,7 +113,7 @@ final class FakeCluster implements ClientFactory {
     events.add(new Event(step::equals, action));
   }
 
-  /** Runs {@code action} once so many more steps have passed. */
+  /** Runs {@code action} after this many more steps. */
   synchronized void afterSteps(int count, Runnable action) {
     int due = steps.size() + count;
     events.add(new Event(step -> steps.size() == due, action));

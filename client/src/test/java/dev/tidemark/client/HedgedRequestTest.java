@@ -45,7 +45,7 @@ class HedgedRequestTest {
     assertThat(requests).hasSizeLessThanOrEqualTo(2);
   }
 
-  /** Runs {@code response} when so many requests are sent. */
+  /** Runs {@code response} once {@code count} requests have been sent. */
   private String call(long timeoutMs, int count, Runnable response) {
     return HedgedRequest.call(
         remainingMs -> {

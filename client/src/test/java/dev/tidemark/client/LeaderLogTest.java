@@ -12,7 +12,7 @@ import dev.tidemark.client.PositionException.Reason;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** The verdicts on tokens. */
+/** How tokens are verified against the leader's log. */
 class LeaderLogTest {
   private final FakeCluster cluster = new FakeCluster();
   private final FakePartition log = cluster.leader();

@@ -43,7 +43,7 @@ final class AuditLog {
                 + " because the ACLs are not loaded yet. If this is a node of the cluster, add its principal to super.users.");
   }
 
-  /** One request may be denied thousands of times, so a line is made only if there is room. */
+  /** One request may be denied thousands of times, so a line is built only while under the limit. */
   private void logOnce(Supplier<String> text) {
     long nowMs = clock.monotonicMs();
     if (logged.isEmpty() || nowMs - windowStartMs >= WINDOW_MS) {
@@ -81,7 +81,7 @@ final class AuditLog {
         + request;
   }
 
-  /** Clients choose these names, and must not be able to forge a line with them. */
+  /** Clients choose these names, and must not be able to forge a log line with them. */
   private static String printable(String name) {
     StringBuilder text = new StringBuilder();
     for (int i = 0; i < Math.min(name.length(), MAX_NAME_LENGTH); i++) {

@@ -33,16 +33,12 @@ import org.apache.kafka.server.authorizer.AuthorizationResult;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Kafka's {@link StandardAuthorizer}, kept up to date with a node's metadata. Its decisions are
- * cached until the ACLs change, so a repeated check costs one hash lookup however many there are.
- * Owned by one thread; a node without an authorizer has no instance.
- */
+/** Wraps Kafka's {@link StandardAuthorizer} and keeps it up to date with a node's metadata. Decisions are cached until the ACLs change, so a repeated check costs one hash lookup regardless of the number of ACLs. Owned by one thread; a node without an authorizer has no instance. */
 public final class Authorization {
-  /** Together with the next bound, at most some 20 MB. */
+  /** With the limit on name length, this bounds the cache to about 20 MB. */
   private static final int MAX_CACHED = 50_000;
 
-  /** As long as a topic name; group and transactional ids may have 32,767 bytes. */
+  /** The longest topic name. Group and transactional ids may have up to 32,767 bytes. */
   private static final int MAX_CACHED_NAME_LENGTH = 249;
 
   private final StandardAuthorizer authorizer = new StandardAuthorizer();
@@ -55,9 +51,11 @@ public final class Authorization {
   private boolean loaded;
 
   /**
-   * @param configs {@code node.id}, {@code super.users} and {@code allow.everyone.if.no.acl.found}
-   * @param caughtUp whether {@code metadata} has reached what was committed when the node started
-   */
+ * Creates and configures the authorizer.
+ *
+ * @param configs {@code node.id}, {@code super.users} and {@code allow.everyone.if.no.acl.found}
+ * @param caughtUp whether {@code metadata} includes everything that was committed at startup
+ */
   public Authorization(
       Map<String, String> configs,
       Supplier<MetadataImage> metadata,
@@ -67,7 +65,7 @@ public final class Authorization {
     this.caughtUp = caughtUp;
     this.audit = new AuditLog(clock);
     authorizer.configure(configs);
-    // It fails without sensors to record in. Nothing reads them.
+    // The authorizer fails without sensors to record to, although nothing reads them.
     this.plugin = Plugin.wrapInstance(authorizer, new Metrics(), "authorizer.class.name");
   }
 
@@ -81,10 +79,10 @@ public final class Authorization {
     return plugin;
   }
 
-  /** Applies changed ACLs. Every check does so too; {@link #plugin} sees only what was applied. */
+  /** Applies changed ACLs. Every check calls this, but checks through {@link #plugin} do not. */
   @SuppressWarnings("ReferenceEquality") // an image without changes is the same object
   public void refresh() {
-    // In this order, since the metadata may advance on another thread in between.
+    // Read in this order, since the metadata may advance on another thread in between.
     boolean completesLoad = !loaded && caughtUp.getAsBoolean();
     AclsImage now = metadata.get().acls();
     if (now != applied) {

@@ -8,9 +8,9 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that a decision depends on besides the ACLs.
+ * The inputs of an authorization decision, apart from the ACLs.
  *
- * @param name of the resource; null for any resource of the type
+ * @param name the resource's name; null for any resource of the type
  */
 record Check(
     KafkaPrincipal principal,
@@ -22,10 +22,7 @@ record Check(
   private static final Comparator<Check> BY_NAME =
       Comparator.comparing(Check::name, Comparator.nullsFirst(Comparator.naturalOrder()));
 
-  /**
-   * Lets a hash map cope with names that a client chose to collide. It only breaks ties between
-   * equal hashes, so the other components are left out.
-   */
+  /** Lets a hash map handle names that a client chose to collide. It only breaks ties between equal hashes, so the other components are ignored. */
   @Override
   public int compareTo(Check other) {
     return BY_NAME.compare(this, other);

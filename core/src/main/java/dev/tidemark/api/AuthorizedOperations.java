@@ -6,12 +6,9 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.resource.ResourceType;
 
-/**
- * What a client may do, as a bit per operation (KIP-430). Without an authorizer everything that
- * exists for the kind of resource is allowed.
- */
+/** The authorized operations of a client, as a bit field (KIP-430). Without an authorizer, every operation that applies to the resource type is allowed. */
 public final class AuthorizedOperations {
-  /** Stands for "was not asked for". */
+  /** The value in a response whose request did not include the flag. */
   public static final int NOT_ASKED = Integer.MIN_VALUE;
 
   private static final int TOPIC =
@@ -75,7 +72,7 @@ public final class AuthorizedOperations {
     return granted;
   }
 
-  /** Does the same to a topic of a Metadata response, and returns it. */
+  /** Applies {@link #granted} to a topic of a Metadata response, and returns the topic. */
   public static MetadataResponseTopic grant(MetadataResponseTopic topic, Permissions caller) {
     return topic.setTopicAuthorizedOperations(
         granted(topic.topicAuthorizedOperations(), caller, ResourceType.TOPIC, topic.name()));

@@ -22,14 +22,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Creates topics because somebody uses them. Owned by the data shard. Unlike Kafka, whose clients
- * are told to ask again, the caller waits for the topics: a client's first record leaves sooner.
- */
+/** Creates topics on first use. The caller waits for them, whereas Kafka makes the client retry, so a client's first record is written sooner. Owned by the data shard. */
 public final class AutoTopicCreation {
   private static final Logger LOG = LoggerFactory.getLogger(AutoTopicCreation.class);
 
-  /** Topics that one request may create in passing. */
+  /** The most topics that one request may auto-create. */
   public static final int MAX_TOPICS = 1000;
 
   private final TopicCreator creator;
@@ -50,15 +47,12 @@ public final class AutoTopicCreation {
     this.properties = properties;
   }
 
-  /**
-   * Creates those of {@code names} that do not exist, with default settings, then runs {@code
-   * done}, also when some could not be created: the metadata tells.
-   */
+  /** Creates the missing topics with the default configs, and then runs {@code done}. It also runs after a failure, so the caller must check the metadata. */
   public void create(Collection<String> names, Runnable done) {
     create(names, this::settings, done);
   }
 
-  /** The same with the layout and configs that {@code settings} gives for a name. */
+  /** Creates each missing topic with the layout and configs that {@code topicFactory} returns. */
   public void create(
       Collection<String> names, Function<String, CreatableTopic> settings, Runnable done) {
     TreeSet<String> missing = new TreeSet<>();
@@ -89,7 +83,7 @@ public final class AutoTopicCreation {
   }
 
   private CreatableTopic settings(String name) {
-    // This broker's explicit values win over the controller's defaults, which -1 asks for.
+    // This broker's explicit values override the controller's defaults, which -1 selects.
     CreatableTopic topic =
         new CreatableTopic()
             .setName(name)
@@ -133,7 +127,7 @@ public final class AutoTopicCreation {
     }
   }
 
-  /** Runs an action when it was run for the last of several topics. */
+  /** Runs an action once all of a caller's topics are done. */
   private static final class Countdown implements Runnable {
     private final Runnable done;
     private int left;
@@ -151,7 +145,7 @@ public final class AutoTopicCreation {
     }
   }
 
-  /** The controller's reply. */
+  /** Handles the controller's response. */
   private final class Created implements Reply<CreateTopicsResponseData> {
     private final List<String> names;
 
@@ -166,7 +160,7 @@ public final class AutoTopicCreation {
         InternalTopicConfig internal = internalConfig(topic.name());
         if (error != Errors.NONE && error != Errors.TOPIC_ALREADY_EXISTS) {
           logFailure(
-              "Topic %s was not created on first use: %s (%s)"
+              "Could not auto-create topic %s: %s (%s)"
                   .formatted(topic.name(), topic.errorMessage(), error));
         } else if (error == Errors.NONE
             && internal != null
@@ -180,7 +174,7 @@ public final class AutoTopicCreation {
 
     @Override
     public void fail(Throwable cause) {
-      LOG.warn("Topics {} were not created on first use: {}", names, cause.getMessage());
+      LOG.warn("Could not auto-create topics {}: {}", names, cause.getMessage());
       names.forEach(AutoTopicCreation.this::finish);
     }
   }

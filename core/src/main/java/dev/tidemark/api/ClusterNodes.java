@@ -14,12 +14,11 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster's brokers as a client on one listener sees them.
+ * The cluster's brokers as seen by a client on a given listener.
  *
- * @param clusterId told to clients
- * @param nodeId this node
- * @param partitions those that this node cannot serve
- * @param activeController the node that decides; -1 while none is known
+ * @param nodeId this node's id
+ * @param partitions this node's offline partitions
+ * @param activeController the active controller's id; -1 while it is unknown
  */
 public record ClusterNodes(
     MetadataView view,
@@ -28,10 +27,7 @@ public record ClusterNodes(
     OfflinePartitions partitions,
     IntSupplier activeController) {
 
-  /**
-   * Whom clients are told to send to what the controller decides: that, if clients reach it; else
-   * this node, which forwards.
-   */
+  /** Returns the controller id to advertise: the active controller if clients can reach it, and otherwise this node, which forwards their requests. */
   public int controllerId(ListenerName listener) {
     int id = activeController.getAsInt();
     return alive(id, listener) == null ? nodeId : id;
@@ -56,20 +52,19 @@ public record ClusterNodes(
   /** A broker's address on a listener. */
   public record BrokerNode(Node node, boolean fenced) {}
 
-  /** Where a living broker is to be reached, or null. */
+  /** Returns an unfenced broker's address on the listener, or null. */
   public @Nullable Node alive(int brokerId, ListenerName listener) {
     BrokerRegistration broker = image().cluster().broker(brokerId);
     return broker == null || broker.fenced() ? null : broker.node(listener.value()).orElse(null);
   }
 
-  /** True when the leader lives and serves the partition; of other nodes their life is all. */
+  /** True if the leader is unfenced and reachable and, if it is this node, the partition is online. */
   public boolean isServed(
       String topic, int index, PartitionRegistration partition, ListenerName listener) {
     return alive(partition.leader, listener) != null
         && (partition.leader != nodeId || partitions.whyOffline(topic, index) == null);
   }
 
-  /** The replicas of a partition that cannot serve now. */
   public List<Integer> offlineReplicas(
       String topic, int index, PartitionRegistration partition, ListenerName listener) {
     List<Integer> offline = new ArrayList<>(0);

@@ -4,7 +4,7 @@ import dev.tidemark.metadata.Reply;
 import dev.tidemark.network.Request;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Answers a request with what the controller replied. */
+/** Completes a request with the controller's reply. */
 public record ControllerResponder<T extends ApiMessage>(Request request) implements Reply<T> {
   @Override
   public void succeed(T result) {

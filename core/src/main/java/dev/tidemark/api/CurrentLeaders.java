@@ -21,11 +21,7 @@ import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Tells clients that ask the wrong broker, or with an old leader epoch, who leads now and where
- * that is, so that they need neither ask for metadata nor wait before they try again (KIP-951).
- * Owned by the data shard.
- */
+/** Adds the current leader and its address to responses for clients that used the wrong broker or a stale leader epoch, so that they can retry without a metadata refresh or a backoff (KIP-951). Owned by the data shard. */
 public final class CurrentLeaders {
   private static final short FIRST_PRODUCE_VERSION = 10;
   private static final short FIRST_FETCH_VERSION = 16;
@@ -33,22 +29,20 @@ public final class CurrentLeaders {
   private final MetadataView view;
   private final int nodeId;
 
-  /**
-   * @param nodeId this node, of which nobody is told: whoever hears it has just asked here
-   */
+  /** {@code nodeId} is this node, which is never reported because it has just rejected the request. */
   public CurrentLeaders(MetadataView view, int nodeId) {
     this.view = view;
     this.nodeId = nodeId;
   }
 
-  /** The partitions of the whole cluster. Visits every topic. */
+  /** The number of partitions in the cluster. Visits every topic. */
   public int partitionCount() {
     return view.image().topics().topicsById().values().stream()
         .mapToInt(topic -> topic.partitions().size())
         .sum();
   }
 
-  /** Completes an answer to Produce. */
+  /** Adds the current leaders to a Produce response. */
   public void tell(Request request, ProduceResponseData answer) {
     if (request.version() < FIRST_PRODUCE_VERSION) {
       return;
@@ -74,7 +68,7 @@ public final class CurrentLeaders {
     }
   }
 
-  /** Completes an answer to Fetch, which names topics by their ids in these versions. */
+  /** Adds the current leaders to a Fetch response. These versions identify topics by id. */
   public void tell(Request request, FetchResponseData answer) {
     if (request.version() < FIRST_FETCH_VERSION) {
       return;
@@ -100,13 +94,13 @@ public final class CurrentLeaders {
     }
   }
 
-  /** Where a partition is led. */
+  /** A partition's leader and leader epoch. */
   private record Leader(Node node, int epoch) {}
 
-  /** What one answer tells: leaders, and each of their brokers once. */
+  /** Looks up the leaders for one response, and collects their distinct brokers. */
   private final class Told {
     private final ListenerName listener;
-    private Map<Integer, Node> nodes = Map.of(); // of most answers
+    private Map<Integer, Node> nodes = Map.of(); // stays empty for most responses
 
     Told(ListenerName listener) {
       this.listener = listener;
@@ -116,7 +110,7 @@ public final class CurrentLeaders {
       return nodes.values();
     }
 
-    /** Null for a partition that is not refused for its leader, and where none is known. */
+    /** Returns null unless the error is about leadership and the leader is known. */
     @Nullable Leader leader(short error, String topic, Uuid topicId, int index) {
       boolean isElsewhere =
           error == Errors.NOT_LEADER_OR_FOLLOWER.code()
@@ -130,7 +124,7 @@ public final class CurrentLeaders {
     }
   }
 
-  /** Null while there is none, or none that the listener's clients reach. */
+  /** Returns null if there is no leader, it is this node, or it lacks the listener. */
   private @Nullable Leader find(String name, Uuid id, int index, ListenerName listener) {
     MetadataImage image = view.image();
     TopicImage named = Uuid.ZERO_UUID.equals(id) ? image.topics().getTopic(name) : null;

@@ -18,12 +18,9 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 
-/**
- * Has topics created by the active controller, and waits a moment for them to come to this node's
- * metadata. Owned by the data shard.
- */
+/** Forwards topic creation to the active controller, and waits briefly for the topics to appear in this node's metadata. Owned by the data shard. */
 public final class ForwardedCreation implements TopicCreator, MetadataListener {
-  /** After it the reply comes though the metadata here do not have the topics yet. */
+  /** After this long, the reply is sent even if the topics are not in the local metadata yet. */
   private static final long WAIT_MS = 2_000;
 
   private static final short VERSION = 7;
@@ -36,7 +33,7 @@ public final class ForwardedCreation implements TopicCreator, MetadataListener {
   private final List<Awaited> waiting = new ArrayList<>();
   private int correlationId;
 
-  /** {@code local} asks the controller in this process. */
+  /** {@code local} calls the controller in this process. */
   public ForwardedCreation(
       Forwarder forwarder, TopicCreator local, MetadataView view, Timers timers, String clientId) {
     this.forwarder = forwarder;
@@ -93,7 +90,7 @@ public final class ForwardedCreation implements TopicCreator, MetadataListener {
     there.forEach(Awaited::end);
   }
 
-  /** A reply that waits for what it tells of. */
+  /** A reply that waits for its topics to appear in the metadata. */
   private record Awaited(
       List<String> names,
       CreateTopicsResponseData response,

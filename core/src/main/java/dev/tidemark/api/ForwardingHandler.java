@@ -6,12 +6,12 @@ import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Answers with what the active controller says, wherever that is. */
+/** Forwards a request to the active controller, and relays its response. */
 public final class ForwardingHandler implements RequestHandler {
   private final Forwarder forwarder;
   private final RequestHandler local;
 
-  /** {@code local} answers while the active controller is in this process. */
+  /** {@code local} handles the request while the active controller is in this process. */
   public ForwardingHandler(Forwarder forwarder, RequestHandler local) {
     this.forwarder = forwarder;
     this.local = local;

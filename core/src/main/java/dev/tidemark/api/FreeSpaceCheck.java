@@ -11,9 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Asks the volumes of the data folders for room, all at once; the first that has some is enough.
- */
+/** Checks the online log directories for free space in parallel. One with enough space suffices. */
 public final class FreeSpaceCheck implements SpaceForPartitions {
   private static final Logger LOG = LoggerFactory.getLogger(FreeSpaceCheck.class);
 
@@ -21,7 +19,7 @@ public final class FreeSpaceCheck implements SpaceForPartitions {
   private final Supplier<List<LogDirStatus>> dirs;
   private final Runnable whenFailed;
 
-  /** {@code whenFailed} is called when no folder answers: they may be gone. */
+  /** {@code whenFailed} runs if all checks fail and the last one not for lack of space, since the directories may be offline. */
   public FreeSpaceCheck(int nodeId, Supplier<List<LogDirStatus>> dirs, Runnable whenFailed) {
     this.nodeId = nodeId;
     this.dirs = dirs;
@@ -44,7 +42,7 @@ public final class FreeSpaceCheck implements SpaceForPartitions {
     }
   }
 
-  /** What the volumes said so far. */
+  /** Collects the results of the checks. */
   private final class Answers {
     private final Runnable ifSo;
     private final Consumer<KafkaStorageException> ifNot;
@@ -72,13 +70,13 @@ public final class FreeSpaceCheck implements SpaceForPartitions {
       if (missing == 0) {
         told = true;
         String why = String.join("; ", refusals);
-        LOG.warn("New partitions are refused: {}", why);
+        LOG.warn("Rejected new partitions: {}", why);
         if (!(failure instanceof LogDirProbe.FolderFull)) {
           whenFailed.run();
         }
         ifNot.accept(
             new KafkaStorageException(
-                "Broker %d has no room for new partitions, nothing was created: %s"
+                "Broker %d has no space for new partitions, so nothing was created: %s"
                     .formatted(nodeId, why)));
       }
     }

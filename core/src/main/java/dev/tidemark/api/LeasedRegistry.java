@@ -13,13 +13,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchRequest;
 
 /**
- * Registers what only a leader, or a coordinator, may answer.
+ * Registers the handlers that only a leader or a coordinator may run, behind the lease check.
  *
- * <p>A request that comes while the lease has lapsed waits briefly for its renewal; without one,
- * whoever leads by then is another node, and the client is told to look for it. An answer that
- * tells how things stand here leaves only if the lease still holds when it does: between the
- * question and the answer this process may have stood still for longer than the lease. An answer
- * that rests on what the in-sync replicas have is true whenever it leaves.
+ * <p>A request that arrives while the lease is expired waits briefly for a renewal. Without one, another node leads by then, and the client gets an error that makes it look for that node. A response that reports local state is sent only if the lease is still held at that moment, because the process may have paused for longer than the lease since the request arrived. A response that depends only on committed records is valid whenever it is sent.
  */
 public final class LeasedRegistry {
   private static final short ALL_IN_SYNC = -1;
@@ -32,27 +28,27 @@ public final class LeasedRegistry {
     this.lease = lease;
   }
 
-  /** A partition's leader is asked how things stand; the handler refuses what is not led here. */
+  /** Registers an API that reads a leader's state. Its handler rejects partitions that this broker does not lead. */
   public LeasedRegistry leaderTells(ApiKeys api, AccessRule rule, RequestHandler handler) {
     return add(api, rule, handler, request -> true, handler::handle);
   }
 
-  /** A partition's leader is asked to change something on all replicas. */
+  /** Registers an API whose change a leader commits on its replicas before it responds. */
   public LeasedRegistry leaderCommits(ApiKeys api, AccessRule rule, RequestHandler handler) {
     return add(api, rule, handler, request -> false, handler::handle);
   }
 
-  /** A group's coordinator is asked how things stand. */
+  /** Registers an API that reads a coordinator's state. */
   public LeasedRegistry coordinatorTells(ApiKeys api, AccessRule rule, RequestHandler handler) {
     return add(api, rule, handler, request -> true, LeasedRegistry::isNoCoordinator);
   }
 
-  /** A group's coordinator is asked for something that its log takes first. */
+  /** Registers an API whose change a coordinator commits to its log before it responds. */
   public LeasedRegistry coordinatorCommits(ApiKeys api, AccessRule rule, RequestHandler handler) {
     return add(api, rule, handler, request -> false, LeasedRegistry::isNoCoordinator);
   }
 
-  /** What is acknowledged by the leader alone rests on its lease. */
+  /** Registers Produce. Unless acks is all, the response depends on the lease. */
   public LeasedRegistry produce(AccessRule rule, RequestHandler handler) {
     return add(
         ApiKeys.PRODUCE,
@@ -62,10 +58,7 @@ public final class LeasedRegistry {
         handler::handle);
   }
 
-  /**
-   * Followers are served whatever the lease: they know their leader by its epoch. Of a consumer's
-   * answer the handler knows whether it is a leader's.
-   */
+  /** Registers Fetch. Followers need no lease, because they check the leader epoch. For a consumer, the handler decides whether the response needs the lease. */
   public LeasedRegistry fetch(AccessRule rule, RequestHandler handler) {
     Consumer<Request> withoutLease = handler::handle;
     registry.add(
@@ -100,6 +93,6 @@ public final class LeasedRegistry {
             ? Errors.COORDINATOR_NOT_AVAILABLE
             : Errors.NOT_COORDINATOR;
     request.fail(
-        error.exception("This broker has not heard from the controller for too long to serve"));
+        error.exception("the broker's lease has expired: no active controller has acknowledged its heartbeats"));
   }
 }

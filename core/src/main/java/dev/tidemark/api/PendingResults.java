@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 /** Collects the per-partition results of one request, which may arrive in any order. */
 public final class PendingResults {
   private final Runnable whenComplete;
-  private int missing = 1; // the call of allRequested
+  private int missing = 1; // one extra, for the call to allRequested
 
   public PendingResults(Runnable whenComplete) {
     this.whenComplete = whenComplete;

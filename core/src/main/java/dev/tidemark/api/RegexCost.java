@@ -5,10 +5,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Upper estimates of what RE2/J makes of a regular expression, from one pass over its text. Invalid
- * syntax gets some estimate; RE2/J rejects it afterwards.
- */
+/** Upper bounds on the cost of a regular expression in RE2/J, estimated in one pass over its text. Invalid syntax gets an arbitrary estimate; RE2/J rejects it afterwards. */
 final class RegexCost {
   private static final Pattern COUNT = Pattern.compile("\\{(\\d{1,4})(,(\\d{1,4})?)?}");
   private static final Pattern FLAGS = Pattern.compile("\\?([imsU-]*)[:)]");
@@ -16,7 +13,7 @@ final class RegexCost {
       Pattern.compile("x(?:\\{0*+(\\p{XDigit}{0,6})}|(\\p{XDigit}{2}))");
   private static final Pattern NAMED_CLASS = Pattern.compile("\\[:\\^?[a-z]+:]");
 
-  /** RE2/J's case folding never ends for these variants of Cyrillic letters. */
+  /** RE2/J's case folding never terminates for these variants of Cyrillic letters. */
   private static final int FIRST_UNFOLDABLE = 0x1c80;
 
   private static final int LAST_UNFOLDABLE = 0x1c88;
@@ -30,7 +27,7 @@ final class RegexCost {
   /** RE2/J copies a literal for each character that it adds to it. */
   private static final int COPIED_PER_STEP = 256;
 
-  /** Doubles, since nested repetitions overflow any integer. */
+  /** The cost of a subexpression, as doubles because nested repetitions overflow any integer. */
   private static final class Part {
     double size;
     double branches;

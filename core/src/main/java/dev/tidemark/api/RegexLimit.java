@@ -3,14 +3,11 @@ package dev.tidemark.api;
 import java.util.Collection;
 import org.apache.kafka.common.protocol.Errors;
 
-/**
- * Bounds a client's regular expression before RE2/J sees it, which has no limits of its own. All
- * checks throw INVALID_REGULAR_EXPRESSION.
- */
+/** Bounds a client's regular expression before it reaches RE2/J, which has no limits of its own. All checks throw INVALID_REGULAR_EXPRESSION. */
 public final class RegexLimit {
   private static final int MAX_SIZE = 50_000;
 
-  /** A shard's stack of 512 KiB holds about 2,000. */
+  /** A shard's stack of 512 KiB holds about 2,000 frames. */
   private static final int MAX_DEPTH = 1_200;
 
   private static final long MAX_STEPS_PER_MATCH = 10_000_000;
@@ -39,7 +36,7 @@ public final class RegexLimit {
     return new RegexLimit(cost);
   }
 
-  /** Checks that one text can be matched, and returns the most steps that this takes. */
+  /** Checks that the text can be matched within the limit, and returns the worst-case step count. */
   public long stepsFor(String text) {
     long steps = ((long) cost.size()) * (text.length() + 1);
     require(

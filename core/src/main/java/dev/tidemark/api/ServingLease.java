@@ -20,10 +20,9 @@ import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's lease as requests meet it. Each data shard has one.
+ * Applies the leader lease to requests. Each data shard has one instance.
  *
- * <p>Whoever meets a lapsed lease waits for {@link LeaderLease#renewalWaitMs} and for a controller
- * election, or until the metadata take a leadership from this broker.
+ * <p>A request that finds the lease expired waits for up to {@link LeaderLease#renewalWaitMs}, and longer during a controller election. It stops waiting if this broker loses a leadership.
  */
 public final class ServingLease implements MetadataListener {
   private final LeaderLease lease;
@@ -31,7 +30,7 @@ public final class ServingLease implements MetadataListener {
   private final int nodeId;
   private final Clock clock;
   private final Timers timers;
-  private final BooleanSupplier held = this::isHeld; // one for all requests
+  private final BooleanSupplier held = this::isHeld; // shared by all requests
   private final Set<Waiting> waiting = new LinkedHashSet<>();
 
   public ServingLease(LeaderLease lease, int nodeId, ShardCalls<?> shards) {
@@ -48,17 +47,17 @@ public final class ServingLease implements MetadataListener {
     return lease.isHeld(clock.monotonicMs());
   }
 
-  /** How many requests wait for the renewal. */
+  /** The number of requests that wait for a renewal. */
   int waiting() {
     return waiting.size();
   }
 
   /**
-   * Handles a request now, or once the lease is renewed.
-   *
-   * @param tells the answer must not leave without the lease
-   * @param withoutLease handles it when the renewal does not come
-   */
+ * Handles a request now, or once the lease is renewed.
+ *
+ * @param tells whether the response may be sent only while the lease is held
+ * @param withoutLease handles the request if the lease is not renewed in time
+ */
   void serve(
       Request request, RequestHandler handler, boolean tells, Consumer<Request> withoutLease) {
     if (isHeld()) {
@@ -75,7 +74,7 @@ public final class ServingLease implements MetadataListener {
     handler.handle(request);
   }
 
-  /** After the roles have changed. */
+  /** Called after the partitions have taken their new roles. */
   @Override
   public void onMetadataUpdate(MetadataDelta delta, MetadataImage image) {
     if (!waiting.isEmpty() && Leaderships.isAnyLost(delta, nodeId)) {
@@ -87,7 +86,7 @@ public final class ServingLease implements MetadataListener {
     List.copyOf(waiting).forEach(Waiting::end);
   }
 
-  /** A request that waits for the renewal. */
+  /** A request that waits for a renewal. */
   private final class Waiting {
     private final Request request;
     private final RequestHandler handler;
@@ -123,7 +122,7 @@ public final class ServingLease implements MetadataListener {
       }
     }
 
-    /** Its time is over, or the lease is there. */
+    /** Ends the wait, after a renewal, a timeout or a lost leadership. */
     void end() {
       if (waiting.remove(this)) {
         if (timer != null) {

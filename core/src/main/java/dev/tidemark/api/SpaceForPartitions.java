@@ -3,12 +3,9 @@ package dev.tidemark.api;
 import java.util.function.Consumer;
 import org.apache.kafka.common.errors.KafkaStorageException;
 
-/**
- * Whether the data folders have room for new partitions. Asked before the controller decides, for a
- * topic that is committed and cannot be stored would be there and serve nobody.
- */
+/** Checks that the log directories have space for new partitions. The check precedes the controller's decision, because a committed topic that cannot be stored would exist but be unusable. */
 @FunctionalInterface
 public interface SpaceForPartitions {
-  /** Calls one of the two on this shard, later: the file systems are asked in the background. */
+  /** Queries the file systems in the background, and then calls one callback on this shard. */
   void check(Runnable ifSo, Consumer<KafkaStorageException> ifNot);
 }

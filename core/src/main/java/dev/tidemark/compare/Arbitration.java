@@ -9,11 +9,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
-/**
- * Asks the other replicas whose side they take in a difference between a leader and a follower. A
- * side wins with more than half of all replicas; those that are down or behind count against both.
- * Runs once, on the leader's shard.
- */
+/** Resolves a difference between a leader and a follower by comparing both with the other replicas. A side needs more than half of all replicas to win; replicas that are down or behind count for neither. Runs once, on the leader's shard. */
 final class Arbitration {
   enum Loser {
     FOLLOWER,
@@ -21,7 +17,7 @@ final class Arbitration {
     UNDECIDED
   }
 
-  /** The loser, and each side's followers. */
+  /** The loser, and the followers that match each side. */
   record Verdict(Loser loser, List<FollowerProof> withLeader, List<FollowerProof> withFollower) {}
 
   private final PartitionLeader leader;
@@ -52,7 +48,7 @@ final class Arbitration {
     withFollower.add(follower);
   }
 
-  /** May call back at once. */
+  /** May call back immediately. */
   void askNext() {
     FollowerProof voter = unasked.poll();
     if (voter == null) {
@@ -65,9 +61,7 @@ final class Arbitration {
     }
   }
 
-  /**
-   * The follower would give up everything above the difference, so the voter must confirm all that.
-   */
+  /** The follower would discard everything above the difference, so the voter must match the leader on that whole range. */
   private void askIfWithLeader(FollowerProof voter) {
     new Comparison(
             leader,
@@ -105,10 +99,7 @@ final class Arbitration {
             });
   }
 
-  /**
-   * The same file may be missing on several brokers, so a log that contradicts itself never wins
-   * against one that does not.
-   */
+  /** The same file may be missing on several brokers, so an inconsistent log never wins against a consistent one. */
   private Loser loser() {
     boolean isLeaderWrong = difference.own().isInconsistent();
     boolean isFollowerWrong = difference.reply().digest().isInconsistent();

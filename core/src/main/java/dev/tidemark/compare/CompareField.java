@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * releases skip. Numbers are big-endian, in the order of the records' components.
  */
 public final class CompareField {
-  /** Ends the client id of connections that carry nothing else. */
+  /** The client id suffix of the connections that carry these requests. */
   public static final String CLIENT_ID_SUFFIX = "-compare";
 
   static final short VERSION = 4;
@@ -46,7 +46,7 @@ public final class CompareField {
 
   private CompareField() {}
 
-  /** Whether the request is one of a leader that compares logs. */
+  /** Whether the request has the field. */
   public static boolean isIn(DescribeLogDirsRequestData request) {
     return find(request) != null;
   }
@@ -163,7 +163,7 @@ public final class CompareField {
     return with(new DescribeLogDirsResponseData(), field);
   }
 
-  /** Returns one reply for each of {@code count} calls, whatever the response holds. */
+  /** Returns one reply for each of {@code count} calls, even if the field is missing or malformed. */
   static List<PeerCall.Reply> repliesIn(DescribeLogDirsResponseData response, int count) {
     ByteBuffer field = find(response);
     if (field == null) {

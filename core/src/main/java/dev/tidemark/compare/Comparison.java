@@ -12,22 +12,17 @@ import dev.tidemark.replica.PartitionLeader;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Compares a range of a leader's log with one follower's, newest window first, and finds the first
- * difference. Batch headers are compared where they can be. From the newest window down in which
- * compaction has made them differ, the live records are. Runs once, on the leader's shard.
- */
+/** Compares a range of a leader's log with one follower's, newest window first, and finds the first difference. It compares batch headers until it reaches a window in which compaction has made them differ, and compares live records from there down. Runs once, on the leader's shard. */
 final class Comparison {
   private static final int MAX_ATTEMPTS = 6;
   private static final long FIRST_RETRY_MS = 10;
 
-  /** With more slices of keys than this, only so many are compared: others in each comparison. */
+  /** The maximum number of key slices per comparison. If there are more, each comparison picks different ones. */
   private static final int MAX_SLICES = 16;
 
-  /** How a comparison has ended. */
   sealed interface Outcome {}
 
-  /** The logs match from {@code startOffset} on; one of them has deleted what lies below. */
+  /** The logs match from {@code startOffset} on. Lower offsets were not requested, or one log has deleted them. */
   record Match(long startOffset) implements Outcome {}
 
   /** The logs first differ at {@code offset}, as the two results of {@code query} show. */
@@ -54,7 +49,7 @@ final class Comparison {
   private int attempts;
   private int slicesLeft;
 
-  /** A cleaner has run on one of the logs, and may have removed records without a key. */
+  /** Whether a cleaner has run on either log, and may have removed records without a key. */
   private boolean wasCleaned;
 
   Comparison(
@@ -75,7 +70,7 @@ final class Comparison {
     this.callback = callback;
   }
 
-  /** May call back at once. */
+  /** May call back immediately. */
   void start() {
     nextWindow();
   }
@@ -122,7 +117,7 @@ final class Comparison {
       finishWindows();
       return;
     }
-    // No cleaner has used anything above what was committed, in this epoch or before it.
+    // No cleaner has read above what was committed in this or an earlier epoch.
     long horizon = Math.max(endOffset, Math.max(leader.highWatermark(), leader.epochStartOffset()));
     Kind kind =
         leader.log().settings().compact() || wasCleaned
@@ -152,7 +147,7 @@ final class Comparison {
     }
   }
 
-  /** A log that changes meanwhile voids the search; the next comparison begins it again. */
+  /** Narrows the difference down to one offset. Fails if a log changes meanwhile; the next comparison starts over. */
   private void narrow(DigestQuery query) {
     compare(
         query,
@@ -174,10 +169,10 @@ final class Comparison {
   }
 
   /**
-   * Gets both digests.
-   *
-   * @param requery builds the query again, after the logs have changed
-   */
+ * Gets the leader's and the follower's digest.
+ *
+ * @param requery rebuilds the query after a log has changed
+ */
   private void compare(DigestQuery query, Runnable requery, PeerLane.Callback onDigests) {
     long offsets = query.endOffset() - query.startOffset();
     long bytes =
@@ -194,7 +189,7 @@ final class Comparison {
             fail(Status.UNAVAILABLE, -1, -1);
           } else if (!LocalDigests.isValid(leader, query)) {
             retry(
-                requery); // the follower may have copied what was compacted after the leader's scan
+                requery); // the follower may have fetched records compacted after the leader's scan
           } else if (own.status() == Status.OK && theirs.status() == Status.OK) {
             attempts = 0;
             wasCleaned |= own.isRewritten() || theirs.isRewritten();
@@ -202,8 +197,7 @@ final class Comparison {
           } else if (own.status() != Status.OK) {
             onNoDigest(own, -1, query, requery, requery);
           } else {
-            // A follower that is a moment behind must get the same horizon again, or it stays
-            // behind.
+            // Retry with the same horizon, or a slightly lagging follower would never reach it.
             onNoDigest(
                 theirs,
                 follower.brokerId(),

@@ -37,7 +37,7 @@ final class Differences {
     this.view = view;
   }
 
-  /** How many were found since the start. A replica that cannot be read does not count. */
+  /** The number of differences found since startup, not counting unreadable replicas. */
   long found() {
     return found;
   }
@@ -68,7 +68,7 @@ final class Differences {
     return state == State.NO_MAJORITY || state == State.REPAIRING;
   }
 
-  /** The follower may rejoin the ISR after a comparison. */
+  /** A comparison has cleared the follower to rejoin the ISR. */
   void onProven(LogId id, int brokerId) {
     ReplicaDifference before = listed.isEmpty() ? null : listed.get(new Key(id, brokerId));
     if (before != null && isDifferent(before.state())) {
@@ -95,7 +95,7 @@ final class Differences {
     return List.copyOf(listed.values());
   }
 
-  /** What is still open under another leader is found and listed again there. */
+  /** Drops stale entries. After a leader change, the new leader finds and lists an unresolved difference again. */
   void removeObsolete() {
     listed.entrySet().removeIf(entry -> isObsolete(entry.getKey(), entry.getValue()));
   }

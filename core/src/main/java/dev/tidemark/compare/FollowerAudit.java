@@ -15,35 +15,35 @@ import org.apache.kafka.metadata.Replicas;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader's comparison of one follower, and what follows from it. It repeats until the logs match,
+ * A leader's comparison of one follower, and the resulting repair. It repeats until the logs match,
  * or the leader epoch or the follower's {@link FollowerProof} ends.
  *
  * <table>
- *   <caption>What follows a difference</caption>
+ *   <caption>How a difference is resolved</caption>
  *   <tr><th>Majority</th><th>Action</th></tr>
  *   <tr><td>with the leader</td><td>the follower withdraws from ISR and ELR, and then truncates</td></tr>
  *   <tr><td>with the follower</td><td>the leader withdraws, and is audited by its successor</td></tr>
  *   <tr><td>none</td><td>the follower withdraws</td></tr>
  * </table>
  *
- * <p>A withdrawal ends the leader epoch, and with it the audit. The next one finds the difference
- * again when the replica is about to rejoin, so nothing but its verified offset has to be stored.
+ * <p>A withdrawal ends the leader epoch, and with it the audit. The next audit finds the difference
+ * again when the replica is about to rejoin, so only its verified offset must be stored.
  */
 final class FollowerAudit {
   private static final long FIRST_RETRY_MS = 250;
   private static final long MAX_RETRY_MS = 15_000;
 
-  /** Why it runs, which decides the range and the pace. */
+  /** The reason for an audit, which determines its range and throttling. */
   enum Purpose {
-    /** What the follower has not verified, before it joins the ISR. */
+    /** Compares the range that the follower has not verified, before it joins the ISR. */
     JOIN,
-    /** What either of them has not verified. */
+    /** Compares the range that either replica has not verified. */
     RECENT,
-    /** The whole log. */
+    /** Compares the whole log. */
     FULL
   }
 
-  /** What audits need of their shard. */
+  /** The services that an audit needs from its shard. */
   interface Owner {
     Shard shard();
 
@@ -54,7 +54,7 @@ final class FollowerAudit {
     /** The partition's metadata; null if it was deleted. */
     @Nullable PartitionRegistration state(LogId id);
 
-    /** Has the leader leave ISR and ELR together with {@code peers}. */
+    /** Withdraws the leader and {@code peers} from the ISR and ELR. */
     void withdraw(LogId id, int leaderEpoch, List<Integer> peers);
 
     void onMarksChanged(LogId id);
@@ -169,7 +169,7 @@ final class FollowerAudit {
     }
   }
 
-  /** The follower must not rejoin while an order may still reach it; a reply voids all copies. */
+  /** The follower must not rejoin while a Discard may still reach it. A reply proves that all sent copies are obsolete. */
   private void discard(PeerCall.Discard order) {
     follower.setAwaitsDiscard(true);
     call(
@@ -181,7 +181,7 @@ final class FollowerAudit {
         });
   }
 
-  /** A replica of the majority must succeed this leader, so one is let in if none is in sync. */
+  /** A replica of the majority must succeed this leader, so one is admitted to the ISR if none is in it. */
   private void stepDown(long offset, Arbitration.Verdict verdict) {
     leader.marks().onDifference(offset);
     owner.onMarksChanged(id);
@@ -197,7 +197,7 @@ final class FollowerAudit {
     retry(this::start);
   }
 
-  /** Those that share the leader's records must first forget that they were verified. */
+  /** The followers that match the leader must first lower their verified offsets. */
   private void withdrawWith(List<FollowerProof> outvoted, int next, long offset) {
     if (next < outvoted.size()) {
       call(
@@ -212,7 +212,7 @@ final class FollowerAudit {
     }
   }
 
-  /** The ELR is known only from metadata, which may be behind the leader's own ISR changes. */
+  /** The ELR is known only from metadata, which may lag behind the leader's own ISR changes. */
   private boolean mayBeElectable(FollowerProof replica) {
     PartitionRegistration state = owner.state(id);
     int brokerId = replica.brokerId();

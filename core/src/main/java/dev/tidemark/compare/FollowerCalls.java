@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Carries out {@link PeerCall}s on the followers of one shard. Owned by that shard. */
+/** Executes {@link PeerCall}s on the followers of one shard. Owned by that shard. */
 public final class FollowerCalls {
   private static final Logger LOG = LoggerFactory.getLogger(FollowerCalls.class);
 
@@ -26,7 +26,7 @@ public final class FollowerCalls {
     this.withdrawals = withdrawals;
   }
 
-  /** Calls back once, possibly at once. */
+  /** Calls back once, possibly immediately. */
   void serve(int leaderId, PeerCall call, Consumer<PeerCall.Reply> callback) {
     LogId id = call.id();
     if (!(partitions.role(id.topicId(), id.partition()) instanceof PartitionFollower follower)
@@ -56,7 +56,7 @@ public final class FollowerCalls {
     } else if (operation instanceof PeerCall.Differs differs) {
       marks.onDifference(differs.offset());
       if (differs.withdraws()) {
-        // Or a crash would let it rejoin on its old verified offset.
+        // Checkpoint first, or a crash would let the replica rejoin with its old verified offset.
         int epoch = follower.leaderEpoch();
         follower.afterCheckpoint(() -> withdrawals.add(follower.log().id(), epoch, List.of()));
       }
@@ -71,7 +71,7 @@ public final class FollowerCalls {
   private void discard(PartitionFollower follower, long offset) {
     LogId id = follower.log().id();
     if (withdrawals.isElectable(id)) {
-      return; // the leader repeats the order, and these metadata will have caught up by then
+      return; // the leader retries, and the local metadata will have caught up by then
     }
     LOG.error(
         "[Partition {}] A majority of the replicas has other records from offset {} on. This replica keeps its own as a lost tail and copies theirs",

@@ -22,7 +22,7 @@ final class LocalDigests {
 
   private final BiConsumer<LogId, Long> onDamage;
 
-  /** A leader asks the same for each of its followers. */
+  /** Merges identical queries, since a leader needs the same digest for each follower. */
   private final Map<Key, List<Consumer<RangeDigest>>> running = new HashMap<>();
 
   private long bytesRead;
@@ -63,7 +63,7 @@ final class LocalDigests {
             });
   }
 
-  /** False if a digest would not be what the query defines. */
+  /** False if the replica has stopped or failed, or compaction has passed the query's horizon. */
   static boolean isValid(PartitionReplica replica, DigestQuery query) {
     boolean isOvertaken =
         query.kind().isOfRecords() && replica.marks().compactionHorizon() > query.horizon();

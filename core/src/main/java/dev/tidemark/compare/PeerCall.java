@@ -5,20 +5,20 @@ import dev.tidemark.log.LogId;
 import dev.tidemark.log.RangeDigest;
 import dev.tidemark.replica.MatchedRange;
 
-/** What a leader asks of one follower's replica. It counts only in {@code leaderEpoch}. */
+/** A leader's request to one follower's replica. It is valid only in {@code leaderEpoch}. */
 record PeerCall(LogId id, int leaderEpoch, Operation operation) {
   sealed interface Operation {}
 
-  /** Asks for a digest. */
+  /** Requests a digest. */
   record Digest(DigestQuery query) implements Operation {}
 
   /** Reports that the logs match. */
   record Confirm(MatchedRange range) implements Operation {}
 
-  /** Reports that the log differs from {@code offset} on, and whether to leave ISR and ELR. */
+  /** Reports that the log differs from {@code offset} on, and whether the replica must leave the ISR and ELR. */
   record Differs(long offset, boolean withdraws) implements Operation {}
 
-  /** The same with a majority behind it, for a replica that has left them; it truncates. */
+  /** Makes a replica that is outside the ISR and ELR truncate to {@code offset}, where it differs from a majority. */
   record Discard(long offset, int generation) implements Operation {}
 
   /**

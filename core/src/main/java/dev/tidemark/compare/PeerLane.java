@@ -18,11 +18,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Sends calls to one follower broker, many partitions in a request and one request at a time. For a
- * digest it also computes the leader's. Calls take turns, so a long log delays no other for long.
- * Owned by the data shard.
- */
+/** Sends calls to one follower broker, with many partitions per request and one request at a time. For a digest call it also computes the leader's digest. Calls are served in order and are bounded in size, so a long log does not starve the others. Owned by the data shard. */
 final class PeerLane {
   /** The log bytes that one request covers, unless its first call covers more. */
   static final long MAX_BYTES = 32 << 20;
@@ -32,13 +28,13 @@ final class PeerLane {
   /** The timeout allows for a disk that reads this slowly. */
   private static final long MIN_BYTES_PER_MS = 10_000;
 
-  /** How long a lane pauses after a request. */
+  /** Computes the delay before the next request. */
   @FunctionalInterface
   interface Pause {
     long afterMs(long elapsedMs, long bytesRead, int calls);
   }
 
-  /** What all lanes of a shard use; {@code listener} is the inter-broker listener's name. */
+  /** The dependencies shared by a shard's lanes. {@code listener} is the inter-broker listener's name. */
   record Context(
       int nodeId,
       Shard shard,
@@ -47,7 +43,7 @@ final class PeerLane {
       String listener,
       LocalDigests local) {}
 
-  /** Gets the leader's digest, which is {@code UNAVAILABLE} for other calls, and the reply. */
+  /** Receives the reply and the leader's digest, which is {@code UNAVAILABLE} unless a digest was requested. */
   @FunctionalInterface
   interface Callback {
     void onReply(RangeDigest own, PeerCall.Reply reply);
@@ -186,7 +182,7 @@ final class PeerLane {
     done.forEach(one -> one.callback.onReply(one.own, one.reply));
   }
 
-  /** The broker's registration has ended or changed; a request to its old process may never end. */
+  /** Fails the connection after the broker's registration has changed, since its old process may never respond. */
   void onBrokerChanged() {
     PeerConnection old = connection;
     connection = null;

@@ -30,10 +30,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Schedules the {@link FollowerAudit}s of one shard's leaders. Owned by that shard. */
 public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
-  /** The first full pass after an election or a follower's restart; as the scrubber's first. */
+  /** The delay of the first full pass after an election or a follower's restart; the same as the scrubber's. */
   private static final long FIRST_PASS_MS = 600_000;
 
-  /** What a call of a full pass counts as at least, so that many small logs are throttled too. */
+  /** The minimum size charged for a call of a full pass, so that many small logs are throttled too. */
   private static final long MIN_CALL_BYTES = 32 << 10;
 
   private record LaneKey(int brokerId, Purpose purpose) {}
@@ -136,7 +136,7 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
     return intervalMs > 0;
   }
 
-  /** An audit may end at once and call the leader, so it starts in an event of its own. */
+  /** An audit may end immediately and call the leader, so it starts in its own event. */
   private void audit(PartitionLeader leader, FollowerProof follower, Purpose purpose) {
     if (!isStopped && running.add(new AuditKey(follower, purpose))) {
       context
@@ -168,7 +168,7 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
     return calls;
   }
 
-  /** What this shard's leaders have found, and what was repaired within the last day. */
+  /** The differences that this shard's leaders have found, including those repaired within the last day. */
   public List<ReplicaDifference> differences() {
     return differences.all();
   }
@@ -193,7 +193,7 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
     int shards = partitions.share().placement().count();
     return switch (purpose) {
       case JOIN -> (elapsedMs, bytesRead, count) -> 0;
-      // Keeps up with any write rate, and leaves a cold disk half of its time.
+      // Keeps up with any write rate, and uses at most about half of a cold disk's time.
       case RECENT -> (elapsedMs, bytesRead, count) -> Math.min(elapsedMs, intervalMs);
       case FULL ->
           (elapsedMs, bytesRead, count) ->

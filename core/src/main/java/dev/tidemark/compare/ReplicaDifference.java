@@ -1,11 +1,10 @@
 package dev.tidemark.compare;
 
 /**
- * A replica that a leader's comparison did not find to match. Component names are part of the wire
- * format.
+ * A replica that a leader's comparison found to differ or could not read. Component names are part of the wire format.
  *
- * @param brokerId whose replica it is
- * @param offset the first one that differs or cannot be read
+ * @param brokerId the replica's broker
+ * @param offset the first offset that differs or cannot be read
  * @param timestampMs when the state was reached, on the leader's wall clock
  */
 public record ReplicaDifference(
@@ -16,17 +15,15 @@ public record ReplicaDifference(
     long offset,
     State state,
     long timestampMs) {
-  /** What became of it. */
+  /** The progress of the repair. */
   public enum State {
-    /**
-     * No majority says which side is right. The follower stays out of the ISR and keeps its log.
-     */
+    /** Neither side has a majority. The follower stays out of the ISR and keeps its log. */
     NO_MAJORITY,
     /** A majority has other records. The replica leaves ISR and ELR and is copied again. */
     REPAIRING,
     /** A batch or an index cannot be read, so the comparison waits for the scrubber. */
     UNREADABLE,
-    /** It has matched again since. */
+    /** The replica matches again. */
     REPAIRED
   }
 

@@ -11,10 +11,7 @@ import java.util.Map;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 
-/**
- * Asks the controller to take replicas that stay online out of ISR and ELR, many in one request.
- * Whoever still needs it afterwards asks again. Owned by the data shard.
- */
+/** Sends batched requests to the controller to remove online replicas from the ISR and ELR. It does not retry; a caller that still needs the withdrawal adds it again. Owned by the data shard. */
 final class Withdrawals {
   private static final int MAX_PER_REQUEST = 5_000;
 
@@ -32,17 +29,14 @@ final class Withdrawals {
     this.controller = controller;
   }
 
-  /** Whether the local metadata have this broker's replica in ISR or ELR. */
+  /** Whether this broker's replica is in the ISR or ELR, according to the local metadata. */
   boolean isElectable(LogId id) {
     PartitionRegistration state = view.partition(id.topicId(), id.partition());
     return state != null
         && (Replicas.contains(state.isr, nodeId) || Replicas.contains(state.elr, nodeId));
   }
 
-  /**
-   * Also ends {@code leaderEpoch}, so that its leader forgets how far the replica was. A leader
-   * takes {@code peers} with it.
-   */
+  /** Queues a withdrawal. It also ends {@code leaderEpoch}, so that the leader discards its state for the replica. A leader withdraws {@code peers} together with itself. */
   void add(LogId id, int leaderEpoch, List<Integer> peers) {
     if (pending.size() < MAX_PER_REQUEST) {
       pending.put(id, new WithdrawalRequest(leaderEpoch, false, peers));

@@ -42,12 +42,12 @@ public final class AuthorizerConfigs {
     return configs;
   }
 
-  /** Checks the keys against each other, and drops those without effect from {@code texts}. */
+  /** Cross-checks the keys, and removes those that have no effect from {@code texts}. */
   static void check(Map<String, String> texts, ListenerConfig listeners, List<String> warnings) {
     if (texts.getOrDefault(CLASS_NAME.name(), "").isEmpty()) {
       if ("false".equalsIgnoreCase(texts.get(ALLOW_EVERYONE.name()))) {
         throw new InvalidConfigException(
-            "%s=false asks for ACLs, but without an authorizer everyone may do everything. Set %s=%s, or remove the key."
+            "%s=false requires ACLs, but without an authorizer every operation is allowed. Set %s=%s, or remove the key."
                 .formatted(ALLOW_EVERYONE.name(), CLASS_NAME.name(), STANDARD_AUTHORIZER));
       }
       for (ConfigDefinition<?> key : ALL.subList(1, ALL.size())) {
@@ -75,7 +75,7 @@ public final class AuthorizerConfigs {
     }
   }
 
-  /** A broker listener may be named, but has nothing to serve before the metadata are loaded. */
+  /** A broker listener may be listed, but cannot serve anything until the metadata is loaded. */
   private static void checkEarlyStart(String text, ListenerConfig listeners) {
     List<String> early = EARLY_START_LISTENERS.parse(text.toUpperCase(Locale.ROOT));
     List<String> required = listeners.controllers().stream().map(ListenerAddress::name).toList();
@@ -89,7 +89,7 @@ public final class AuthorizerConfigs {
     }
   }
 
-  /** A comma between principals would silently make one principal of them. */
+  /** A comma between principals would silently merge them into one. */
   private static boolean arePrincipals(String text) {
     return Arrays.stream(text.split(";", -1))
         .map(String::trim)

@@ -15,12 +15,9 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What server.properties says, checked. Immutable. Sizes are in bytes, times in milliseconds unless
- * the name says otherwise; ranges and defaults stand in {@link SupportedConfigs}.
- */
+/** The validated, immutable contents of server.properties. Sizes are in bytes and times in milliseconds unless a name says otherwise. Ranges and defaults are in {@link SupportedConfigs}. */
 public final class BrokerConfig implements ConfigValues {
-  /** Without followers a checkpoint only shortens the recovery after a crash. */
+  /** Without followers, a checkpoint only shortens recovery after a crash. */
   private static final long STANDALONE_CHECKPOINT_INTERVAL_MS = 60_000;
 
   private final Map<String, Object> values;
@@ -40,15 +37,12 @@ public final class BrokerConfig implements ConfigValues {
     this.security = parsed.security();
   }
 
-  /**
-   * Checks the keys and values of a server.properties. Throws {@link InvalidConfigException} for
-   * the first value that cannot be used; what is merely odd is in {@link #warnings()}.
-   */
+  /** Parses and validates server.properties. Throws {@link InvalidConfigException} for the first invalid value; lesser problems are reported in {@link #warnings()}. */
   public static BrokerConfig parse(Map<String, String> properties) {
     return parse(properties, HeapBudget.UNLIMITED);
   }
 
-  /** The same for a node with a limited heap. */
+  /** Parses the configuration of a node with a limited heap. */
   public static BrokerConfig parse(Map<String, String> properties, HeapBudget heap) {
     return new BrokerConfig(ConfigParser.parse(properties), heap);
   }
@@ -57,12 +51,12 @@ public final class BrokerConfig implements ConfigValues {
     return heap;
   }
 
-  /** One line each: unknown keys with the nearest known one, and keys without effect. */
+  /** One line for each unknown key (with the nearest known one) and each key that has no effect. */
   public List<String> warnings() {
     return warnings;
   }
 
-  /** The keys as they were set, for DescribeConfigs and for what is derived from them. */
+  /** The unparsed values, for DescribeConfigs and for derived configs. */
   public Map<String, String> texts() {
     return texts;
   }
@@ -78,26 +72,23 @@ public final class BrokerConfig implements ConfigValues {
     return Optional.ofNullable(find(SupportedConfigs.BROKER_RACK));
   }
 
-  /** The data folders; the first one also holds the metadata log. */
+  /** The log directories; the first one also holds the metadata log. */
   public List<String> logDirs() {
     List<String> several = find(SupportedConfigs.LOG_DIRS);
     return several == null ? get(SupportedConfigs.LOG_DIR) : several;
   }
 
-  /** The listeners for clients and brokers, in their order; controller listeners are left out. */
+  /** The listeners for clients and brokers, in order, without the controller listeners. */
   public List<ListenerAddress> listeners() {
     return listeners.clients();
   }
 
-  /**
-   * What is told to clients of each of {@link #listeners()}, in the same order. An empty host
-   * stands for this machine's name, port 0 for the port the listener was bound to.
-   */
+  /** The advertised address of each of {@link #listeners()}, in the same order. An empty host means this machine's name, and port 0 the port that the listener is bound to. */
   public List<ListenerAddress> advertisedListeners() {
     return listeners.advertised();
   }
 
-  /** All of where this node listens. */
+  /** All listeners, including the controller's. */
   public ListenerConfig allListeners() {
     return listeners;
   }
@@ -107,12 +98,12 @@ public final class BrokerConfig implements ConfigValues {
     return security;
   }
 
-  /** What concerns the other nodes of the cluster. */
+  /** The configs that concern this node's role in the cluster. */
   public ClusterConfig cluster() {
     return new ClusterConfig(this);
   }
 
-  /** Where metrics and health checks are served; empty = nowhere. */
+  /** The address of the HTTP listener; empty if there is none. */
   public Optional<HostPort> httpListener() {
     return Optional.ofNullable(find(SupportedConfigs.TIDEMARK_HTTP_LISTENER));
   }
@@ -126,12 +117,12 @@ public final class BrokerConfig implements ConfigValues {
     return get(SupportedConfigs.SOCKET_REQUEST_MAX_BYTES);
   }
 
-  /** -1 = the system's default. */
+  /** -1 selects the system's default. */
   public int socketSendBufferBytes() {
     return get(SupportedConfigs.SOCKET_SEND_BUFFER_BYTES);
   }
 
-  /** -1 = the system's default. */
+  /** -1 selects the system's default. */
   public int socketReceiveBufferBytes() {
     return get(SupportedConfigs.SOCKET_RECEIVE_BUFFER_BYTES);
   }
@@ -140,7 +131,7 @@ public final class BrokerConfig implements ConfigValues {
     return get(SupportedConfigs.SOCKET_LISTEN_BACKLOG_SIZE);
   }
 
-  /** Negative = never. */
+  /** A negative value disables the timeout. */
   public long connectionsMaxIdleMs() {
     return get(SupportedConfigs.CONNECTIONS_MAX_IDLE_MS);
   }
@@ -153,7 +144,7 @@ public final class BrokerConfig implements ConfigValues {
     return get(SupportedConfigs.MAX_CONNECTIONS_PER_IP);
   }
 
-  /** Other limits of connections for some addresses or host names. */
+  /** The connection limits for specific addresses or host names. */
   public Map<String, Integer> maxConnectionsPerIpOverrides() {
     Map<String, Integer> limits = new TreeMap<>();
     for (String pair : get(SupportedConfigs.MAX_CONNECTIONS_PER_IP_OVERRIDES)) {
@@ -163,7 +154,7 @@ public final class BrokerConfig implements ConfigValues {
     return limits;
   }
 
-  /** How many bytes of requests may be in memory before reading pauses; -1 = no bound. */
+  /** How many bytes of requests may be in memory before reading pauses; -1 for no limit. */
   public long queuedMaxRequestBytes() {
     return get(SupportedConfigs.QUEUED_MAX_REQUEST_BYTES);
   }
@@ -180,7 +171,7 @@ public final class BrokerConfig implements ConfigValues {
     return get(SupportedConfigs.NUM_PARTITIONS);
   }
 
-  /** Empty = 3, or as many as there are brokers when they are fewer. */
+  /** Empty means 3, or the number of brokers if that is smaller. */
   public OptionalInt defaultReplicationFactor() {
     Integer value = find(SupportedConfigs.DEFAULT_REPLICATION_FACTOR);
     return value == null ? OptionalInt.empty() : OptionalInt.of(value);
@@ -207,10 +198,10 @@ public final class BrokerConfig implements ConfigValues {
   }
 
   /**
-   * How this broker replicates.
-   *
-   * @param listener the name of the listener on which brokers call each other
-   */
+ * Returns the replication configs.
+ *
+ * @param listener the name of the inter-broker listener
+ */
   public ReplicationConfig replication(String listener) {
     return new ReplicationConfig(
         listener,
@@ -235,13 +226,13 @@ public final class BrokerConfig implements ConfigValues {
         cluster().isAlone());
   }
 
-  /** True when consumers are sent to a replica in their rack (KIP-392). */
+  /** True if consumers are directed to a replica in their rack (KIP-392). */
   public boolean readsFromNearestReplica() {
     return SupportedConfigs.RACK_AWARE_REPLICA_SELECTOR.equals(
         find(SupportedConfigs.REPLICA_SELECTOR_CLASS));
   }
 
-  /** When the metadata log is summed up. */
+  /** When to take a snapshot of the metadata log. */
   public SnapshotSettings metadataSnapshots() {
     return new SnapshotSettings(
         get(SupportedConfigs.METADATA_LOG_MAX_RECORD_BYTES_BETWEEN_SNAPSHOTS),
@@ -258,7 +249,7 @@ public final class BrokerConfig implements ConfigValues {
   }
 
   /** The value of a key, or null if it has neither a value nor a default. */
-  @SuppressWarnings("unchecked") // a value is stored under the setting that parsed it
+  @SuppressWarnings("unchecked") // each value is stored under the definition that parsed it
   public <T> @Nullable T find(ConfigDefinition<T> setting) {
     Object value = values.get(setting.name());
     return value == null ? setting.defaultValue() : (T) value;

@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 
-/** What server.properties says of a node's part in a cluster. Times are in milliseconds. */
+/** The configs that concern a node's role in its cluster. Times are in milliseconds. */
 public final class ClusterConfig {
-  /** How long the leader of the metadata log lets a fetch wait for records, at most. */
+  /** The longest that the leader of the metadata log lets a fetch wait for records. */
   private static final int MAX_FETCH_WAIT_MS = 300;
 
   private static final String ON = "on";
@@ -32,24 +32,22 @@ public final class ClusterConfig {
     return settings.get(SupportedConfigs.PROCESS_ROLES).contains("controller");
   }
 
-  /**
-   * True for a node that is a whole cluster: nobody can call its controller, and it calls nobody.
-   */
+  /** True for a combined node without a controller listener, which is therefore the whole cluster. */
   public boolean isAlone() {
     return isBroker() && isController() && settings.allListeners().controllers().isEmpty();
   }
 
-  /** The listener on which controllers are called; empty for a node that is alone. */
+  /** The name of the controller listener; empty on a standalone node. */
   public String controllerListener() {
     return settings.allListeners().controllerName();
   }
 
-  /** The listener on which brokers call each other; empty on a node that is only a controller. */
+  /** The name of the inter-broker listener; empty on a controller-only node. */
   public String interBrokerListener() {
     return settings.allListeners().interBrokerName();
   }
 
-  /** Whom to ask first for the quorum; may be empty for its only voter. */
+  /** The addresses through which to discover the quorum; may be empty on its only voter. */
   public List<QuorumAddress> bootstrapServers() {
     if (settings.get(SupportedConfigs.CONTROLLER_QUORUM_BOOTSTRAP_SERVERS).isEmpty()) {
       return staticVoters().stream().map(voter -> requireNonNull(voter.address())).toList();
@@ -85,7 +83,7 @@ public final class ClusterConfig {
         Math.max(1, Math.min(MAX_FETCH_WAIT_MS, fetchTimeoutMs / 2)));
   }
 
-  /** What the controller needs to look after brokers. */
+  /** The configs with which the controller manages brokers. */
   public BrokerControlSettings brokerControl(String clusterId) {
     return new BrokerControlSettings(
         clusterId,
@@ -97,7 +95,7 @@ public final class ClusterConfig {
         isAlone());
   }
 
-  /** What the broker needs for its session with the controller. */
+  /** The configs for the broker's session with the controller. */
   public LifecycleConfig lifecycle(String clusterId) {
     return new LifecycleConfig(
         clusterId,
@@ -108,15 +106,12 @@ public final class ClusterConfig {
         isAlone());
   }
 
-  /** broker.session.timeout.ms: silence that fences. */
+  /** broker.session.timeout.ms: a broker is fenced after this long without a heartbeat. */
   public int sessionTimeoutMs() {
     return settings.get(SupportedConfigs.BROKER_SESSION_TIMEOUT_MS);
   }
 
-  /**
-   * broker.session.timeout.ms if it is set, otherwise Kafka's default. The short default is for
-   * detecting silence; a broker that responds but needs time, as in a handover, gets this long.
-   */
+  /** broker.session.timeout.ms if it is set, otherwise Kafka's default. Tidemark's shorter default detects missing heartbeats; a broker that responds but needs time, as in a handover, gets this long. */
   public int maxSessionTimeoutMs() {
     return settings.texts().containsKey(SupportedConfigs.BROKER_SESSION_TIMEOUT_MS.name())
         ? sessionTimeoutMs()
@@ -128,12 +123,12 @@ public final class ClusterConfig {
     return settings.get(SupportedConfigs.BROKER_HEARTBEAT_INTERVAL_MS);
   }
 
-  /** initial.broker.registration.timeout.ms: a start without a registration fails after it. */
+  /** initial.broker.registration.timeout.ms: startup fails unless the broker registers in this time. */
   public int registrationTimeoutMs() {
     return settings.get(SupportedConfigs.INITIAL_BROKER_REGISTRATION_TIMEOUT_MS);
   }
 
-  /** tidemark.leader.lease: whether leaders serve only while a lease holds. */
+  /** tidemark.leader.lease: whether leaders serve only while they hold a lease. */
   public boolean leaderLease() {
     return settings.get(SupportedConfigs.TIDEMARK_LEADER_LEASE).equals(ON);
   }

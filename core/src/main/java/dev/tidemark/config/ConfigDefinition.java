@@ -6,22 +6,20 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One key with its type, default and range. Kafka's own definitions carry some 300 keys with their
- * documentation; building them costs more than the rest of the start, so the keys that have an
- * effect are defined here again, and a test compares each with Kafka's.
+ * A config key with its type, default and range. Building Kafka's own definitions, about 300 keys with their documentation, takes longer than the rest of startup. The supported keys are therefore redefined with this class, and a test compares each with Kafka's.
  *
  * @param name Kafka's name, or one that starts with {@code tidemark.}
- * @param defaultValue what holds when the key is absent; null = nothing
- * @param parser makes a value of a text or throws {@link IllegalArgumentException}
- * @param expected what is accepted, as the end of the sentence "Invalid value …: "
+ * @param defaultValue the value if the key is absent; null for none
+ * @param parser converts text to a value, or throws {@link IllegalArgumentException}
+ * @param expected describes the valid values, to complete the message "Invalid value …: "
  */
 public record ConfigDefinition<T>(
     String name, @Nullable T defaultValue, Parser<T> parser, String expected) {
 
-  /** Text to value. */
+  /** Converts text to a value. */
   @FunctionalInterface
   interface Parser<T> {
-    /** Throws {@link IllegalArgumentException} for a text that is not accepted. */
+    /** Throws {@link IllegalArgumentException} if the text is invalid. */
     T parse(String text);
   }
 
@@ -98,7 +96,7 @@ public record ConfigDefinition<T>(
   }
 
   static ConfigDefinition<String> ofText(String name, @Nullable String defaultValue) {
-    return new ConfigDefinition<>(name, defaultValue, text -> text, "must be a text");
+    return new ConfigDefinition<>(name, defaultValue, text -> text, "must be a string");
   }
 
   static ConfigDefinition<HostPort> ofHostPort(String name) {
@@ -124,7 +122,7 @@ public record ConfigDefinition<T>(
         "must be one of " + String.join(", ", choices));
   }
 
-  /** Comma-separated; when {@code allowed} is not empty, each element must be one of it. */
+  /** A comma-separated list. Unless {@code allowed} is empty, it must contain every element. */
   static ConfigDefinition<List<String>> ofList(
       String name, @Nullable List<String> defaultValue, String... allowed) {
     List<String> choices = List.of(allowed);
@@ -149,7 +147,7 @@ public record ConfigDefinition<T>(
             : "must be a list, separated by commas, of " + String.join(", ", choices));
   }
 
-  /** Comma-separated addresses with a host each. */
+  /** Comma-separated addresses, each of which must have a host. */
   static ConfigDefinition<List<String>> ofAddresses(String name) {
     ConfigDefinition<List<String>> list = ofList(name, List.of());
     return new ConfigDefinition<>(
@@ -168,7 +166,7 @@ public record ConfigDefinition<T>(
         "must be addresses HOST:PORT, separated by commas");
   }
 
-  /** Comma-separated pairs of an address and a whole number of at least 0. */
+  /** Comma-separated pairs of an address and a non-negative integer. */
   static ConfigDefinition<List<String>> ofAddressCounts(String name) {
     ConfigDefinition<List<String>> list = ofList(name, List.of());
     return new ConfigDefinition<>(

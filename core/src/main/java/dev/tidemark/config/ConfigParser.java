@@ -17,7 +17,7 @@ import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 import org.jspecify.annotations.Nullable;
 
-/** Goes through a server.properties once: parses, checks across keys, collects the warnings. */
+/** Parses server.properties, cross-checks its keys, and collects warnings. */
 public final class ConfigParser {
   private final Map<String, Object> values = new HashMap<>();
   private final Map<String, String> texts = new TreeMap<>();
@@ -52,7 +52,7 @@ public final class ConfigParser {
     return Map.copyOf(values);
   }
 
-  /** The texts of all known keys, sorted by key. */
+  /** The unparsed values of all known keys, sorted by key. */
   public Map<String, String> texts() {
     return new TreeMap<>(texts);
   }
@@ -61,7 +61,7 @@ public final class ConfigParser {
     return List.copyOf(warnings);
   }
 
-  /** The keys that neither Tidemark nor Kafka knows, each with its line of {@link #warnings}. */
+  /** The keys that neither Tidemark nor Kafka defines, each with its line in {@link #warnings}. */
   public Map<String, String> unknownKeys() {
     return new TreeMap<>(unknownKeys);
   }
@@ -97,7 +97,7 @@ public final class ConfigParser {
     if (why != null) {
       warnings.add(key + " is ignored: " + why + ".");
     }
-    // The HTTP listener can take the general SASL keys on a node without a SASL listener.
+    // The HTTP listener can use the general SASL keys on a node without a SASL listener.
     boolean mayApply =
         why == null
             || (key.startsWith("sasl.") && value(SupportedConfigs.TIDEMARK_HTTP_LISTENER) != null);
@@ -164,18 +164,18 @@ public final class ConfigParser {
   }
 
   private static String dynamicOnly(String name, String text) {
-    return "%1$s=%2$s of this file does not count, it is set while brokers run: with 'tidemark config set --cluster %1$s=%2$s' (or --broker ID)."
+    return "%1$s=%2$s is ignored in this file, because it is a dynamic config. Set it with 'tidemark config set --cluster %1$s=%2$s' (or --broker ID)."
         .formatted(name, text.trim());
   }
 
-  /** The coordinator starts on first use, too late to reject a file. */
+  /** Validates the group configs now, since the coordinator starts only on first use. */
   private void checkGroups() {
     if (texts.keySet().stream()
         .anyMatch(key -> SupportedConfigs.find(key) == null && BrokerKeys.isForGroups(key))) {
       try {
         GroupConfigs unused = GroupConfigs.of(texts);
       } catch (IllegalArgumentException | KafkaException e) {
-        throw new InvalidConfigException("Invalid group settings: " + e.getMessage());
+        throw new InvalidConfigException("Invalid group config: " + e.getMessage());
       }
     }
   }
@@ -190,7 +190,7 @@ public final class ConfigParser {
         + (nearest == null ? "; it is ignored." : "; it is ignored. Did you mean " + nearest + "?");
   }
 
-  /** A config that only makes heartbeats rarer than the default was written for Kafka's session. */
+  /** A file that raises only the heartbeat interval was written for Kafka's default session timeout. */
   private void fitSessionToHeartbeats() {
     ConfigDefinition<Integer> interval = SupportedConfigs.BROKER_HEARTBEAT_INTERVAL_MS;
     String session = SupportedConfigs.BROKER_SESSION_TIMEOUT_MS.name();
@@ -217,7 +217,7 @@ public final class ConfigParser {
     }
     if (folders == null || folders.isEmpty()) {
       throw InvalidConfigException.of(
-          SupportedConfigs.LOG_DIRS.name(), "", "must name at least one folder");
+          SupportedConfigs.LOG_DIRS.name(), "", "must name at least one log directory");
     }
   }
 
@@ -233,22 +233,22 @@ public final class ConfigParser {
       throw InvalidConfigException.of(
           (usesBrokerId ? SupportedConfigs.BROKER_ID : SupportedConfigs.NODE_ID).name(),
           String.valueOf(nodeId),
-          "a node that is only a broker must not have an id from controller.quorum.voters");
+          "a broker-only node must not have an id from controller.quorum.voters");
     }
     boolean namesOthers = !servers.isEmpty() || voters.stream().anyMatch(id -> id != nodeId);
     if (!roles.contains("controller") && !namesOthers) {
       throw InvalidConfigException.of(
           SupportedConfigs.CONTROLLER_QUORUM_BOOTSTRAP_SERVERS.name(),
           "",
-          "a node that is only a broker must be told where controllers are, as HOST:PORT,HOST:PORT");
+          "a broker-only node needs the controllers' addresses, as HOST:PORT,HOST:PORT");
     }
     List<String> names = orEmpty(value(SupportedConfigs.CONTROLLER_LISTENER_NAMES));
-    boolean isOfCluster = namesOthers || !names.isEmpty(); // else it would be one by itself
+    boolean isOfCluster = namesOthers || !names.isEmpty(); // otherwise the node is standalone
     if (roles.contains("controller") && isOfCluster && listeners.controllers().isEmpty()) {
       throw InvalidConfigException.of(
           SupportedConfigs.LISTENERS.name(),
           String.join(",", orEmpty(value(SupportedConfigs.LISTENERS))),
-          "a controller of a cluster needs a listener that controller.listener.names names, which is '%s'"
+          "a controller in a cluster needs a listener from controller.listener.names, which is '%s'"
               .formatted(String.join(",", names)));
     }
     int sessionMs = number(SupportedConfigs.BROKER_SESSION_TIMEOUT_MS);
@@ -270,7 +270,7 @@ public final class ConfigParser {
     return list == null ? List.of() : list;
   }
 
-  @SuppressWarnings("unchecked") // a value is stored under the setting that parsed it
+  @SuppressWarnings("unchecked") // each value is stored under the definition that parsed it
   private <T> @Nullable T value(ConfigDefinition<T> setting) {
     Object value = values.get(setting.name());
     return value == null ? setting.defaultValue() : (T) value;

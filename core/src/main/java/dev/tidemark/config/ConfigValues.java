@@ -1,8 +1,8 @@
 package dev.tidemark.config;
 
-/** The values of settings as they hold somewhere, or at some time. */
+/** A source of config values, static or dynamic. */
 @FunctionalInterface
 public interface ConfigValues {
-  /** The value of a setting that has one by default. */
+  /** Returns the value of a config that has a default. */
   <T> T get(ConfigDefinition<T> setting);
 }

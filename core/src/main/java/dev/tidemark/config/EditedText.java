@@ -7,16 +7,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.charset.CharacterCodingException;
 import java.util.StringJoiner;
 
-/** Decodes a file that a person wrote, however the editor saved it. */
+/** Decodes a manually edited file, whichever encoding and line endings the editor used. */
 public final class EditedText {
   private static final String BYTE_ORDER_MARK = "\uFEFF";
 
   private EditedText() {}
 
-  /**
-   * Returns the text with LF line ends and without byte order marks. Unless a mark says UTF-16,
-   * each line is UTF-8 if it is valid as such, and Latin-1 otherwise.
-   */
+  /** Returns the text with LF line endings and without byte order marks. Unless a mark indicates UTF-16, each line is decoded as UTF-8 if it is valid UTF-8, and as Latin-1 otherwise. */
   public static String decode(byte[] bytes) {
     boolean utf16 = startsWithUtf16Mark(bytes);
     StringJoiner text = new StringJoiner("\n");
@@ -28,7 +25,7 @@ public final class EditedText {
     return text.toString();
   }
 
-  /** Whether the bytes begin with a UTF-16 byte order mark of either order. */
+  /** Whether the bytes start with a UTF-16 byte order mark of either endianness. */
   public static boolean startsWithUtf16Mark(byte[] bytes) {
     int mark = bytes.length < 2 ? 0 : (bytes[0] & 0xff) << 8 | (bytes[1] & 0xff);
     return mark == 0xfeff || mark == 0xfffe;

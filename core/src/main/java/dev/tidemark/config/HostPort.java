@@ -1,10 +1,10 @@
 package dev.tidemark.config;
 
 /**
- * Where to listen.
+ * A network address.
  *
- * @param host a name or an address without brackets; empty = all addresses of this machine
- * @param port 0 = any that is free
+ * @param host a name or an address without brackets; empty for all local addresses
+ * @param port 0 for any free port
  */
 public record HostPort(String host, int port) {
   private static final int MAX_PORT = 65_535;

@@ -17,7 +17,7 @@ public record InternalTopicConfig(
   private static final int SEGMENT_BYTES = 104_857_600;
   private static final int MIN_SEGMENT_BYTES = 1 << 20;
 
-  /** From the texts of server.properties, which were checked. */
+  /** {@code properties} are the validated values of server.properties. */
   public static InternalTopicConfig offsets(Map<String, String> properties) {
     return new InternalTopicConfig(
         number(properties, "offsets.topic.num.partitions", NUM_PARTITIONS),
@@ -25,7 +25,7 @@ public record InternalTopicConfig(
         compacted("producer", number(properties, "offsets.topic.segment.bytes", SEGMENT_BYTES)));
   }
 
-  /** From the texts of server.properties, which were checked. */
+  /** {@code properties} are the validated values of server.properties. */
   public static InternalTopicConfig transactions(Map<String, String> properties) {
     Map<String, String> configs =
         compacted(

@@ -1,9 +1,6 @@
 package dev.tidemark.config;
 
-/**
- * A value in server.properties that the broker cannot start with. The message is one line that
- * names the key, the value and what would be accepted.
- */
+/** Thrown for a value in server.properties that prevents startup. The message is one line that names the key, the value and the valid values. */
 public final class InvalidConfigException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -11,7 +8,7 @@ public final class InvalidConfigException extends RuntimeException {
     super(message);
   }
 
-  /** The usual message of a single value. */
+  /** Builds the standard message for one invalid value. */
   static InvalidConfigException of(String key, String value, String expected) {
     return new InvalidConfigException(
         "Invalid value '" + value + "' for " + key + ": " + expected + ".");

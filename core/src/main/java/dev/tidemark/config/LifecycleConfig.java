@@ -1,9 +1,9 @@
 package dev.tidemark.config;
 
 /**
- * How a broker stands to its controller. Times are in milliseconds.
+ * The configs for a broker's registration and heartbeats. Times are in milliseconds.
  *
- * @param clusterId the cluster its folders belong to
+ * @param clusterId the cluster that its log directories belong to
  * @param sessionTimeoutMs broker.session.timeout.ms
  * @param heartbeatIntervalMs broker.heartbeat.interval.ms
  * @param registrationTimeoutMs initial.broker.registration.timeout.ms

@@ -3,12 +3,12 @@ package dev.tidemark.config;
 import java.util.Locale;
 
 /**
- * A listener as server.properties writes it: {@code NAME://host:port}.
+ * A listener as written in server.properties: {@code NAME://host:port}.
  *
- * @param name upper case
- * @param host empty = all addresses (of a listener), or the host's own name (advertised)
- * @param port 0 = any free one
- * @param securityProtocol how its connections are secured, e.g. PLAINTEXT
+ * @param name in upper case
+ * @param host empty for all local addresses or, if advertised, for this machine's name
+ * @param port 0 for any free port
+ * @param securityProtocol such as PLAINTEXT
  */
 public record ListenerAddress(String name, String host, int port, String securityProtocol) {
 

@@ -11,18 +11,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a node listens, and what it tells others of it. What is advertised stands in the order of
- * the listeners; an empty host there stands for this machine's name, port 0 for the port the
- * listener was bound to.
+ * A node's listeners and their advertised addresses, which are in the same order. In an advertised address, an empty host means this machine's name, and port 0 the port that the listener is bound to.
  *
- * @param clients the listeners of the broker, in their order
- * @param advertised what clients and other brokers are told of each
- * @param controllers the listeners of the controller, in the order of controller.listener.names
- * @param advertisedControllers what controllers and brokers are told of each
+ * @param clients the broker's listeners, in order
+ * @param advertised the advertised address of each broker listener
+ * @param controllers the controller's listeners, in the order of controller.listener.names
+ * @param advertisedControllers the advertised address of each controller listener
  * @param controllerName the first of controller.listener.names; empty without one
- * @param interBrokerName the listener on which brokers call each other; empty on a node that is
- *     only a controller
- * @param protocols the security protocol of each listener that this node has or calls, by name
+ * @param interBrokerName the inter-broker listener; empty on a controller-only node
+ * @param protocols the security protocol of each listener that this node has or connects to, by name
  */
 public record ListenerConfig(
     List<ListenerAddress> clients,
@@ -35,17 +32,17 @@ public record ListenerConfig(
   static final ListenerConfig NONE =
       new ListenerConfig(List.of(), List.of(), List.of(), List.of(), "", "", Map.of());
 
-  /** The security protocol of a listener that this node has or calls; PLAINTEXT for "". */
+  /** The security protocol of a listener that this node has or connects to; PLAINTEXT for "". */
   public String protocolOf(String listener) {
     return listener.isEmpty() ? "PLAINTEXT" : requireNonNull(protocols.get(listener), listener);
   }
 
-  /** Where values come from. */
+  /** A source of config values. */
   interface Values {
     <T> @Nullable T value(ConfigDefinition<T> setting);
   }
 
-  /** Parses only the keys about listeners; throws {@link InvalidConfigException}. */
+  /** Parses only the listener configs; throws {@link InvalidConfigException}. */
   public static ListenerConfig of(Map<String, String> properties) {
     return parse(
         new Values() {
@@ -118,18 +115,17 @@ public record ListenerConfig(
       throw InvalidConfigException.of(
           key,
           text,
-          "a node that is only a controller has no listener for clients: name them all in"
-              + " controller.listener.names");
+          "a controller-only node cannot have a listener for clients; list all its listeners in controller.listener.names");
     }
     if (!roles.contains("controller") && !controllers.isEmpty()) {
       throw InvalidConfigException.of(
-          key, text, "a node that is only a broker has no listener for controllers: leave it out");
+          key, text, "a broker-only node cannot have a controller listener; remove it");
     }
     if (!roles.contains("controller") && controllerNames.isEmpty()) {
       throw InvalidConfigException.of(
           SupportedConfigs.CONTROLLER_LISTENER_NAMES.name(),
           "",
-          "a node that is only a broker must be told the name of the controllers' listener");
+          "a broker-only node needs the name of the controller listener");
     }
   }
 
@@ -169,10 +165,7 @@ public record ListenerConfig(
     return List.copyOf(advertised);
   }
 
-  /**
-   * As in Kafka the one that is called like security.inter.broker.protocol, unless a key names it;
-   * else the first with that protocol.
-   */
+  /** Uses inter.broker.listener.name if it is set. Otherwise picks the listener that is named after security.inter.broker.protocol, as Kafka does, or else the first one with that protocol. */
   private static String interBrokerName(Values values, List<ListenerAddress> clients) {
     String named = values.value(SupportedConfigs.INTER_BROKER_LISTENER_NAME);
     if (clients.isEmpty()) {
@@ -191,7 +184,7 @@ public record ListenerConfig(
         return candidates.contains(protocol) ? protocol : candidates.get(0);
       }
       if (protocol.equals("PLAINTEXT") && clients.size() == 1) {
-        return clients.get(0).name(); // the only listener is secured, and there is no choice
+        return clients.get(0).name(); // the only listener is secured, so there is no alternative
       }
       throw InvalidConfigException.of(
           key,

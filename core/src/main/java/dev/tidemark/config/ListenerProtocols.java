@@ -39,10 +39,7 @@ public record ListenerProtocols(Map<String, String> byListener) {
     return protocol;
   }
 
-  /**
-   * As in Kafka, a controller listener that the map does not name is a plain one, unless the node
-   * has a secured listener: then the omission would leave the cluster open by accident.
-   */
+  /** As in Kafka, a controller listener that the map omits is PLAINTEXT, unless the node has a secured listener. In that case the omission would accidentally leave the cluster open. */
   ListenerProtocols withControllers(List<String> controllerNames, List<String> listeners) {
     boolean secured =
         listeners.stream()

@@ -7,12 +7,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How this broker compacts.
+ * The configs of the log cleaner.
  *
  * @param enabled log.cleaner.enable
- * @param backoffMs how long nothing is done when there is nothing to do, log.cleaner.backoff.ms
- * @param maxBytesPerSecond read and written, log.cleaner.io.max.bytes.per.second
- * @param bounds for one log
+ * @param backoffMs log.cleaner.backoff.ms, the wait when no log needs cleaning
+ * @param maxBytesPerSecond log.cleaner.io.max.bytes.per.second, for reads and writes together
+ * @param bounds the buffer limits for cleaning one log
  */
 public record LogCleanerConfig(
     boolean enabled, long backoffMs, double maxBytesPerSecond, CleanerBounds bounds) {
@@ -30,7 +30,7 @@ public record LogCleanerConfig(
             settings.get(SupportedConfigs.LOG_CLEANER_IO_BUFFER_SIZE)));
   }
 
-  /** Smaller buffers only make compaction take more passes. */
+  /** Caps the buffers to fit the heap. Smaller buffers only make compaction take more passes. */
   public LogCleanerConfig cappedBy(HeapBudget heap) {
     long dedupeBytes =
         cap(

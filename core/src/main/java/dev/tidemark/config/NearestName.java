@@ -3,14 +3,11 @@ package dev.tidemark.config;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the name (of a key, a command) that somebody who mistyped it probably meant. */
+/** Suggests the intended name for a mistyped key or command. */
 public final class NearestName {
   private NearestName() {}
 
-  /**
-   * The candidate with the smallest edit distance to {@code name} (the first one of several), or
-   * null when none is within a third of its length.
-   */
+  /** Returns the first candidate with the smallest edit distance to {@code name}, or null if none is within two edits or a third of its length. */
   public static @Nullable String find(String name, Collection<String> candidates) {
     String nearest = null;
     int limit = Math.max(2, name.length() / 3) + 1;
@@ -26,7 +23,7 @@ public final class NearestName {
     return nearest;
   }
 
-  /** Levenshtein's distance: how many letters are inserted, deleted or replaced. */
+  /** The Levenshtein distance: the number of characters inserted, deleted or replaced. */
   static int distance(String a, String b) {
     int[] previous = new int[b.length() + 1];
     int[] current = new int[b.length() + 1];

@@ -3,19 +3,16 @@ package dev.tidemark.config;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Recognizes placeholders that were left in a value, which would otherwise be taken literally. */
+/** Detects unresolved placeholders in a value, which would otherwise be taken literally. */
 public final class Placeholders {
   /** The key that lists Kafka's config providers (KIP-421), and the prefix of their own keys. */
   public static final String PROVIDERS_KEY = "config.providers";
 
-  /** Keys with PEM text. They keep their placeholders, so that a renewal can be read again. */
+  /** Keys with PEM text. They keep their placeholders, so that a renewed certificate can be reloaded. */
   public static final List<String> PEM_KEYS =
       List.of("ssl.keystore.key", "ssl.keystore.certificate.chain", "ssl.truststore.certificates");
 
-  /**
-   * A shell's placeholder as a whole word, since a password may contain one by chance; a provider's
-   * anywhere, also without its end or in wrong brackets.
-   */
+  /** Matches a shell placeholder only as a whole word, since a password may contain one by chance. Matches a provider placeholder anywhere, even if it is unterminated or has the wrong brackets. */
   private static final Pattern LEFT =
       Pattern.compile(
           "(^|[\\s=:\"'])\\$\\{[^}]+}($|[\\s;,\\]\"'])|\\$\\{[\\w.-]+:|(\\$\\(?|\\{)(env|file|dir|directory):");
@@ -32,11 +29,7 @@ public final class Placeholders {
     return PEM_KEYS.contains(SecurityConfigs.withoutListener(key));
   }
 
-  /**
-   * Throws {@link InvalidConfigException} for a provider's {@code ${NAME:KEY}} or a shell's {@code
-   * ${NAME}}, also a mistyped one. The message does not quote the value, which may be a password
-   * after all.
-   */
+  /** Throws {@link InvalidConfigException} for a provider's {@code ${NAME:KEY}} or a shell's {@code ${NAME}}, even if it is mistyped. The message does not quote the value, which may be a password. */
   public static void requireNone(String key, String value) {
     // A mapping rule's replacement can refer to a group as ${name}.
     if (!key.endsWith(".rules") && LEFT.matcher(value).find()) {

@@ -9,20 +9,20 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key without which a node is more open.
+ * A config key that makes a node more secure, and must therefore never be silently ignored.
  *
- * @param asks whether a value, in lower case, asks for more than the default gives
+ * @param asks whether a value, in lower case, is stricter than the default
  * @param aliases names that other products use for it
  */
 record Protection(String key, Kind kind, Predicate<String> asks, List<String> aliases) {
   enum Kind {
-    /** Holds for the whole node. */
+    /** Applies to the whole node. */
     NODE,
-    /** Holds for the node or, with a prefix, for one listener. */
+    /** Applies to the node or, with a prefix, to one listener. */
     LISTENER,
     REQUIRES_TLS,
     REQUIRES_SASL,
-    /** Means nothing on a node without TLS. */
+    /** Has no effect on a node without TLS. */
     RESTRICTS_TLS,
     RESTRICTS_SASL;
 
@@ -84,7 +84,7 @@ record Protection(String key, Kind kind, Predicate<String> asks, List<String> al
           of("sasl.oauthbearer.jwt.validator.class", Kind.RESTRICTS_SASL, SET),
           of("connections.max.reauth.ms", Kind.RESTRICTS_SASL, ON));
 
-  /** Names from this length on may have three slips in place of two. */
+  /** Names of at least this length may have three typos rather than two. */
   private static final int LONG_NAME = 20;
 
   private static Protection of(String key, Kind kind, Predicate<String> asks, String... aliases) {
@@ -99,11 +99,7 @@ record Protection(String key, Kind kind, Predicate<String> asks, List<String> al
     return ALL.stream().filter(one -> one.key.equals(key)).findFirst().orElse(null);
   }
 
-  /**
-   * The protection that an unknown key probably means. Case and separators do not count, nor does a
-   * prefix that is meant for this node. Other prefixes, such as {@code zookeeper.}, configure the
-   * clients of other components.
-   */
+  /** Returns the protection that an unknown key probably means, or null. Case, separators and prefixes that refer to this node are ignored. Other prefixes, such as {@code zookeeper.}, configure the clients of other components. */
   static @Nullable Protection resembling(String unknownKey) {
     String dotted =
         unknownKey
@@ -135,11 +131,7 @@ record Protection(String key, Kind kind, Predicate<String> asks, List<String> al
     return nearest;
   }
 
-  /**
-   * The protections whose lines have become part of another key's value: after a line that ends in
-   * a backslash, or after a word such as {@code export}. Those that only restrict are left out,
-   * because a JAAS config has options of the same names.
-   */
+  /** Returns the protections whose lines have become part of another key's value, after a trailing backslash or a word such as {@code export}. Those that only restrict are excluded, because a JAAS config has options with the same names. */
   static List<Protection> swallowedBy(String value) {
     if (value.indexOf('=') < 0) {
       return List.of();

@@ -8,10 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Stops the start if a key asks for a {@link Protection} that would not be applied: because its
- * name is slightly wrong, or because it reaches no listener that can give it.
- */
+/** Fails startup if a key enables a {@link Protection} that would not be applied, either because the key is misspelled or because it applies to no listener that can provide it. */
 final class ProtectionCheck {
   private static final String CLIENT_AUTH = "ssl.client.auth";
   private static final String HTTP = SecurityConfigs.HTTP_LISTENER;
@@ -19,18 +16,18 @@ final class ProtectionCheck {
   private final Map<String, String> properties;
   private final List<String> warnings;
 
-  /** The protocols of the listeners that this node has or calls. */
+  /** The protocols of the listeners that this node has or connects to. */
   private final Map<String, String> own = new TreeMap<>();
 
-  /** The same with the brokers' listeners, for a controller that shares its file with them. */
+  /** Also has the brokers' listeners, for a controller that shares its config file with them. */
   private final Map<String, String> known = new TreeMap<>();
 
-  /** The protocol map as it is written; other nodes may have its listeners. */
+  /** The protocol map as written, which may include the listeners of other nodes. */
   private final Map<String, String> mapped;
 
   private final List<ListenerAddress> clients;
 
-  /** The protocol of the HTTP listener, which can always check a login; null without one. */
+  /** The protocol of the HTTP listener, which always supports a login; null without one. */
   private final @Nullable String http;
 
   ProtectionCheck(
@@ -65,7 +62,7 @@ final class ProtectionCheck {
         listener == null
             ? plain
             : plain.replaceFirst("^(plain|scram-sha-256|scram-sha-512|oauthbearer|gssapi)\\.", "");
-    // A client's key, which a file that is shared with clients may have if they can log in.
+    // sasl.mechanism is a client key. A file shared with clients may have it if the node uses SASL.
     Protection exact =
         Protection.named(bare.equals("sasl.mechanism") ? "sasl.enabled.mechanisms" : bare);
     if (exact != null) {
@@ -93,7 +90,7 @@ final class ProtectionCheck {
     }
   }
 
-  /** Whether a key for another node's listener leaves nothing open, were it meant for this one. */
+  /** Whether all client listeners are protected anyway, so that a key for another node's listener is harmless even if it was meant for this node. */
   private boolean coversAllClients(Protection protection) {
     return clients.stream().allMatch(listener -> covers(protection, listener));
   }
@@ -113,7 +110,7 @@ final class ProtectionCheck {
     return protection.isAskedBy(properties.getOrDefault(prefixed, general));
   }
 
-  /** Users that are listed for one listener ask for a login there. */
+  /** Whether the key must take effect. Listing users for one listener implies that it requires a login. */
   private static boolean isDemand(Protection protection, @Nullable String listener) {
     return !protection.kind().onlyRestricts() || (listener != null && listsLogins(protection));
   }
@@ -159,7 +156,7 @@ final class ProtectionCheck {
     }
   }
 
-  /** Kafka defines it so (KIP-684), and such a listener still requires a login. */
+  /** Only warns, because Kafka behaves the same (KIP-684) and such a listener still requires a login. */
   private void warnOfSaslListeners() {
     own.forEach(
         (name, protocol) -> {

@@ -6,16 +6,15 @@ import dev.tidemark.replica.fetch.QuotaWindow;
 import dev.tidemark.replica.fetch.ServingSettings;
 
 /**
- * How a broker replicates.
+ * A broker's replication configs.
  *
- * @param listener the name of the listener on which brokers call each other
- * @param fetching how its followers fetch
- * @param serving how it serves the followers of others
- * @param throttling over which time its throttles measure
- * @param lag who counts as in sync
+ * @param listener the name of the inter-broker listener
+ * @param fetching how this broker fetches as a follower
+ * @param serving how it serves followers as a leader
+ * @param throttling the measurement window of the replication throttles
+ * @param lag when a follower counts as in sync
  * @param checkpointIntervalMs {@code replica.high.watermark.checkpoint.interval.ms}
- * @param lostTailMaxBytes {@code tidemark.lost.tail.max.bytes}: so much of what truncations remove
- *     is kept for each partition
+ * @param lostTailMaxBytes {@code tidemark.lost.tail.max.bytes}: how many bytes of truncated records are kept per partition
  * @param standalone whether this node is the whole cluster, so that no partition has followers
  */
 public record ReplicationConfig(

@@ -8,14 +8,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Kafka's security configs as server.properties sets them. They hold secrets, so they are kept
- * apart from {@link BrokerConfig#texts}. A config that would make Kafka restrict access in a way
- * that Tidemark does not stops the start, because ignoring it would leave the broker open.
- */
+/** Kafka's security configs from server.properties. They hold secrets, so they are kept separate from {@link BrokerConfig#texts}. A config that restricts access in Kafka but is unsupported here fails startup, because ignoring it would leave the broker open. */
 public final class SecurityConfigs {
 
-  /** Keys that do nothing in Kafka either without a secured listener or an authorizer. */
+  /** Keys that, as in Kafka, have no effect without a secured listener or an authorizer. */
   private static final List<String> DETAIL_PREFIXES =
       List.of(
           "ssl.",
@@ -37,15 +33,12 @@ public final class SecurityConfigs {
     this.texts = Collections.unmodifiableMap(new TreeMap<>(texts));
   }
 
-  /** The security keys as they are written, with their listener prefixes. */
+  /** The security keys as written, with their listener prefixes. */
   public Map<String, String> all() {
     return texts;
   }
 
-  /**
-   * The security keys that hold for a listener: those without a prefix, overridden by those with
-   * {@code listener.name.NAME.}, which is removed. A SASL mechanism's prefix stays.
-   */
+  /** Returns a listener's security configs: the unprefixed keys, overridden by those with {@code listener.name.NAME.}. That prefix is removed, but a SASL mechanism's prefix is kept. */
   public Map<String, String> ofListener(String listener) {
     String prefix = prefixOf(listener);
     Map<String, String> values = new TreeMap<>(texts);
@@ -59,13 +52,13 @@ public final class SecurityConfigs {
     return values;
   }
 
-  /** The listener's own value of one of the limits on connections; unlimited without one. */
+  /** Returns a listener's own value for a connection limit; unlimited if it has none. */
   public int limitOf(String listener, ConfigDefinition<Integer> limit) {
     String text = texts.get(prefixOf(listener) + limit.name());
     return text == null ? Integer.MAX_VALUE : limit.parse(text);
   }
 
-  /** The definition of a limit on connections that the key sets for one listener; else null. */
+  /** Returns the connection limit that the key sets for one listener, or null for any other key. */
   static @Nullable ConfigDefinition<Integer> listenerLimit(String key) {
     return Stream.of(
             SupportedConfigs.MAX_CONNECTIONS, SupportedConfigs.MAX_CONNECTION_CREATION_RATE)
@@ -74,12 +67,12 @@ public final class SecurityConfigs {
         .orElse(null);
   }
 
-  /** What the keys of one listener start with, including the last dot. */
+  /** The prefix of one listener's keys, including the final dot. */
   public static String prefixOf(String listener) {
     return LISTENER_PREFIX + listener.toLowerCase(Locale.ROOT) + ".";
   }
 
-  /** For a key that turns a protection on, the value that leaves it off; else null. */
+  /** Returns the value that disables an unsupported protection, or null for any other key. */
   private static @Nullable String offValue(String key) {
     return switch (withoutListener(key)) {
       case "authorizer.class.name",
@@ -124,7 +117,7 @@ public final class SecurityConfigs {
         || plain.endsWith(".connections.max.reauth.ms");
   }
 
-  /** Why a key for which {@link #isDetail} holds has no effect on this node; null if it has one. */
+  /** Returns why a key that {@link #isDetail} has no effect on this node, or null if it has one. */
   static @Nullable String whyIgnored(String key, ListenerConfig listeners) {
     String plain = withoutListener(key);
     List<String> protocols =
@@ -146,13 +139,13 @@ public final class SecurityConfigs {
     return "Tidemark does not support it";
   }
 
-  /** Kafka ignores a prefix in capitals, which can leave a listener without its protection. */
+  /** Kafka ignores an upper-case prefix, which can leave a listener without its protection. */
   static String withLowerCaseListener(String key) {
     String plain = withoutListener(key);
     return key.substring(0, key.length() - plain.length()).toLowerCase(Locale.ROOT) + plain;
   }
 
-  /** The name in a key's listener prefix, in capitals; null without one. */
+  /** The name in a key's listener prefix, in upper case; null without one. */
   static @Nullable String listenerOf(String key) {
     int end = key.length() - withoutListener(key).length() - 1;
     return end < 0 ? null : key.substring(LISTENER_PREFIX.length(), end).toUpperCase(Locale.ROOT);

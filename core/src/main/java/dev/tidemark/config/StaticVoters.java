@@ -32,6 +32,6 @@ public final class StaticVoters {
     return InvalidConfigException.of(
         SupportedConfigs.CONTROLLER_QUORUM_VOTERS.name(),
         entry,
-        "each voter must be ID@HOST:PORT, with a node id of its own");
+        "each voter must be ID@HOST:PORT, with a unique node id");
   }
 }

@@ -8,24 +8,20 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The keys that have an effect in this broker, apart from the group coordinator's, which go to it
- * as they are ({@link BrokerKeys#isForGroups}). docs/configuration.md lists the same keys; a test
- * compares both, and each with Kafka's definition.
- */
+/** The keys that have an effect in Tidemark, except for the group coordinator's, which are passed through to it ({@link BrokerKeys#isForGroups}). docs/configuration.md lists the same keys; a test compares the two, and each key with Kafka's definition. */
 public final class SupportedConfigs {
   private static final Map<String, ConfigDefinition<?>> ALL = new LinkedHashMap<>();
 
   private static final int ANY = Integer.MIN_VALUE;
 
-  /** Kafka's class for consumers that read from the leader only, as without any. */
+  /** Kafka's selector that makes consumers read from the leader, which is also the default behavior. */
   public static final String LEADER_SELECTOR = "org.apache.kafka.common.replica.LeaderSelector";
 
-  /** Kafka's class for consumers that read from a replica in their rack (KIP-392). */
+  /** Kafka's selector that lets consumers read from a replica in their rack (KIP-392). */
   public static final String RACK_AWARE_REPLICA_SELECTOR =
       "org.apache.kafka.common.replica.RackAwareReplicaSelector";
 
-  // Identity and folders
+  // Identity and log directories
   public static final ConfigDefinition<List<String>> PROCESS_ROLES =
       add(
           ConfigDefinition.ofList(
@@ -90,7 +86,7 @@ public final class SupportedConfigs {
   public static final ConfigDefinition<Long> TIDEMARK_SSL_RELOAD_INTERVAL_MS =
       add(ConfigDefinition.ofLong("tidemark.ssl.reload.interval.ms", 5_000L, 0));
 
-  // The quorum of controllers
+  // The controller quorum
   public static final ConfigDefinition<List<String>> CONTROLLER_QUORUM_BOOTSTRAP_SERVERS =
       add(ConfigDefinition.ofAddresses("controller.quorum.bootstrap.servers"));
   public static final ConfigDefinition<List<String>> CONTROLLER_QUORUM_VOTERS =
@@ -192,7 +188,7 @@ public final class SupportedConfigs {
   public static final ConfigDefinition<Long> TIDEMARK_REPLICA_HW_LINGER_MS =
       add(ConfigDefinition.ofLong("tidemark.replica.hw.linger.ms", 20L, 0));
 
-  /** 0 lets the number of cores decide. */
+  /** 0 derives the count from the number of cores. */
   public static final ConfigDefinition<Integer> TIDEMARK_DATA_SHARDS =
       add(ConfigDefinition.ofInt("tidemark.data.shards", 0, 0, ShardPlacement.MAX_SHARDS));
 
@@ -301,12 +297,12 @@ public final class SupportedConfigs {
 
   private SupportedConfigs() {}
 
-  /** Every key, in the order of this page. */
+  /** Every key, in declaration order. */
   public static List<ConfigDefinition<?>> all() {
     return new ArrayList<>(ALL.values());
   }
 
-  /** The setting of that name, or null. */
+  /** Returns the definition of a key, or null if it is not supported. */
   public static @Nullable ConfigDefinition<?> find(String name) {
     return ALL.get(name);
   }

@@ -9,10 +9,7 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Appends a record for the heartbeats that wait for one, unless another record serves them before.
- * It serves all that wait by then: whoever may wait for long goes with the first that may not.
- */
+/** Appends a NoOpRecord for the heartbeats that wait for a commit, unless another record is appended first. One record covers all waiting heartbeats, so the earliest deadline applies to all of them. */
 final class AckRecords {
   private final DecisionLoop loop;
   private final HeartbeatAcks acks;
@@ -29,7 +26,7 @@ final class AckRecords {
     this.timers = timers;
   }
 
-  /** Those that wait then have a record appended after {@code delayMs} at the latest. */
+  /** Makes sure that a record is appended for the waiting heartbeats within {@code delayMs}. */
   void within(long delayMs) {
     long atMs = clock.monotonicMs() + delayMs;
     if (atMs >= dueMs) {
@@ -42,7 +39,7 @@ final class AckRecords {
     timer = timers.schedule(delayMs, this::append);
   }
 
-  /** The shortest delay that keeps these records a tick apart. */
+  /** The shortest delay that keeps these records {@link ClusterControl#ACK_TICK_MS} apart. */
   long earliestInMs() {
     long nowMs = clock.monotonicMs();
     return Math.max(nowMs, nextTickMs) - nowMs;

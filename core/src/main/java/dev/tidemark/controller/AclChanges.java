@@ -41,10 +41,10 @@ final class AclChanges {
   /** Per request, as in Kafka. */
   static final int MAX_CHANGES = 10_000;
 
-  /** Of all names in a request, so that its records fit into one batch. */
+  /** The limit on the total length of the names in a request, so that its records fit into one batch. */
   private static final int MAX_CHARACTERS = 2_000_000;
 
-  /** Every filter lists its matches, so overlapping filters could ask for a huge response. */
+  /** Every filter lists its matches, so overlapping filters could produce a huge response. */
   private static final int MAX_MATCHES = 10 * MAX_CHANGES;
 
   /** Of a filter with an ACL. One filter may always visit every ACL. */
@@ -91,7 +91,7 @@ final class AclChanges {
       throw invalid("ANY and MATCH are for filters: " + e.getMessage());
     }
     if (acl.resourceName().isEmpty()) {
-      throw invalid("The resource name is empty; * stands for every resource.");
+      throw invalid("The resource name is empty; use * to match every resource.");
     }
     if (acl.resourceType() == ResourceType.CLUSTER
         && !acl.resourceName().equals(Resource.CLUSTER_NAME)) {
@@ -102,7 +102,7 @@ final class AclChanges {
           "The principal '%s' must be TYPE:NAME, such as User:alice.".formatted(acl.principal()));
     }
     if (acl.host().isEmpty()) {
-      throw invalid("The host is empty; * stands for every host.");
+      throw invalid("The host is empty; use * to match every host.");
     }
     if (acl.host().contains("/")) {
       validateCidr(acl.host(), version);

@@ -6,11 +6,11 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 
 /**
- * One run of a broker, as it registers.
+ * One incarnation of a broker, as it registers with the controller.
  *
- * @param incarnationId new with every start
- * @param listeners what is advertised to clients: real hosts and ports
- * @param directoryIds the ids of its data folders
+ * @param incarnationId a new id for every start
+ * @param listeners the advertised listeners, with resolved hosts and ports
+ * @param directoryIds the ids of its log directories
  */
 public record BrokerIncarnation(
     int brokerId,
@@ -24,11 +24,10 @@ public record BrokerIncarnation(
   }
 
   /**
-   * What this run tells when it registers.
-   *
-   * @param previousBrokerEpoch the epoch of its run before if nothing of what that wrote is lost;
-   *     else -1
-   */
+ * Builds this incarnation's BrokerRegistration request.
+ *
+ * @param previousBrokerEpoch the epoch of the previous incarnation if none of its writes were lost, otherwise -1
+ */
   public BrokerRegistrationRequestData registration(String clusterId, long previousBrokerEpoch) {
     return BrokerRegistering.request(this, previousBrokerEpoch).setClusterId(clusterId);
   }

@@ -10,18 +10,15 @@ import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the active controller knows of brokers beyond the metadata: when each was heard of, until
- * when it may serve as a leader, and how far it has applied the metadata. It is lost with the role:
- * a new active controller gives everyone a whole session. Times are of the monotonic clock.
+ * The active controller's in-memory state per broker: its last heartbeat, the end of its lease and its applied metadata offset. The state is not replicated, so a new active controller gives every broker a full session. Times are from the monotonic clock.
  *
- * <p>A broker's lease is counted from when it sent a heartbeat; here it is counted from when that
- * arrived, which is later, so it is never thought to have ended while it holds.
+ * <p>A broker counts its lease from when it sent a heartbeat. The controller counts from when the heartbeat arrived, which is later, so it never considers a valid lease expired.
  */
 final class BrokerLiveness {
   private static final long UNKNOWN = -1;
   private static final long NEVER = Long.MIN_VALUE;
 
-  /** A heartbeat that comes sooner than this part of a session after an answer is urgent. */
+  /** A heartbeat is urgent if it arrives within this fraction of a session after a response. */
   private static final int HASTE_DIVISOR = 9;
 
   private final long minSessionMs;
@@ -37,12 +34,12 @@ final class BrokerLiveness {
     this.maxSessionMs = settings.maxSessionTimeoutMs();
   }
 
-  /** The silence that fences this broker. One with a longer session may send fewer heartbeats. */
+  /** The broker's session timeout. A broker that registered a longer one may send fewer heartbeats. */
   long sessionMs(BrokerRegistration broker) {
     return Math.max(minSessionMs, Math.min(maxSessionMs, RegisteredSession.timeoutMs(broker)));
   }
 
-  /** This node decides from now on. */
+  /** Resets the state when this node becomes the active controller. */
   void onActive(MetadataImage image, long nowMs) {
     contacts.clear();
     inheritedLeaseEndMs = nowMs + maxSessionMs;
@@ -51,7 +48,8 @@ final class BrokerLiveness {
           broker.id(), new Contact(broker.epoch(), maxSessionMs, nowMs, broker.leaseEndMs()));
     }
     for (BrokerRegistration broker : image.cluster().brokers().values()) {
-      // Also one that is fenced: the controller before may have fenced it without proof.
+      // Includes fenced brokers: the previous controller may have fenced one that still has a
+      // lease.
       long leaseEndMs = nowMs + Math.max(minSessionMs, RegisteredSession.timeoutMs(broker));
       inheritedLeaseEndMs = Math.max(inheritedLeaseEndMs, leaseEndMs);
       Contact contact = new Contact(broker.epoch(), sessionMs(broker), nowMs, leaseEndMs);
@@ -60,14 +58,14 @@ final class BrokerLiveness {
     }
   }
 
-  /** A new run of a broker; {@code isLocal}: it is this process, which needs no heartbeats. */
+  /** Tracks a new incarnation. A local broker runs in this process and needs no heartbeats. */
   void onRegistered(int brokerId, long brokerEpoch, boolean isLocal, long nowMs) {
     Contact contact = new Contact(brokerEpoch, maxSessionMs, nowMs, nowMs);
     contact.isLocal = isLocal;
     contacts.put(brokerId, contact);
   }
 
-  /** A heartbeat has come, whatever its answer will be. */
+  /** Records a heartbeat, whether or not it will grant a lease. */
   void onHeartbeat(int brokerId, long brokerEpoch, long metadataOffset, long nowMs) {
     recoveringUntilMs.values().removeIf(untilMs -> nowMs >= untilMs);
     Contact contact = contacts.get(brokerId);
@@ -77,7 +75,7 @@ final class BrokerLiveness {
     }
   }
 
-  /** The heartbeat that came at {@code arrivedMs} may be answered so that the broker may lead. */
+  /** Extends the lease, before the response to the heartbeat from {@code arrivedMs} can grant it. */
   void onGrant(BrokerRegistration broker, long arrivedMs) {
     Contact contact = contacts.get(broker.id());
     if (contact != null) {
@@ -86,7 +84,7 @@ final class BrokerLiveness {
     }
   }
 
-  /** It is proven that the broker does not serve, or it says so itself. */
+  /** Ends the lease of a broker that is proven to have stopped serving, or has reported so. */
   void onStopped(int brokerId, long nowMs) {
     Contact contact = contacts.get(brokerId);
     if (contact != null) {
@@ -94,7 +92,7 @@ final class BrokerLiveness {
     }
   }
 
-  /** The heartbeat that came at {@code arrivedMs} was answered: the broker may lead. */
+  /** Records that the response to the heartbeat from {@code arrivedMs} has granted a lease. */
   void onAnswered(int brokerId, long arrivedMs, long nowMs) {
     Contact contact = contacts.get(brokerId);
     if (contact != null) {
@@ -103,7 +101,7 @@ final class BrokerLiveness {
     }
   }
 
-  /** Whatever the broker was answered, it may not know. */
+  /** Assumes that the broker did not receive its last heartbeat response. */
   void forgetAnswer(int brokerId) {
     Contact contact = contacts.get(brokerId);
     if (contact != null) {
@@ -111,11 +109,7 @@ final class BrokerLiveness {
     }
   }
 
-  /**
-   * True when the broker surely has a lease that goes on for some time, and does not seem to be in
-   * haste: the heartbeat it was answered last came less than half of its lease ago, and its answer
-   * was not just now. Nobody is so before the first answer of this active controller.
-   */
+  /** Whether the broker's heartbeat response can be delayed: the heartbeat that last granted it a lease arrived less than half a lease ago, and the new one is not urgent. False until this active controller has sent the broker a response. */
   boolean isAtRest(int brokerId, long nowMs) {
     Contact contact = contacts.get(brokerId);
     return contact != null
@@ -124,7 +118,7 @@ final class BrokerLiveness {
         && nowMs - contact.grantedMs < BrokerControlSettings.leaseMs(contact.sessionMs) / 2;
   }
 
-  /** The broker has registered after a power loss, with topics that it synced. */
+  /** Records that the broker has registered after a power loss, with topics that it synced. */
   void onRecovering(int brokerId, long nowMs) {
     recoveringUntilMs.put(brokerId, nowMs + maxSessionMs);
   }
@@ -139,7 +133,7 @@ final class BrokerLiveness {
     return contact != null && contact.isLocal;
   }
 
-  /** Up to where the broker has said that it acts upon the metadata; -1 = it has said nothing. */
+  /** The metadata offset that the broker has reported as applied; -1 before its first report. */
   long appliedOffset(int brokerId) {
     Contact contact = contacts.get(brokerId);
     if (contact == null) {
@@ -148,7 +142,7 @@ final class BrokerLiveness {
     return contact.isLocal ? Long.MAX_VALUE : contact.metadataOffset;
   }
 
-  /** Nothing was heard of the broker for a whole session. */
+  /** Whether the broker has sent no heartbeat for a whole session. */
   boolean isSilent(int brokerId, long nowMs) {
     Contact contact = contacts.get(brokerId);
     return contact == null || (!contact.isLocal && nowMs >= silentFromMs(contact));
@@ -159,18 +153,18 @@ final class BrokerLiveness {
     return Math.max(contact.lastMs + contact.sessionMs, contact.leaseEndMs);
   }
 
-  /** The broker, registered or not, serves as no leader any more unless it is granted it anew. */
+  /** Whether the broker's last lease has expired. Also works for an unregistered broker. */
   boolean hasLeaseEnded(int brokerId, long nowMs) {
     return nowMs >= leaseEndMs(brokerId);
   }
 
-  /** From when on the broker serves as no leader, unless it is granted a lease until then. */
+  /** When the broker's lease expires, unless it is renewed first. */
   long leaseEndMs(int brokerId) {
     Contact contact = contacts.get(brokerId);
     return contact == null ? inheritedLeaseEndMs : contact.leaseEndMs;
   }
 
-  /** The unfenced brokers that are silent, in order. */
+  /** The unfenced brokers whose session has expired, sorted by id. */
   List<Integer> silent(MetadataImage image, long nowMs) {
     List<Integer> silent = new ArrayList<>();
     for (int id : contacts.keySet()) {
@@ -182,7 +176,7 @@ final class BrokerLiveness {
     return silent;
   }
 
-  /** When the next unfenced broker becomes silent; null if none can. */
+  /** When the next session of an unfenced broker expires; null if none can. */
   @Nullable Long nextSilenceMs(MetadataImage image) {
     Long next = null;
     for (Map.Entry<Integer, Contact> entry : contacts.entrySet()) {
@@ -195,7 +189,7 @@ final class BrokerLiveness {
     return next;
   }
 
-  /** How far every unfenced broker but this one has applied the metadata. */
+  /** The lowest metadata offset applied by the unfenced brokers other than {@code exceptId}. */
   private long lowestOffset(MetadataImage image, int exceptId) {
     long lowest = Long.MAX_VALUE;
     for (BrokerRegistration broker : image.cluster().brokers().values()) {
@@ -207,7 +201,7 @@ final class BrokerLiveness {
     return lowest;
   }
 
-  /** The metadata up to {@code offset} fence the broker, or give one of its partitions away. */
+  /** Records that the metadata up to {@code offset} fences the broker or moves one of its leaderships. */
   void onDeposed(int brokerId, long offset) {
     Contact contact = contacts.get(brokerId);
     if (contact != null) {
@@ -215,11 +209,7 @@ final class BrokerLiveness {
     }
   }
 
-  /**
-   * Up to where a broker must have applied the metadata before it gets a lease, so that the lease
-   * covers no partition that another broker may lead. A new controller does not know what its
-   * predecessor has taken from whom, so it demands everything that is committed.
-   */
+  /** The metadata offset that a broker must apply before it gets a lease, so that the lease covers no partition that another broker may lead. A new active controller does not know which leaderships its predecessor moved, so it requires all committed metadata. */
   long neededOffset(int brokerId) {
     Contact contact = contacts.get(brokerId);
     return contact == null ? UNKNOWN : contact.neededOffset;
@@ -247,7 +237,7 @@ final class BrokerLiveness {
         .anyMatch(id -> appliedOffset(id) < offset && !hasStopped(image, id, nowMs));
   }
 
-  /** Its lease has ended and its fencing has committed; until then a heartbeat could renew it. */
+  /** Whether the lease has expired and the fencing has committed; until then a heartbeat could renew the lease. */
   boolean hasStopped(MetadataImage image, int brokerId, long nowMs) {
     BrokerRegistration broker = image.cluster().broker(brokerId);
     return hasLeaseEnded(brokerId, nowMs) && (broker == null || broker.fenced());
@@ -264,7 +254,7 @@ final class BrokerLiveness {
     return List.copyOf(contacts.keySet());
   }
 
-  /** A broker that wants to stop leads nothing any more; the first call counts. */
+  /** Records the offset at which a broker in controlled shutdown has no leaderships left. Only the first call counts. */
   void onLeadsNothing(int brokerId, long offset) {
     Contact contact = contacts.get(brokerId);
     if (contact != null && contact.shutdownOffset == UNKNOWN) {
@@ -272,7 +262,7 @@ final class BrokerLiveness {
     }
   }
 
-  /** All unfenced brokers know that this one, which wants to stop, leads nothing any more. */
+  /** Whether all other unfenced brokers have applied the offset of {@link #onLeadsNothing}. */
   boolean maySafelyStop(MetadataImage image, int brokerId) {
     Contact contact = contacts.get(brokerId);
     return contact != null
@@ -280,7 +270,7 @@ final class BrokerLiveness {
         && lowestOffset(image, brokerId) >= contact.shutdownOffset;
   }
 
-  /** One broker's. */
+  /** The state of one broker. */
   private static final class Contact {
     final long epoch;
     long sessionMs;

@@ -3,9 +3,7 @@ package dev.tidemark.controller;
 import java.util.function.Consumer;
 import org.apache.kafka.metadata.BrokerRegistration;
 
-/**
- * Asks the network whether a process serves at a broker's address. Used on the control shard only.
- */
+/** Checks whether a process listens at a broker's address. Used on the control shard only. */
 @FunctionalInterface
 public interface BrokerProbe {
   /**
@@ -14,15 +12,15 @@ public interface BrokerProbe {
    */
   void probe(BrokerRegistration broker, Consumer<Outcome> whenDone);
 
-  /** How the attempt ended. */
+  /** The result of the connection attempt. */
   enum Outcome {
-    /** The host is there and said that nothing listens at the port. */
+    /** The host refused the connection: nothing listens on the port. */
     REFUSED,
-    /** Something accepted the connection, or nothing is known: a time-out, no route. */
+    /** The connection was accepted, or the attempt proved nothing (a timeout, no route). */
     UNCLEAR
   }
 
-  /** For where a refusal proves nothing: behind a proxy, NAT or firewall. */
+  /** A probe for networks where a refused connection proves nothing: behind a proxy, NAT or firewall. */
   static BrokerProbe none() {
     return (broker, whenDone) -> whenDone.accept(Outcome.UNCLEAR);
   }

@@ -16,20 +16,16 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 
 /**
- * Registration of a broker's new run (KIP-631). Its broker epoch is the offset of the record. It is
- * registered fenced; only a broker in the process that decides may lead at once.
+ * Decides BrokerRegistration (KIP-631). The broker epoch is the offset of the registration record. A broker is registered as fenced, unless it runs in the controller's process (standalone).
  *
- * <p>While the run before may be alive, a new one is refused, unless it runs on the same folder: a
- * folder is locked by one process, so the one before is dead. A run that does not follow an orderly
- * stop of the last one known may have lost what was not synced: it is taken out of the ISR and of
- * the eligible replicas (KIP-966), except for the topics that it synced before acknowledging.
+ * <p>A new incarnation is rejected while the previous one may be alive, unless they share a log directory: only one process can lock a directory, so the previous one is dead. If the last registered incarnation did not shut down cleanly, unsynced records may be lost. The broker is then removed from the ISR and ELR (KIP-966), except for the topics that it synced before acknowledging.
  */
 final class BrokerRegistering {
   /**
-   * The answer.
-   *
-   * @param isNew false if this run was registered already
-   */
+ * The result of a registration.
+ *
+ * @param isNew false if this incarnation was already registered
+ */
   record Registered(long brokerEpoch, boolean isNew) {}
 
   private final ElectionContext context;
@@ -48,7 +44,7 @@ final class BrokerRegistering {
     this.isLocal = isLocal;
   }
 
-  /** {@code nextOffset} tells the offset of the first record. */
+  /** Decides for a remote broker. {@code nextOffset} returns the offset that the first record will get. */
   static Decision<Registered> decide(
       MetadataImage image,
       ElectionContext context,
@@ -59,7 +55,7 @@ final class BrokerRegistering {
     BrokerRegistration existing = image.cluster().broker(request.brokerId());
     if (existing != null) {
       if (existing.incarnationId().equals(request.incarnationId())) {
-        return Decision.of(new Registered(existing.epoch(), false)); // the answer was lost
+        return Decision.of(new Registered(existing.epoch(), false)); // a retry after a lost response
       }
       checkDuplicate(context, existing, request, nowMs);
       checkIsLater(existing, request);
@@ -71,13 +67,13 @@ final class BrokerRegistering {
         .isLeasedToAnother(request.brokerId(), request.previousBrokerEpoch(), nowMs)) {
       throw new Refusal(
           Errors.DUPLICATE_BROKER_REGISTRATION,
-          "Broker %d was unregistered, but may serve until its lease ends: try again."
+          "Broker %d was unregistered, but may serve until its lease expires: try again."
               .formatted(request.brokerId()));
     }
     return decide(image, context, request, false, nextOffset);
   }
 
-  /** The broker in this process, which holds its folders' locks and needs no heartbeats. */
+  /** Decides for the broker in this process, which holds its log directory locks and needs no heartbeats. */
   static Decision<Registered> decideLocal(
       MetadataImage image,
       ElectionContext context,
@@ -87,13 +83,13 @@ final class BrokerRegistering {
     return decide(image, context, request, true, nextOffset);
   }
 
-  /** Only a run that has seen the last registration has held the folder's lock after that one. */
+  /** Only an incarnation that has seen the last registration is known to have locked the log directory after it. */
   private static void checkIsLater(
       BrokerRegistration existing, BrokerRegistrationRequestData request) {
     if (KnownRegistrationField.isOlderThan(request, existing.epoch())) {
       throw new Refusal(
           Errors.STALE_BROKER_EPOCH,
-          "Broker %d has epoch %d, of which this registration knows nothing: it is of an earlier run, or has to catch up first."
+          "Broker %d has epoch %d, which this registration has not seen: it is from an earlier incarnation, or the broker must first catch up with the metadata."
               .formatted(existing.id(), existing.epoch()));
     }
   }
@@ -107,7 +103,7 @@ final class BrokerRegistering {
     if (mayServe && existing.directoryIntersection(request.logDirs()).isEmpty()) {
       throw new Refusal(
           Errors.DUPLICATE_BROKER_REGISTRATION,
-          "Another broker with id %d is alive, and it has other data folders: give each broker its own node.id."
+          "Another broker with id %d is alive and has different log directories: give each broker its own node.id."
               .formatted(existing.id()));
     }
   }
@@ -134,7 +130,7 @@ final class BrokerRegistering {
     if (!leavePartitions(afterCleanStop)) {
       return Decision.first(draft.records(), again);
     }
-    // Nothing else was added before, so its offset is the first one.
+    // This is the first record of the batch, so its offset equals the broker epoch.
     draft.add(record, draft.version().registerBrokerRecordVersion());
     if (isLocal && !BrokerTransitions.electOn(draft, id)) {
       return Decision.first(draft.records(), later -> electRest(later, brokerEpoch));
@@ -142,7 +138,7 @@ final class BrokerRegistering {
     return draft.decision(new Registered(brokerEpoch, true));
   }
 
-  /** False if more partitions are to be changed first. */
+  /** Returns false if the batch is full and more partitions must be changed first. */
   private boolean leavePartitions(boolean afterCleanStop) {
     if (!afterCleanStop) {
       Probe.UNCLEAN_STOP.reached();
@@ -203,7 +199,7 @@ final class BrokerRegistering {
     return record;
   }
 
-  /** What a broker of this version tells when it registers. */
+  /** Builds the registration request of a broker of this release. */
   static BrokerRegistrationRequestData request(BrokerIncarnation broker, long previousBrokerEpoch) {
     BrokerRegistrationRequestData request =
         new BrokerRegistrationRequestData()

@@ -5,15 +5,11 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 
-/**
- * Decides UnregisterBroker: the broker is forgotten, and its replicas are in sync no more. What it
- * led while it was alive waits until its lease has ended. A broker that lives registers again by
- * itself, but not one that is a cluster by itself, which registers at its start only.
- */
+/** Decides UnregisterBroker: removes the registration and takes the broker's replicas out of the ISR. If the broker is alive, its partitions get new leaders only after its lease has expired. A live broker registers again by itself, except a standalone one, which registers only at startup. */
 final class BrokerRemoval {
   private BrokerRemoval() {}
 
-  /** The answer is the broker's id. */
+  /** The result is the broker id. */
   static Decision<Integer> decide(MetadataImage image, ElectionContext context, int brokerId) {
     BrokerRegistration broker = image.cluster().broker(brokerId);
     if (broker == null) {
@@ -23,7 +19,7 @@ final class BrokerRemoval {
     if (context.liveness().isLocal(brokerId)) {
       throw new Refusal(
           Errors.INVALID_REQUEST,
-          "Broker %d decides here and is the whole cluster, which cannot do without it; to retire it, stop it."
+          "Broker %d is a standalone node and cannot be unregistered; to retire it, stop it."
               .formatted(brokerId));
     }
     MetadataDraft draft = context.draft(image);

@@ -14,27 +14,23 @@ import org.apache.kafka.metadata.BrokerRegistrationInControlledShutdownChange;
 import org.apache.kafka.metadata.LeaderConstants;
 import org.apache.kafka.metadata.PartitionRegistration;
 
-/**
- * What happens to a broker, and to the partitions it is in: the cost is proportional to those. A
- * method that answers false has changed as many partitions as one batch holds and not the broker
- * itself: it is to be called again on what that batch leads to.
- */
+/** The state changes of a broker and their effect on its partitions. The cost is proportional to the broker's partitions. A method returns false if the batch filled up before the broker's own record was added; the caller must then call it again on the image after that batch. */
 final class BrokerTransitions {
-  /** Of the record, as far as it tells fencing and shutting down. */
+  /** The BrokerRegistrationChangeRecord version with fencing and controlled shutdown. */
   private static final short STATE_VERSION = 1;
 
-  /** Of the record, where it tells folders too (KIP-858). */
+  /** The record version that also has log directories (KIP-858). */
   private static final short DIRECTORIES_VERSION = 2;
 
   private BrokerTransitions() {}
 
-  /** The broker is proven to have stopped, or serves as no leader by its own will. */
+  /** Fences a broker that is proven to have stopped, or that has given up its leaderships. */
   static boolean fence(MetadataDraft draft, BrokerRegistration broker) {
     draft.noteStopped(broker.id());
     return fenceUnproven(draft, broker);
   }
 
-  /** The broker may serve until its lease ends; what it led waits for that. */
+  /** Fences a broker that may still serve. Its partitions get new leaders after its lease expires. */
   static boolean fenceUnproven(MetadataDraft draft, BrokerRegistration broker) {
     draft.setBroker(broker.id(), with(broker, Optional.of(true), Optional.empty()));
     if (!leaveIsrs(draft, broker.id())) {
@@ -45,14 +41,14 @@ final class BrokerTransitions {
     return true;
   }
 
-  /** The broker has caught up; it may lead. Partitions without a leader: {@link #electOn}. */
+  /** Unfences a broker that has caught up. Call {@link #electOn} for its leaderless partitions. */
   static void unfence(MetadataDraft draft, BrokerRegistration broker) {
     draft.setBroker(broker.id(), with(broker, Optional.of(false), Optional.empty()));
     draft.add(
         change(broker).setFenced(BrokerRegistrationFencingChange.UNFENCE.value()), STATE_VERSION);
   }
 
-  /** Elects leaders where there is none and the broker has a replica. */
+  /** Elects leaders for the leaderless partitions that have a replica on the broker. */
   static boolean electOn(MetadataDraft draft, int brokerId) {
     for (PartitionKey key : draft.index().of(brokerId)) {
       if (draft.leader(key) == LeaderConstants.NO_LEADER) {
@@ -65,7 +61,7 @@ final class BrokerTransitions {
     return true;
   }
 
-  /** The broker wants to stop: it leaves all ISRs, and others are to lead. */
+  /** Starts a controlled shutdown: the broker leaves all ISRs and gives up its leaderships. */
   static boolean beginShutdown(MetadataDraft draft, BrokerRegistration broker) {
     draft.setBroker(broker.id(), with(broker, Optional.empty(), Optional.of(true)));
     if (!leaveIsrs(draft, broker.id())) {
@@ -94,7 +90,7 @@ final class BrokerTransitions {
     return true;
   }
 
-  /** Its log directories may be an old copy, so having led last says nothing about its logs. */
+  /** Clears the broker as last known leader: its log directories may be an old copy, so having led last says nothing about its logs. */
   static boolean forgetLastLeader(MetadataDraft draft, int brokerId) {
     for (PartitionKey key : draft.index().of(brokerId)) {
       if (draft.isLastLeader(key, brokerId)) {
@@ -107,7 +103,7 @@ final class BrokerTransitions {
     return true;
   }
 
-  /** The broker is retired; what it holds is of no use any more. */
+  /** Unregisters the broker, and treats its replicas as lost. */
   static boolean unregister(MetadataDraft draft, BrokerRegistration broker) {
     draft.setBroker(broker.id(), null);
     if (!stopUncleanly(draft, broker.id(), key -> true)) {
@@ -119,7 +115,7 @@ final class BrokerTransitions {
     return true;
   }
 
-  /** All log directories have failed, so the broker serves nothing and may have lost records. */
+  /** Handles the failure of all log directories: the broker serves nothing and may have lost records. */
   static boolean loseAllDirectories(MetadataDraft draft, BrokerRegistration broker) {
     draft.noteStopped(broker.id());
     draft.setBroker(broker.id(), with(broker, Optional.of(true), Optional.empty()));
@@ -127,7 +123,7 @@ final class BrokerTransitions {
         && (broker.fenced() || fence(draft, broker));
   }
 
-  /** Some log directories have failed. Their replicas may have lost what was not synced. */
+  /** Handles the failure of some log directories, whose replicas may have lost unsynced records. */
   static boolean loseDirectories(
       MetadataDraft draft, BrokerRegistration broker, List<Uuid> remaining) {
     BrokerRegistration after =
@@ -143,7 +139,7 @@ final class BrokerTransitions {
     return true;
   }
 
-  /** The broker is in sync nowhere any more, and leads nothing. */
+  /** Removes the broker from all ISRs, and so from all leaderships. */
   static boolean leaveIsrs(MetadataDraft draft, int brokerId) {
     for (PartitionKey key : draft.index().of(brokerId)) {
       if (isLeaving(draft, key, brokerId)) {
@@ -156,7 +152,7 @@ final class BrokerTransitions {
     return true;
   }
 
-  /** False where nothing would change: without eligible replicas the last in-sync one stays. */
+  /** Whether leaving the ISR changes anything. Without ELR, the last ISR member stays. */
   private static boolean isLeaving(MetadataDraft draft, PartitionKey key, int brokerId) {
     if (!draft.isInSync(key, brokerId)) {
       return false;

@@ -25,27 +25,23 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Looks after brokers from their registration to their end: heartbeats and their answers, silence,
- * probes, and partitions that wait for their old leader to stop. Runs on the control shard; without
- * brokers in other processes it sets no timer.
- */
+/** Manages brokers on the active controller: registration, heartbeats, session expiry, fencing probes, and the elections that wait for an old leader to stop. Runs on the control shard. Sets no timer on a standalone node. */
 final class ClusterControl {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterControl.class);
 
-  /** How long heartbeats that need a record wait for others to share it. */
+  /** How long a heartbeat that needs a record waits for other heartbeats to share that record. */
   static final long ACK_TICK_MS = 20;
 
-  /** The same for those that are in no hurry, at most; brokers send about at the same time. */
+  /** The longest such wait of a heartbeat that is not urgent. Brokers send at about the same time. */
   static final long PATIENT_MS = 100;
 
-  /** Nobody waits longer than this part of what a lease is shorter than a session. */
+  /** The longer wait is at most this fraction of the margin between lease and session timeout. */
   private static final int PATIENT_DIVISOR = 4;
 
-  /** Until an election whose record could not be written is tried again. */
+  /** The backoff after an election whose record could not be written. */
   private static final long RETRY_MS = 500;
 
-  /** At least between two looks at sessions and leases. */
+  /** The minimum interval between checks of sessions and leases. */
   private static final long MIN_CHECK_MS = 10;
 
   private final DecisionLoop loop;
@@ -61,7 +57,7 @@ final class ClusterControl {
   private long checkAtMs = Long.MAX_VALUE;
   private boolean electing;
 
-  /** {@code nextOffset} tells the offset the next record will have. */
+  /** {@code nextOffset} returns the offset that the next record will get. */
   ClusterControl(
       DecisionLoop loop,
       ElectionContext context,
@@ -85,7 +81,7 @@ final class ClusterControl {
     return acks;
   }
 
-  /** This node decides from now on: everyone has a whole session, but who is dead is found out. */
+  /** Called on becoming the active controller. Every broker gets a full session, and probes find the dead ones sooner. */
   void onActive() {
     long nowMs = clock.monotonicMs();
     MetadataImage image = loop.image();
@@ -101,7 +97,7 @@ final class ClusterControl {
     scheduleCheck();
   }
 
-  /** Another node decides from now on. */
+  /** Called when this node stops being the active controller. */
   void onResigned() {
     if (check != null) {
       check.cancel();
@@ -116,7 +112,7 @@ final class ClusterControl {
   void register(BrokerRegistrationRequestData request, Reply<Long> reply) {
     long nowMs = clock.monotonicMs();
     if (settings.standalone()) {
-      // The elections of this decision must not wait for its lease.
+      // The elections in this decision must not wait for the local broker's lease.
       context.liveness().onRegistered(request.brokerId(), -1, true, nowMs);
     }
     loop.decide(
@@ -133,7 +129,7 @@ final class ClusterControl {
         new OnRegistered(request.brokerId(), reply));
   }
 
-  /** Answers once a record that is appended after now has committed. */
+  /** Responds once a record appended after this call has committed. */
   void heartbeat(BrokerHeartbeatRequestData request, Reply<BrokerHeartbeatResponseData> reply) {
     long nowMs = clock.monotonicMs();
     boolean wasFenced;
@@ -155,7 +151,7 @@ final class ClusterControl {
         new OnHeartbeat(request, nowMs, wasFenced, reply));
   }
 
-  /** The connection on which the broker sent its heartbeats is broken. */
+  /** Probes a broker whose heartbeat connection has closed. */
   void onConnectionLost(int brokerId, long brokerEpoch) {
     BrokerRegistration broker = loop.image().cluster().broker(brokerId);
     if (loop.isActive() && broker != null && broker.epoch() == brokerEpoch && !broker.fenced()) {
@@ -176,7 +172,7 @@ final class ClusterControl {
         new OnStopped());
   }
 
-  /** The answer is those that were fenced. */
+  /** The result is {@code brokerIds}. */
   private Decision<List<Integer>> fence(MetadataImage image, List<Integer> brokerIds) {
     MetadataDraft draft = context.draft(image);
     for (int id : brokerIds) {
@@ -193,7 +189,7 @@ final class ClusterControl {
     context.handovers().onStopped(brokerId);
   }
 
-  /** Looks at sessions, leases and partitions that wait; later again if anything can lapse. */
+  /** Fences brokers with expired sessions, runs the elections that are ready, and schedules the next check. */
   private void check() {
     check = null;
     checkAtMs = Long.MAX_VALUE;
@@ -202,7 +198,7 @@ final class ClusterControl {
     if (!silent.isEmpty()) {
       Probe.FENCED_BY_SILENCE.reached();
       LOG.warn("Brokers {} were silent for broker.session.timeout.ms and are fenced", silent);
-      // Asked again when it is decided: a heartbeat may have come while the decision waited.
+      // Check again in the decision: a heartbeat may arrive while the decision is queued.
       loop.decide(
           image -> fence(image, context.liveness().silent(image, clock.monotonicMs())),
           new OnStopped());
@@ -216,7 +212,7 @@ final class ClusterControl {
     scheduleCheck();
   }
 
-  /** Elects leaders for the partitions whose old ones have stopped. */
+  /** Elects leaders for the partitions whose old leaders have stopped. */
   void electReady() {
     if (electing || context.handovers().ready().isEmpty()) {
       return;
@@ -267,7 +263,7 @@ final class ClusterControl {
     check = timers.schedule(Math.max(MIN_CHECK_MS, atMs - nowMs), this::check);
   }
 
-  /** After each commit: what has changed may have begun a wait. */
+  /** Called after each commit, which may have started a handover or a controlled shutdown. */
   void onCommitted(MetadataDelta delta) {
     if (delta.clusterDelta() != null) {
       delta.clusterDelta().changedBrokers().keySet().forEach(this::noteFenced);
@@ -296,7 +292,7 @@ final class ClusterControl {
     }
   }
 
-  /** From where on the others must know that a broker that wants to stop leads nothing. */
+  /** Records the offset that other brokers must apply before a controlled shutdown can finish. */
   private void noteShutdowns() {
     MetadataImage image = loop.image();
     for (BrokerRegistration broker : image.cluster().brokers().values()) {
@@ -309,7 +305,7 @@ final class ClusterControl {
     }
   }
 
-  /** How long this heartbeat, which needs a record, waits for others to share it. */
+  /** How long this heartbeat waits for other heartbeats to share its record. */
   private long patienceMs(BrokerHeartbeatRequestData request, long nowMs) {
     if (ConfirmationField.isRequested(request)) {
       return ackRecords.earliestInMs();
@@ -322,7 +318,8 @@ final class ClusterControl {
             && !broker.inControlledShutdown()
             && !request.wantFence()
             && !request.wantShutDown()
-            // Else the next one, which cannot come before this answer, may tell what is awaited.
+            // A lagging broker gets no long delay: its next heartbeat may release a handover, and
+            // cannot be sent before this response.
             && request.currentMetadataOffset() >= image.provenance().lastContainedOffset()
             && context.liveness().isAtRest(request.brokerId(), nowMs);
     return isPatient ? Math.max(ACK_TICK_MS, longestPatienceMs()) : ACK_TICK_MS;
@@ -334,7 +331,7 @@ final class ClusterControl {
     return Math.min(PATIENT_MS, marginMs / PATIENT_DIVISOR);
   }
 
-  /** An append failed: those that wait need another record. */
+  /** Schedules another record for the heartbeats that waited for the failed append. */
   void onAppendFailed() {
     acks.onFailed();
     if (acks.needsRecord()) {
@@ -342,7 +339,7 @@ final class ClusterControl {
     }
   }
 
-  /** Goes on after a heartbeat was decided. */
+  /** Completes a heartbeat after its decision. */
   private final class OnHeartbeat implements Reply<Boolean>, HeartbeatAcks.Waiting {
     private final BrokerHeartbeatRequestData request;
     private final long arrivedMs;
@@ -373,7 +370,7 @@ final class ClusterControl {
       // An older request may be a late copy from before the broker was unfenced.
       boolean knowsFencing = HeartbeatDecision.knowsSuccessors(context, request);
       if (isCurrent && wasFenced && broker.fenced() && request.wantFence() && knowsFencing) {
-        // It does not want to lead, so it has stopped to.
+        // A fenced broker that asks to stay fenced has stopped leading.
         noteStopped(request.brokerId());
       }
       electReady();
@@ -391,7 +388,7 @@ final class ClusterControl {
       }
       if (!answer.isFenced()) {
         if (!HeartbeatDecision.knowsSuccessors(context, request)) {
-          // An error grants no lease, and makes brokers of every release try again soon.
+          // An error grants no lease, and makes brokers of every release retry soon.
           reply.fail(
               Errors.OFFSET_NOT_AVAILABLE.exception(
                   "Broker %d gets no lease until it has applied metadata offset %d."
@@ -419,7 +416,7 @@ final class ClusterControl {
     }
   }
 
-  /** Goes on after a registration: the run before is dead. */
+  /** Completes a registration, which proves that the previous incarnation has stopped. */
   private final class OnRegistered implements Reply<BrokerRegistering.Registered> {
     private final int brokerId;
     private final Reply<Long> reply;
@@ -448,7 +445,7 @@ final class ClusterControl {
     }
   }
 
-  /** Goes on after brokers were fenced that are proven to serve no more. */
+  /** Ends the leases of stopped brokers once their fencing has committed. */
   private final class OnStopped implements Reply<List<Integer>> {
     @Override
     public void succeed(List<Integer> brokerIds) {
@@ -458,23 +455,23 @@ final class ClusterControl {
 
     @Override
     public void fail(Throwable cause) {
-      LOG.warn("Brokers could not be fenced: {}", cause.getMessage());
+      LOG.warn("Failed to fence brokers: {}", cause.getMessage());
       scheduleCheck();
     }
   }
 
-  /** Of decisions that nobody asked for. */
+  /** The reply for decisions that the controller starts itself; it only logs failures. */
   static final class Logged<T> implements Reply<T> {
     @Override
     public void succeed(T result) {}
 
     @Override
     public void fail(Throwable cause) {
-      LOG.warn("The controller could not decide: {}", cause.getMessage());
+      LOG.warn("A controller operation failed: {}", cause.getMessage());
     }
   }
 
-  /** Goes on after elections. */
+  /** Starts the next round of elections when one has finished. */
   private final class AfterElection implements Reply<Boolean> {
     @Override
     public void succeed(Boolean done) {
@@ -485,7 +482,7 @@ final class ClusterControl {
     @Override
     public void fail(Throwable cause) {
       electing = false;
-      LOG.warn("Leaders could not be elected: {}", cause.getMessage());
+      LOG.warn("Failed to elect leaders: {}", cause.getMessage());
       scheduleCheck();
     }
   }

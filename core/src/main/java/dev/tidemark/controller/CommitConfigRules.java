@@ -39,7 +39,7 @@ final class CommitConfigRules {
     }
   }
 
-  /** Checks a change and rewrites {@code proposed}: switching off only starts the draining. */
+  /** Checks a change and rewrites {@code proposed}: turning quorum commit off only starts the draining. */
   void onAlter(
       TopicImage topic, Map<String, String> current, Map<String, @Nullable String> proposed) {
     rejectDraining(proposed.get(CommitConfig.DRAINING), current.get(CommitConfig.DRAINING));

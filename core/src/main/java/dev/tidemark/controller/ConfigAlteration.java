@@ -26,7 +26,7 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.jspecify.annotations.Nullable;
 
-/** Decides IncrementalAlterConfigs (KIP-339) and the older AlterConfigs, which replaces all. */
+/** Decides IncrementalAlterConfigs (KIP-339) and the older AlterConfigs, which replaces all configs of a resource. */
 final class ConfigAlteration {
   /** Kafka's limit on the records of one request; each resource is validated as a whole. */
   private static final int MAX_RESOURCES = 10_000;
@@ -154,7 +154,7 @@ final class ConfigAlteration {
         (short) 0);
   }
 
-  /** The resource's configs after the asked changes, sorted by key. */
+  /** The resource's configs after the requested changes, sorted by key. */
   private Map<String, @Nullable String> changed(
       ConfigResource resource, Map<String, String> current, AlterConfigsResource asked) {
     Map<String, @Nullable String> proposed = new TreeMap<>(current);

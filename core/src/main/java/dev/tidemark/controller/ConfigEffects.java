@@ -13,12 +13,7 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
-/**
- * What changed configs mean for partitions, in the same batch as the configs: with a lower
- * min.insync.replicas the high watermark may go on without those that were eligible to lead, so
- * they are not any more (KIP-966); where unclean elections are allowed now, partitions without a
- * leader get one.
- */
+/** Adds the partition changes that follow from changed configs to the same batch. With a lower min.insync.replicas the high watermark may advance without the ELR members, so they leave the ELR (KIP-966). If unclean elections become allowed, leaderless partitions get a leader. */
 final class ConfigEffects {
   private final ElectionContext context;
 
@@ -26,9 +21,7 @@ final class ConfigEffects {
     this.context = context;
   }
 
-  /**
-   * {@code decision} and what follows from it; {@code redo} is asked when one batch is too small.
-   */
+  /** Returns {@code decision} with its effects added. {@code redo} repeats the decision if they need more than one batch. */
   <T> Decision<T> with(
       MetadataImage image,
       Decision<T> decision,
@@ -50,7 +43,8 @@ final class ConfigEffects {
         review(draft, floors, context.index().withEligible())
             && review(draft, elections, context.index().leaderless());
     if (!done) {
-      // Safe before the configs change, too: fewer may lead, or nobody who may not.
+      // These records are safe before the config change too: they only shrink ELRs or elect leaders
+      // that the new config allows.
       return Decision.first(draft.records(), redo);
     }
     switched.forEach(topic -> CommitSwitch.startEpochs(image, draft, topic));
@@ -82,7 +76,7 @@ final class ConfigEffects {
     return delta.apply(image.provenance());
   }
 
-  /** The topics whose value of one key may change. */
+  /** The topics whose value of one config may change. */
   private static final class Topics {
     private final String key;
     private final Set<String> names = new HashSet<>();

@@ -56,11 +56,7 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.common.ProducerIdsBlock;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Decides what cluster metadata becomes. Owned by the control shard; every method runs there. Each
- * reply comes on the control shard after the records are durable and were handed to the data shard,
- * so that what is executed on the data shard from the reply sees them.
- */
+/** The controller: turns requests into changes of the cluster metadata. Owned by the control shard, where every method runs. A reply is called on the control shard after its records are durable and handed to the data shard, so a task that the reply submits to the data shard sees them. */
 public final class Controller {
   private final MetadataLog log;
   private final MetadataView view;
@@ -127,32 +123,30 @@ public final class Controller {
     this.configEffects = new ConfigEffects(context);
   }
 
-  /** Hears who decides, on the control shard; to be set before {@link #start}. */
+  /** Sets the listener for changes of the active controller, called on the control shard. Call before {@link #start}. */
   public void onLeaderChange(Consumer<Leadership> hearer) {
     leaderListener = hearer;
   }
 
-  /** Adds to the first records of a new cluster; to be called before {@link #start}. */
+  /** Adds to the bootstrap records of a new cluster. Call before {@link #start}. */
   public void bootstrapWith(List<ApiMessageAndVersion> records) {
     bootstrapRecords = List.copyOf(records);
   }
 
   /**
-   * Takes part in the quorum: replays the metadata log and hands the image it leads to to the data
-   * shard. While the log says that this node is active it decides; else its methods fail with
-   * NOT_CONTROLLER. A log with one voter makes it so before this returns.
-   *
-   * @throws IOException also when the first records of a new log cannot be written
-   */
+ * Joins the quorum, replays the metadata log and publishes the resulting image to the data shard. Requests fail with NOT_CONTROLLER unless this node is the active controller. A single voter becomes active before this method returns.
+ *
+ * @throws IOException also if the bootstrap records of a new log cannot be written
+ */
   public void start() throws IOException {
     loop.start();
     Throwable failure = bootstrapFailure;
     if (failure != null) {
-      throw new IOException("The first metadata records were not written", failure);
+      throw new IOException("Failed to write the bootstrap metadata records", failure);
     }
   }
 
-  /** The first records of a cluster, unless a format wrote them, or what it left out. */
+  /** Writes the bootstrap records, unless the log already has a metadata.version. */
   private void bootstrap() {
     if (loop.image().features().metadataVersion().isPresent()) {
       return;
@@ -173,54 +167,44 @@ public final class Controller {
         });
   }
 
-  /**
-   * Registers a new incarnation of a broker (KIP-631), fenced until its heartbeats say that it has
-   * caught up. The broker of a standalone node is unfenced at once; unless it shut down cleanly,
-   * its partitions begin a new leader epoch. The reply is the broker epoch. Fails with Kafka's
-   * exceptions for DUPLICATE_BROKER_REGISTRATION, INCONSISTENT_CLUSTER_ID, INVALID_REGISTRATION,
-   * UNSUPPORTED_VERSION.
-   */
+  /** Registers a new incarnation of a broker (KIP-631), fenced until its heartbeats show that it has caught up. The broker of a standalone node is unfenced at once; unless it shut down cleanly, its partitions start a new leader epoch. The reply is the broker epoch. Fails with Kafka's exceptions for DUPLICATE_BROKER_REGISTRATION, INCONSISTENT_CLUSTER_ID, INVALID_REGISTRATION and UNSUPPORTED_VERSION. */
   public void registerBroker(BrokerRegistrationRequestData request, Reply<Long> reply) {
     lifecycle.register(request, reply);
   }
 
   /**
-   * Takes a broker's heartbeat (KIP-631). The answer is given after a record that was appended
-   * after now has committed; only an answer without an error that says the broker is not fenced
-   * grants it a lease. Fails with Kafka's exceptions for BROKER_ID_NOT_REGISTERED,
-   * STALE_BROKER_EPOCH and NOT_CONTROLLER, and with OFFSET_NOT_AVAILABLE while the broker may be
-   * unaware of a leader that has replaced it. A broker that sends {@code wantFence} serves as no
-   * leader, and one that tells a metadata offset acts upon all metadata up to it. From folders that
-   * it tells to be offline it serves nothing.
-   */
+ * Handles a BrokerHeartbeat (KIP-631). The response is sent once a record appended after this call has committed. It grants a lease only if it has no error and says that the broker is unfenced. Fails with Kafka's exceptions for BROKER_ID_NOT_REGISTERED, STALE_BROKER_EPOCH and NOT_CONTROLLER, and with OFFSET_NOT_AVAILABLE while the broker may be unaware of a leader that has replaced it.
+ *
+ * <p>The controller relies on three promises of the broker: it leads no partition while it sends {@code wantFence}, it has applied all metadata up to the reported offset, and it serves nothing from the log directories that it reports as offline.
+ */
   public void heartbeat(
       BrokerHeartbeatRequestData request, Reply<BrokerHeartbeatResponseData> reply) {
     lifecycle.heartbeat(request, reply);
   }
 
-  /** The connection on which a broker sent its heartbeats is broken: finds out if it is dead. */
+  /** Probes a broker whose heartbeat connection has closed, and fences it if it is dead. */
   public void onConnectionLost(int brokerId, long brokerEpoch) {
     lifecycle.onConnectionLost(brokerId, brokerEpoch);
   }
 
-  /** Forgets a broker. The reply is its id; fails with BROKER_ID_NOT_REGISTERED. */
+  /** Unregisters a broker. The reply is its id; fails with BROKER_ID_NOT_REGISTERED. */
   public void unregisterBroker(int brokerId, Reply<Integer> reply) {
     loop.decide(now -> BrokerRemoval.decide(now, context, brokerId), reply);
   }
 
-  /** Changes ISRs as leaders propose it (KIP-497); fails with STALE_BROKER_EPOCH. */
+  /** Applies the ISR changes that a leader proposes (KIP-497); fails with STALE_BROKER_EPOCH. */
   public void alterPartition(
       AlterPartitionRequestData request, Reply<AlterPartitionResponseData> reply) {
     loop.decide(now -> IsrAlteration.decide(now, context, request), reply);
   }
 
-  /** Notes in which data folders a broker's replicas lie; fails with STALE_BROKER_EPOCH. */
+  /** Records the log directories of a broker's replicas; fails with STALE_BROKER_EPOCH. */
   public void assignReplicasToDirs(
       AssignReplicasToDirsRequestData request, Reply<AssignReplicasToDirsResponseData> reply) {
     loop.decide(now -> DirectoryAssignment.decide(now, context, request), reply);
   }
 
-  /** Waits while a broker may still serve a deleted topic of one of the names. */
+  /** Creates topics. Waits while a broker may still serve a deleted topic with one of the names. */
   public void createTopics(CreateTopicsRequestData request, Reply<CreateTopicsResponseData> reply) {
     topicCreations.create(request, reply);
   }
@@ -245,16 +229,16 @@ public final class Controller {
   }
 
   /**
-   * Makes other levels of features final.
-   *
-   * @param version of the request
-   */
+ * Finalizes new feature levels.
+ *
+ * @param version the request version
+ */
   public void updateFeatures(
       UpdateFeaturesRequestData request, short version, Reply<UpdateFeaturesResponseData> reply) {
     loop.decide(now -> FeatureUpdate.decide(now, request, version), reply);
   }
 
-  /** Elects leaders; answered once the partitions have them, or the request's time is over. */
+  /** Elects leaders. Responds once the partitions have leaders or the request times out. */
   public void electLeaders(ElectLeadersRequestData request, Reply<ElectLeadersResponseData> reply) {
     loop.decide(
         now -> LeaderElection.decide(now, context, request),
@@ -277,7 +261,7 @@ public final class Controller {
     loop.decide(now -> PartitionReassignment.decide(now, context, placement, request), reply);
   }
 
-  /** Lists the partitions that move, as it stands after all that was decided before. */
+  /** Lists the ongoing reassignments, after all earlier decisions have committed. */
   public void listPartitionReassignments(
       ListPartitionReassignmentsRequestData request,
       Reply<ListPartitionReassignmentsResponseData> reply) {
@@ -329,17 +313,17 @@ public final class Controller {
     return loop.image();
   }
 
-  /** Leaders that this controller elected from outside ISR and ELR. May be read on any thread. */
+  /** The number of unclean elections on this controller. May be read on any thread. */
   public long uncleanElections() {
     return alarms.uncleanElections();
   }
 
-  /** Facts for DescribeQuorum. */
+  /** The state for DescribeQuorum. */
   public QuorumState quorumState() {
     return log.state();
   }
 
-  /** Keeps up with the metadata whatever is derived from it. */
+  /** Updates the state that is derived from the metadata. */
   private final class Batches implements DecisionLoop.Listener {
     @Override
     public void logInBackground(Runnable logging) {

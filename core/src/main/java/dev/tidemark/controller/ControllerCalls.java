@@ -6,7 +6,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.kafka.common.errors.KafkaStorageException;
 
-/** Calls the controller from the data shard, and brings its replies back there. */
+/** Calls the controller from the data shard, and runs its replies on the data shard. */
 public final class ControllerCalls {
   private final Controller controller;
   private final Shard control;
@@ -24,20 +24,17 @@ public final class ControllerCalls {
     this.data = data;
   }
 
-  /** {@code action} runs on the data shard when the controller could not write its log. */
+  /** Sets the action to run on the data shard when the controller fails to write its log. */
   public void onStorageFailure(Runnable action) {
     whenStorageFails = action;
   }
 
-  /**
-   * Runs {@code call} with the controller on the control shard; {@code reply} is told on the data
-   * shard, after the metadata the call led to was published there.
-   */
+  /** Runs {@code call} on the control shard. {@code reply} is called on the data shard, after the resulting metadata is published there. */
   public <T> void call(BiConsumer<Controller, Reply<T>> call, Reply<T> reply) {
     control.execute(() -> call.accept(controller, new OnData<>(reply)));
   }
 
-  /** Tells the controller something that has no answer. */
+  /** Runs a call that has no reply on the control shard. */
   public void tell(Consumer<Controller> news) {
     control.execute(() -> news.accept(controller));
   }

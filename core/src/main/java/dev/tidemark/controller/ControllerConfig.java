@@ -5,14 +5,11 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 
 /**
- * What the controller needs of server.properties.
+ * The controller's configs from server.properties.
  *
- * @param nodeId this node
- * @param numPartitions of topics that are created without a count
- * @param defaultReplicationFactor of topics that are created without one; empty = 3, or as many as
- *     there are brokers when they are fewer
- * @param deleteTopicEnable whether topics may be deleted
- * @param properties the file's texts by key, the lowest level of every topic's configs
+ * @param numPartitions the default partition count
+ * @param defaultReplicationFactor empty means 3, or the number of brokers if that is lower
+ * @param properties all of server.properties, which supplies the last fallback for topic configs
  */
 public record ControllerConfig(
     int nodeId,

@@ -11,7 +11,7 @@ import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicCo
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.image.MetadataImage;
 
-/** What CreateTopics tells of a new topic's configs: every key with the value that holds. */
+/** The configs of a new topic in a CreateTopics response: every key with its effective value. */
 final class CreatedTopicConfigs {
   private CreatedTopicConfigs() {}
 

@@ -7,11 +7,9 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the controller decided: records that take effect together, and the answer to give once they
- * are durable.
+ * The result of a controller operation: records that commit atomically, and the response to send once they are durable.
  *
- * @param next decides what is left, from the metadata that these records lead to and before
- *     anything else; null when the answer is {@code response}
+ * @param next continues the operation on the image after these records, before any other operation; null if {@code response} is final
  */
 record Decision<T>(
     List<ApiMessageAndVersion> records,
@@ -25,12 +23,12 @@ record Decision<T>(
     this(records, response, null);
   }
 
-  /** An answer that changes nothing. */
+  /** A response without records. */
   static <T> Decision<T> of(T response) {
     return new Decision<>(List.of(), response);
   }
 
-  /** The first of several batches, where one would be too large. */
+  /** The first batch of an operation that is too large for one batch. */
   static <T> Decision<T> first(
       List<ApiMessageAndVersion> records, Function<MetadataImage, Decision<T>> next) {
     return new Decision<>(records, null, next);

@@ -26,43 +26,37 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Makes one decision after the other, each from the image of all that is committed. One batch is in
- * flight at a time; what is asked meanwhile waits. Owned by the control shard.
- */
+/** Runs controller operations one at a time, each on the committed metadata image. Only one batch is in flight; operations that arrive meanwhile are queued. Owned by the control shard. */
 final class DecisionLoop {
   private static final Logger LOG = LoggerFactory.getLogger(DecisionLoop.class);
 
-  /** Calls that wait for the batch in flight. */
+  /** The limit on queued operations. */
   static final int MAX_WAITING = 10_000;
 
-  /** Hears of the batches, on the control shard. */
+  /** Receives the loop's events on the control shard. */
   interface Listener {
     /** A batch is about to be handed to the log. */
     void onAppend();
 
-    /** A batch has committed; called before its decision is answered. */
+    /** A batch has committed. Called before the reply of its decision. */
     void onCommitted(MetadataDelta delta, MetadataImage image);
 
-    /** The batch that was appended last failed, or it is not known whether it is there. */
+    /** The last append failed, or its outcome is unknown. */
     void onAppendFailed();
 
-    /** What the log held at the start was told by one {@link #onCommitted}. */
+    /** The startup replay has been published, in a single {@link #onCommitted}. */
     void onReplayed();
 
-    /** This node decides from now on, from all that is committed. */
+    /** This node has become the active controller, and has applied all committed records. */
     void onActive();
 
-    /** Another node decides from now on. */
+    /** This node has stopped being the active controller. */
     void onResigned();
 
-    /** Another active controller is known, or none; after the other calls. */
+    /** The known active controller has changed, possibly to none. Called after the other methods. */
     default void onLeadership(Leadership now) {}
 
-    /**
-     * The log tells what it held at the start only now that it knows what of it is committed. When
-     * all of that is told, {@link DecisionLoop#endReplay} is to be called, in a later event.
-     */
+    /** The startup replay has begun after {@code start} returned, because the log first had to learn its committed offset. The listener must call {@link DecisionLoop#endReplay} in a later event. */
     default void onLateReplay() {}
 
     /** Runs logging that is too slow for the control shard. */
@@ -96,14 +90,10 @@ final class DecisionLoop {
     return image;
   }
 
-  /**
-   * Takes part in the quorum. What the log holds already is replayed as one change: before this
-   * returns by a log with one voter, which makes this node active then, and by others as soon as
-   * they know what of it is committed.
-   */
+  /** Joins the quorum. The existing log is replayed as one delta. A single voter does so, and becomes active, before this method returns; other nodes do so once they know the committed offset. */
   void start() throws IOException {
     if (isStarted) {
-      throw new IllegalStateException("The controller was started before");
+      throw new IllegalStateException("The controller is already started");
     }
     log.start(new FromLog());
     isStarted = true;
@@ -112,7 +102,7 @@ final class DecisionLoop {
     }
   }
 
-  /** All that the log held at the start was told; without effect when it was known before. */
+  /** Publishes the startup replay. Further calls have no effect. */
   void endReplay() {
     MetadataDelta delta = replayed;
     if (delta == null) {
@@ -131,19 +121,19 @@ final class DecisionLoop {
     }
   }
 
-  /** The topics whose deletion stands in the log as it was replayed; not changed after that. */
+  /** The ids of the topics deleted in the startup replay. The set does not change after it. */
   Set<Uuid> deletedBefore() {
     return deletedBefore;
   }
 
-  /** Follows what the log said last of who decides. */
+  /** Becomes active or resigns, according to the log's last leader change. */
   private void applyLeadership() {
     boolean wasActive = isActive;
     isActive = leadership.isActive();
     if (wasActive && (!isActive || leadership.epoch() != activeEpoch)) {
       isActive = false;
       Probe.CONTROLLER_RESIGNS.reached();
-      runWaiting(); // what waits fails
+      runWaiting(); // fails the queued operations
       listener.onResigned();
       isActive = leadership.isActive();
       wasActive = false;
@@ -162,7 +152,7 @@ final class DecisionLoop {
     return new NotControllerException("This node is not the active controller");
   }
 
-  /** Decides now, or when what was asked before is done. */
+  /** Runs the operation now, or queues it behind the batch in flight. */
   <T> void decide(Function<MetadataImage, Decision<T>> decider, Reply<T> reply) {
     if (!inFlight) {
       decideNow(decider, reply);
@@ -171,7 +161,7 @@ final class DecisionLoop {
     } else {
       reply.fail(
           new ThrottlingQuotaExceededException(
-              "The controller has " + MAX_WAITING + " calls waiting; try again"));
+              "The controller has " + MAX_WAITING + " operations queued; try again"));
     }
   }
 
@@ -208,11 +198,11 @@ final class DecisionLoop {
     } else if (response != null) {
       reply.succeed(response);
     } else {
-      reply.fail(new IllegalStateException("A decision had no answer"));
+      reply.fail(new IllegalStateException("A decision has no response"));
     }
   }
 
-  /** A batch that ends at once does not nest the next one in it. */
+  /** Not reentrant, so that batches that commit synchronously do not nest. */
   private void runWaiting() {
     if (isRunningWaiting) {
       return;
@@ -227,7 +217,7 @@ final class DecisionLoop {
     }
   }
 
-  /** Sums the log up; the image is that of its end, as nothing is in flight. */
+  /** Takes a snapshot only with no batch in flight, when the image matches the log end. */
   private void takeSnapshotIfDue() {
     // A controller that starts from the snapshot could not wait for an unregistered broker's lease.
     if (inFlight || !log.isSnapshotDue() || !removals.unregisteredBrokers().isEmpty()) {
@@ -237,11 +227,11 @@ final class DecisionLoop {
     try {
       log.takeSnapshot(to -> now.write(to, new ImageWriterOptions.Builder(now).build()));
     } catch (IOException | RuntimeException e) {
-      LOG.error("The metadata log cannot be summed up and goes on growing: {}", e.getMessage(), e);
+      LOG.error("Failed to take a snapshot, so the metadata log keeps growing: {}", e.getMessage(), e);
     }
   }
 
-  /** What the log tells. */
+  /** Handles the metadata log's events. */
   private final class FromLog implements MetadataLog.Listener {
     @Override
     public void onCommit(MetadataBatch batch) {
@@ -273,7 +263,7 @@ final class DecisionLoop {
       }
     }
 
-    /** In place of all that is known. */
+    /** Replaces the whole image. */
     @Override
     public void onSnapshot(MetadataBatch everything) {
       MetadataDelta delta = replayed == null ? delta(image) : delta(MetadataImage.EMPTY);
@@ -293,7 +283,7 @@ final class DecisionLoop {
     public void onLeaderChange(Leadership now) {
       leadership = now;
       if (replayed != null && isStarted && now.isActive()) {
-        endReplay(); // an active node was told all that is committed
+        endReplay(); // an active node has received all committed records
       } else if (replayed == null) {
         applyLeadership();
       }
@@ -315,7 +305,7 @@ final class DecisionLoop {
     return new MetadataDelta.Builder().setImage(from).build();
   }
 
-  /** The end of the batch in flight. */
+  /** Completes the batch in flight. */
   private final class Commit<T> implements MetadataLog.Completion {
     private final Decision<T> decision;
     private final Reply<T> reply;
@@ -334,7 +324,7 @@ final class DecisionLoop {
       takeSnapshotIfDue();
     }
 
-    /** Broker epochs are offsets, or two runs could have the same. */
+    /** A broker epoch must equal its record's offset, or two incarnations could share an epoch. */
     private void checkBrokerEpoch(long firstOffset) {
       if (decision.records().get(0).message() instanceof RegisterBrokerRecord broker
           && broker.brokerEpoch() != firstOffset) {
@@ -354,10 +344,10 @@ final class DecisionLoop {
         Probe.DECISION_DROPPED.reached();
         reply.fail(cause);
       } else {
-        LOG.error("Metadata could not be written: {}", cause.getMessage());
+        LOG.error("Failed to write to the metadata log: {}", cause.getMessage());
         reply.fail(
             new KafkaStorageException(
-                "The controller could not write its log, nothing was changed: "
+                "The controller could not write its log, so nothing was changed: "
                     + cause.getMessage(),
                 cause));
       }

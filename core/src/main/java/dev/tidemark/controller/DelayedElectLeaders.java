@@ -16,10 +16,7 @@ import org.apache.kafka.image.TopicDelta;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Answers to ElectLeaders that wait until the partitions have their leaders: who asks for the
- * metadata next finds what the answer says. Bounded by the time-out of the request.
- */
+/** Holds ElectLeaders responses until the partitions have leaders or the request times out, so that the client's next Metadata request agrees with the response. */
 final class DelayedElectLeaders {
   private final Timers timers;
   private final List<Waiting> waiting = new ArrayList<>();
@@ -28,7 +25,7 @@ final class DelayedElectLeaders {
     this.timers = timers;
   }
 
-  /** Answers once none of the moving partitions is without a leader. */
+  /** Responds once all partitions in {@code outcome.moving()} have a leader. */
   void await(
       LeaderElection.Outcome outcome, long timeoutMs, Reply<ElectLeadersResponseData> reply) {
     if (outcome.moving().isEmpty()) {
@@ -64,7 +61,7 @@ final class DelayedElectLeaders {
     }
   }
 
-  /** Another node decides from now on; the moves go on there. */
+  /** Times out all requests. The next active controller completes the elections. */
   void onResigned() {
     List.copyOf(waiting).forEach(this::timeOut);
   }
@@ -76,7 +73,7 @@ final class DelayedElectLeaders {
             result ->
                 result
                     .setErrorCode(Errors.REQUEST_TIMED_OUT.code())
-                    .setErrorMessage("The old leader has not stopped yet; the move goes on."));
+                    .setErrorMessage("The old leader has not stopped yet; the election continues."));
     answer(one);
   }
 
@@ -89,7 +86,7 @@ final class DelayedElectLeaders {
     }
   }
 
-  /** One request. */
+  /** A waiting request. */
   private static final class Waiting {
     final ElectLeadersResponseData response;
     final ElectionType type;

@@ -13,11 +13,7 @@ import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
 
-/**
- * Holds CreateTopics back while a broker may still serve a deleted topic of the same name. Clients
- * address partitions by name, so the new topic would be a second leader. The wait ends when every
- * broker has acknowledged the deletion, or is fenced and without a lease.
- */
+/** Delays CreateTopics while a broker may still serve a deleted topic of the same name. Clients address partitions by name, so the new topic would have a second leader. The wait ends when every broker has acknowledged the deletion, or is fenced and without a lease. */
 final class DelayedTopicCreations {
   private static final long CHECK_MS = 10;
   private static final int MAX_WAITING = 1_000;
@@ -87,7 +83,7 @@ final class DelayedTopicCreations {
       if (waiting.size() >= MAX_WAITING) {
         throw new Refusal(
             Errors.THROTTLING_QUOTA_EXCEEDED,
-            "%d requests wait for brokers to apply the deletion of a topic; try again."
+            "%d requests are waiting for brokers to apply the deletion of a topic; try again."
                 .formatted(MAX_WAITING));
       }
       return Decision.of(Optional.empty());

@@ -10,10 +10,7 @@ import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 
-/**
- * Notes in which data folder a broker's replica lies (KIP-858). A replica in a folder that is not
- * online is in sync no more.
- */
+/** Decides AssignReplicasToDirs (KIP-858). A replica that is assigned to an offline log directory leaves the ISR. */
 final class DirectoryAssignment {
   private DirectoryAssignment() {}
 

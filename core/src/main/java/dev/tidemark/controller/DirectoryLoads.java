@@ -8,17 +8,17 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.metadata.PartitionRegistration;
 
-/** How many partitions lie in each data folder, by directory id (KIP-858). */
+/** The number of replicas in each log directory, by directory id (KIP-858). */
 final class DirectoryLoads {
   private final Map<Uuid, Integer> committed = new HashMap<>();
   private final Map<Uuid, Integer> planned = new HashMap<>();
 
-  /** Forgets what was chosen before and not committed. */
+  /** Discards the uncommitted choices of the previous decision. */
   void startDecision() {
     planned.clear();
   }
 
-  /** The folder with the fewest partitions, the first of several; it has one more from now on. */
+  /** Returns the first directory with the fewest replicas, and counts one more for it. */
   Uuid choose(List<Uuid> directories) {
     Uuid best = DirectoryId.UNASSIGNED;
     int fewest = Integer.MAX_VALUE;

@@ -83,7 +83,7 @@ public final class ElectionAlarms {
     logged = lines;
   }
 
-  /** What a partition without a leader waits for, and what an operator can do. */
+  /** Describes what a leaderless partition waits for, and what an operator can do. */
   static String whyOffline(PartitionChange partition) {
     LogComparison logs = partition.logs();
     List<Integer> eligible =
@@ -93,11 +93,11 @@ public final class ElectionAlarms {
     if (partition.commitSlack() > 0) {
       cause =
           eligible.size() > partition.commitSlack()
-              ? "quorum commit needs the logs of %d of the brokers %s, and the best of them running"
+              ? "quorum commit needs the logs of %d of the brokers %s, and the broker with the best log must be running"
                   .formatted(partition.commitSlack() + 1, eligible)
-              : "too few replicas are eligible for quorum commit, so it needs the logs of all";
+              : "too few replicas are eligible for quorum commit, so it needs the logs of all replicas";
     } else if (!awaited.isEmpty()) {
-      cause = "it waits for one of the brokers %s, which may lead it".formatted(awaited);
+      cause = "it waits for one of the brokers %s, which are eligible to lead it".formatted(awaited);
     } else if (!logs.missing().isEmpty()) {
       cause =
           "no replica is eligible, and it waits to compare the logs of brokers " + logs.missing();

@@ -1,6 +1,6 @@
 package dev.tidemark.controller;
 
-/** What elections ask beyond the metadata. Owned by the control shard. */
+/** The state that elections need in addition to the metadata image. Owned by the control shard. */
 record ElectionContext(
     PartitionPolicy policy,
     PartitionIndex index,

@@ -27,20 +27,14 @@ import org.apache.kafka.server.common.EligibleLeaderReplicasVersion;
 import org.apache.kafka.server.common.Feature;
 import org.apache.kafka.server.common.MetadataVersion;
 
-/**
- * Decides UpdateFeatures (KIP-584, KIP-1022): all of the asked levels become final, or none. A
- * level is lowered only where the request says so, and metadata.version only where no record would
- * lose its meaning.
- */
+/** Decides UpdateFeatures (KIP-584, KIP-1022): either all requested levels are finalized, or none. A level is lowered only if the request allows a downgrade, and metadata.version only if no metadata would be lost. */
 final class FeatureUpdate {
   private static final short LAST_VERSION_WITH_RESULTS = 1;
   private static final short OFF = 0;
 
   private FeatureUpdate() {}
 
-  /**
-   * @param version of the request: the older answers have a line for each feature
-   */
+  /** {@code version} is the request version; older responses have a result for each feature. */
   static Decision<UpdateFeaturesResponseData> decide(
       MetadataImage image, UpdateFeaturesRequestData request, short version) {
     UpdateFeaturesResponseData response = new UpdateFeaturesResponseData().setErrorMessage(null);
@@ -71,7 +65,7 @@ final class FeatureUpdate {
     return request.validateOnly() ? Decision.of(response) : new Decision<>(records, response);
   }
 
-  /** The level of kraft.version stands in the log's own control records. */
+  /** Skips kraft.version, whose level is stored in the log's control records. */
   private static void addRecord(FeatureUpdateKey update, List<ApiMessageAndVersion> records) {
     if (!update.feature().equals(Feature.KRAFT_VERSION.featureName())) {
       records.add(
@@ -89,11 +83,11 @@ final class FeatureUpdate {
     short level = update.maxVersionLevel();
     UpgradeType type = type(update, version);
     if (type == UpgradeType.UNKNOWN) {
-      throw refused(update, "the upgrade type " + update.upgradeType() + " is not known");
+      throw refused(update, "the upgrade type " + update.upgradeType() + " is unknown");
     }
     ClusterFeatures.Range supported = ClusterFeatures.supported().get(feature);
     if (supported == null) {
-      throw refused(update, "this version knows no feature of that name");
+      throw refused(update, "this release has no feature of that name");
     }
     boolean isOff = level == OFF && !feature.equals(MetadataVersion.FEATURE_NAME);
     if (level < 0 || (!isOff && !supported.contains(level))) {
@@ -105,11 +99,11 @@ final class FeatureUpdate {
     if (level < current && type == UpgradeType.UPGRADE) {
       throw refused(
           update,
-          "it is at level %d; to lower it, ask for a safe or an unsafe downgrade"
+          "it is at level %d; to lower it, request a safe or an unsafe downgrade"
               .formatted(current));
     }
     if (level > current && type != UpgradeType.UPGRADE) {
-      throw refused(update, "it is at level %d; this is no downgrade".formatted(current));
+      throw refused(update, "it is at level %d, so this is not a downgrade".formatted(current));
     }
     if (level < current) {
       checkDowngrade(update, current);
@@ -118,7 +112,7 @@ final class FeatureUpdate {
     checkDependencies(update, proposed);
   }
 
-  /** A registered broker that does not understand the level would have to stop. */
+  /** Every registered broker must support the level, or it would have to stop. */
   private static void checkBrokers(MetadataImage image, FeatureUpdateKey update) {
     if (update.maxVersionLevel() == OFF) {
       return;
@@ -128,7 +122,7 @@ final class FeatureUpdate {
       if (range == null || !range.contains(update.maxVersionLevel())) {
         throw refused(
             update,
-            "broker %d supports %s; update or unregister it"
+            "broker %d supports %s; upgrade or unregister it"
                 .formatted(
                     broker.id(),
                     range == null ? "no level of it" : range.min() + " to " + range.max()));
@@ -145,7 +139,7 @@ final class FeatureUpdate {
 
   private static void checkDowngrade(FeatureUpdateKey update, short current) {
     if (update.feature().equals(Feature.KRAFT_VERSION.featureName())) {
-      throw refused(update, "the format of the quorum's records cannot go back");
+      throw refused(update, "the format of the quorum's records cannot be downgraded");
     }
     if (update.feature().equals(MetadataVersion.FEATURE_NAME)
         && MetadataVersion.checkIfMetadataChanged(
@@ -156,9 +150,7 @@ final class FeatureUpdate {
     }
   }
 
-  /**
-   * A node of the lower level could not fetch from several shards, and ignores our topic configs.
-   */
+  /** A node at the lower level cannot fetch from several shards, and ignores Tidemark's topic configs. */
   private static void checkUnused(MetadataImage image, FeatureUpdateKey update) {
     for (BrokerRegistration broker : new TreeMap<>(image.cluster().brokers()).values()) {
       int shards = RegisteredShards.of(broker).count();
@@ -186,7 +178,7 @@ final class FeatureUpdate {
             && topicKey.equals(CommitConfig.SLACK);
   }
 
-  /** What one feature asks of others; ours and those of the log itself ask nothing. */
+  /** Checks the dependencies between Kafka's features. The other features have none. */
   private static void checkDependencies(FeatureUpdateKey update, Map<String, Short> proposed) {
     String feature = update.feature();
     if (!MetadataBootstrap.isKafkas(feature)) {

@@ -8,13 +8,9 @@ import org.apache.kafka.metadata.BrokerRegistration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Finds out whether a broker that went quiet is dead. A broken connection alone proves nothing; a
- * listener that refuses twice, {@link #PAUSE_MS} apart, does, because a broker closes it only after
- * it has given up its lease. Everything else leaves the broker to its session.
- */
+/** Detects dead brokers before their session expires. A closed connection proves nothing. A listener that refuses two connections, {@link #PAUSE_MS} apart, is proof, because a broker closes its listener only after giving up its lease. In all other cases the session timeout applies. */
 final class FencingProbes {
-  /** Between the two attempts; a listener that is being opened anew refuses for a moment. */
+  /** The delay between the two attempts. A listener that is being reopened refuses connections briefly. */
   static final long PAUSE_MS = 100;
 
   private static final Logger LOG = LoggerFactory.getLogger(FencingProbes.class);
@@ -25,10 +21,10 @@ final class FencingProbes {
   private final Map<Integer, Run> running = new HashMap<>();
   private long runs;
 
-  /** The two attempts on one incarnation; the number tells them from cancelled ones. */
+  /** The two attempts on one incarnation. The number distinguishes them from canceled ones. */
   private record Run(BrokerRegistration broker, long number) {}
 
-  /** Hears of what is proven. */
+  /** Notified of brokers that are proven dead. */
   @FunctionalInterface
   interface Listener {
     void onDead(int brokerId, long brokerEpoch);
@@ -40,7 +36,7 @@ final class FencingProbes {
     this.listener = listener;
   }
 
-  /** Begins to ask, unless this run of the broker is being asked already. */
+  /** Starts probing, unless this incarnation is already being probed. */
   void begin(BrokerRegistration broker) {
     Run before = running.get(broker.id());
     if (before == null || before.broker().epoch() != broker.epoch()) {
@@ -50,7 +46,7 @@ final class FencingProbes {
     }
   }
 
-  /** The broker is alive and may get a new lease, whatever its listener says. */
+  /** Cancels the probe: the broker is alive and may get a new lease, whatever the state of its listener. */
   void onHeartbeat(int brokerId) {
     running.remove(brokerId);
   }
@@ -67,12 +63,12 @@ final class FencingProbes {
     if (isRefused(run, outcome)) {
       running.remove(broker.id());
       Probe.FENCED_BY_PROOF.reached();
-      LOG.warn("Broker {} refuses connections: no process serves there", broker.id());
+      LOG.warn("Broker {} refuses connections, so its process has stopped", broker.id());
       listener.onDead(broker.id(), broker.epoch());
     }
   }
 
-  /** An answer about a run that is not asked about any more counts for nothing. */
+  /** Ignores the outcome of a canceled probe. */
   private boolean isRefused(Run run, BrokerProbe.Outcome outcome) {
     BrokerRegistration broker = run.broker();
     if (!run.equals(running.get(broker.id()))) {
@@ -85,7 +81,7 @@ final class FencingProbes {
     return true;
   }
 
-  /** This node does not decide any more, or begins to. */
+  /** Cancels all probes, when this node becomes active or resigns. */
   void forgetAll() {
     running.clear();
   }

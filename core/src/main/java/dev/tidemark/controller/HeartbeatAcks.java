@@ -3,47 +3,43 @@ package dev.tidemark.controller;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Heartbeats that wait for their answer until a record that was appended after they came has
- * committed: a controller that was deposed without knowing it grants nobody a lease. One record
- * serves all that wait.
- */
+/** Holds each heartbeat response until a record appended after the heartbeat arrived has committed. A controller that was deposed without noticing therefore grants no lease. One record covers all waiting heartbeats. */
 final class HeartbeatAcks {
   private List<Waiting> waiting = new ArrayList<>();
   private List<Waiting> covered = new ArrayList<>();
 
-  /** A heartbeat. Exactly one of the two is called. */
+  /** A waiting heartbeat. Exactly one of its methods is called. */
   interface Waiting {
     void answer();
 
-    /** This node does not decide any more. */
+    /** Called when this node stops being the active controller. */
     void giveUp();
   }
 
-  /** Answers once something appended from now on has committed. */
+  /** Responds once a batch appended after this call has committed. */
   void await(Waiting heartbeat) {
     waiting.add(heartbeat);
   }
 
-  /** True if nothing that is on its way covers those that wait. */
+  /** Whether some heartbeat is not covered by the batch in flight. */
   boolean needsRecord() {
     return !waiting.isEmpty();
   }
 
-  /** A batch is about to be appended; the one before has ended. */
+  /** A batch is about to be appended; the previous one has completed. */
   void onAppend() {
     covered.addAll(waiting);
     waiting = new ArrayList<>();
   }
 
-  /** That batch has committed. */
+  /** The batch in flight has committed. */
   void onCommitted() {
     List<Waiting> answers = covered;
     covered = new ArrayList<>();
     answers.forEach(Waiting::answer);
   }
 
-  /** That batch may be lost; the next one serves as well, if there is one. */
+  /** The batch in flight may be lost, so its heartbeats wait for the next one. */
   void onFailed() {
     waiting.addAll(0, covered);
     covered = new ArrayList<>();

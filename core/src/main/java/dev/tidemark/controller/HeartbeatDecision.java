@@ -14,12 +14,7 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * What a heartbeat (KIP-631) makes of its broker: unfenced once it has applied its own
- * registration, and what was taken from it when it was fenced last; fenced when it asks for it or
- * stops applying metadata, and led to its stop: first it leaves all ISRs and its leaderships move,
- * then, once all others know the new leaders, it is told to stop.
- */
+/** Decides a BrokerHeartbeat (KIP-631). A broker is unfenced once it has applied its own registration and the leader changes of its last fencing. It is fenced if it requests that or stops applying metadata. In a controlled shutdown it first leaves all ISRs and its leaderships move; it may stop once all other brokers know the new leaders. */
 final class HeartbeatDecision {
   private static final Logger LOG = LoggerFactory.getLogger(HeartbeatDecision.class);
 
@@ -27,14 +22,14 @@ final class HeartbeatDecision {
   private final BrokerHeartbeatRequestData request;
   private final long arrivedMs;
 
-  /** {@code arrivedMs} is of the monotonic clock. */
+  /** {@code arrivedMs} is from the monotonic clock. */
   HeartbeatDecision(ElectionContext context, BrokerHeartbeatRequestData request, long arrivedMs) {
     this.context = context;
     this.request = request;
     this.arrivedMs = arrivedMs;
   }
 
-  /** The registration the heartbeat belongs to; throws {@link Refusal} if it is not the current. */
+  /** The broker's registration. Throws {@link Refusal} if there is none or the epoch is stale. */
   static BrokerRegistration registration(MetadataImage image, int brokerId, long brokerEpoch) {
     BrokerRegistration broker = image.cluster().broker(brokerId);
     if (broker == null) {
@@ -44,19 +39,19 @@ final class HeartbeatDecision {
     if (broker.epoch() != brokerEpoch) {
       throw new Refusal(
           Errors.STALE_BROKER_EPOCH,
-          "Broker %d has epoch %d, not %d: another run of it has registered."
+          "Broker %d has epoch %d, not %d: another incarnation has registered."
               .formatted(brokerId, broker.epoch(), brokerEpoch));
     }
     return broker;
   }
 
-  /** The same for requests that know only one error: STALE_BROKER_EPOCH. */
+  /** Like {@link #registration}, for APIs whose only such error is STALE_BROKER_EPOCH. */
   static BrokerRegistration currentRun(MetadataImage image, int brokerId, long brokerEpoch) {
     BrokerRegistration broker = image.cluster().broker(brokerId);
     if (broker == null || broker.epoch() != brokerEpoch) {
       throw new Refusal(
           Errors.STALE_BROKER_EPOCH,
-          "Broker %d asked with epoch %d, but %s."
+          "Broker %d sent a request with epoch %d, but %s."
               .formatted(
                   brokerId,
                   brokerEpoch,
@@ -65,7 +60,7 @@ final class HeartbeatDecision {
     return broker;
   }
 
-  /** The answer tells whether there were records. */
+  /** The result is whether the decision has records. */
   Decision<Boolean> decide(MetadataImage image) {
     BrokerRegistration broker = registration(image, request.brokerId(), request.brokerEpoch());
     MetadataDraft draft = context.draft(image);
@@ -85,7 +80,7 @@ final class HeartbeatDecision {
       wake(draft, known);
     } else if (isStalled) {
       LOG.warn(
-          "Broker {} does not follow the metadata and is fenced; its partitions wait for its lease to end",
+          "Fencing broker {}, which has stopped applying metadata; its partitions wait for its lease to expire",
           broker.id());
       return fenceStalled(draft);
     } else if (!proceed(draft, known)) {
@@ -123,7 +118,7 @@ final class HeartbeatDecision {
         : Decision.first(draft.records(), later -> electRest(context.draft(later)));
   }
 
-  /** A fenced broker. */
+  /** Unfences a fenced broker if it is ready. */
   private void wake(MetadataDraft draft, BrokerRegistration broker) {
     if (!request.wantFence()
         && !request.wantShutDown()
@@ -136,29 +131,29 @@ final class HeartbeatDecision {
     }
   }
 
-  /** A broker that may lead. */
+  /** Handles an unfenced broker's request to be fenced or to shut down. Returns false if the batch is full. */
   private boolean proceed(MetadataDraft draft, BrokerRegistration broker) {
     if (request.wantFence() && !request.wantShutDown()) {
-      LOG.info("Broker {} is fenced because it asked for it", broker.id());
-      // Perhaps long ago, before it was unfenced: what it leads now waits for its lease.
+      LOG.info("Fencing broker {} at its own request", broker.id());
+      // The request may date from before the broker was unfenced, so elections wait for its lease.
       return BrokerTransitions.fenceUnproven(draft, broker);
     }
     if (!request.wantShutDown()) {
       return true;
     }
     if (!broker.inControlledShutdown()) {
-      LOG.info("Broker {} begins to stop", broker.id());
+      LOG.info("Broker {} has started a controlled shutdown", broker.id());
       return BrokerTransitions.beginShutdown(draft, broker);
     }
     if (mayStop(draft.image(), broker)) {
       Probe.CONTROLLED_STOP.reached();
-      LOG.info("Broker {} leads nothing any more and may stop", broker.id());
+      LOG.info("Broker {} has no leaderships left and may shut down", broker.id());
       return BrokerTransitions.fence(draft, broker);
     }
     return true;
   }
 
-  /** It leads nothing, nobody waits for it to have stopped leading, and all others know. */
+  /** Whether the broker leads nothing, no election is pending, and all other brokers know the new leaders. */
   private boolean mayStop(MetadataImage image, BrokerRegistration broker) {
     if (context.index().leaderships(broker.id()) > 0
         || context.handovers().isWaitedFor(broker.id())
@@ -174,7 +169,7 @@ final class HeartbeatDecision {
       return true;
     }
     LOG.warn(
-        "Data folders {} of broker {} have failed",
+        "Log directories {} of broker {} have failed",
         broker.directoryDifference(remaining),
         broker.id());
     if (remaining.isEmpty()) {
@@ -193,7 +188,7 @@ final class HeartbeatDecision {
     return request.currentMetadataOffset() >= broker.epoch();
   }
 
-  /** What the broker is told, from the metadata as they are when the answer leaves. */
+  /** Builds the response from the image at the time of sending. */
   static BrokerHeartbeatResponseData answer(
       MetadataImage image, BrokerHeartbeatRequestData request) {
     BrokerRegistration broker = registration(image, request.brokerId(), request.brokerEpoch());

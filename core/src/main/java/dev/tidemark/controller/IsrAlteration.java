@@ -19,13 +19,9 @@ import org.apache.kafka.metadata.LeaderRecoveryState;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 
-/**
- * Decides AlterPartition (KIP-497, KIP-841, KIP-903): a leader changes the ISR of its partition by
- * compare and set of leader epoch and partition epoch. Only brokers that are unfenced, not shutting
- * down and of the run the leader saw may be in an ISR. Each partition stands for itself.
- */
+/** Decides AlterPartition (KIP-497, KIP-841, KIP-903): a leader changes the ISR by compare-and-set on the leader epoch and partition epoch. ISR members must be unfenced, not in controlled shutdown, and at the broker epoch that the leader saw. Each partition succeeds or fails independently. */
 final class IsrAlteration {
-  /** The epoch a leader sends that does not know its follower's. */
+  /** The broker epoch that a leader sends for a follower whose epoch it does not know. */
   private static final long ANY_EPOCH = -1;
 
   private final ElectionContext context;
@@ -84,7 +80,7 @@ final class IsrAlteration {
       return renew(key, state, RenewedLeadership.isIntact(asked));
     }
     boolean isOld = asked.partitionEpoch() < state.partitionEpoch;
-    // An ISR that is news to the leader counts with the floor that it does not know yet.
+    // Do not give a leader a newer ISR until it has applied the current min ISR.
     if (isThere(state, isr, recovery) && !(isOld && !isFloorKnown(key))) {
       Probe.ISR_ASKED_AGAIN.reached();
       return answer(
@@ -107,7 +103,7 @@ final class IsrAlteration {
     PartitionChange change = draft.change(key);
     change.setIsr(isr, recovery);
     if (change.leader() != leaderId) {
-      throw new Refusal(Errors.NEW_LEADER_ELECTED, key + " is given another leader.");
+      throw new Refusal(Errors.NEW_LEADER_ELECTED, key + " is getting a new leader.");
     }
     int epochs = change.record(key).isPresent() ? 1 : 0;
     int newLeaderEpoch = change.beginsEpoch() ? state.leaderEpoch + 1 : state.leaderEpoch;
@@ -115,7 +111,7 @@ final class IsrAlteration {
         key, leaderId, newLeaderEpoch, change.isr(), recovery, state.partitionEpoch + epochs);
   }
 
-  /** Any replica may say that it has lost its records, of the partition as it is now. */
+  /** Handles any replica's report that it has lost its records. The partition epoch must be current. */
   private AlterPartitionResponseData.PartitionData withdraw(
       PartitionKey key,
       PartitionRegistration state,
@@ -137,7 +133,7 @@ final class IsrAlteration {
           Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE, "No other replica of %s may lead.".formatted(key));
     }
     if (asked.leaderEpoch() == state.leaderEpoch) {
-      // The replica has fetched in this epoch: the leader must forget how far it was.
+      // The replica has fetched in this epoch, so the leader must discard its recorded offset.
       change.renewEpoch();
     }
     return outcome(key, state, change);
@@ -153,10 +149,7 @@ final class IsrAlteration {
             .formatted(key, state.partitionEpoch, asked.partitionEpoch()));
   }
 
-  /**
-   * The leader's log was closed meanwhile. If it may lack what was not synced, others that have it
-   * all lead. It leads on, in a new epoch, if it is intact or there are none.
-   */
+  /** Handles a leader whose log was closed and reopened. If the log may lack unsynced records, a complete replica takes over. If the log is intact or there is no such replica, the leader continues in a new epoch. */
   private AlterPartitionResponseData.PartitionData renew(
       PartitionKey key, PartitionRegistration state, boolean isIntact) {
     PartitionChange change = draft.change(key);
@@ -192,7 +185,7 @@ final class IsrAlteration {
     return state;
   }
 
-  /** The older version sends ids only. */
+  /** The older request version has only broker ids. */
   private static List<BrokerState> proposed(AlterPartitionRequestData.PartitionData asked) {
     List<BrokerState> states = new ArrayList<>(asked.newIsrWithEpochs());
     if (states.isEmpty()) {
@@ -212,7 +205,7 @@ final class IsrAlteration {
     }
   }
 
-  /** What is newer than here was decided by a controller that came later. */
+  /** An epoch newer than this controller's means that a later controller has taken over. */
   private void checkEpochs(
       PartitionKey key,
       PartitionRegistration state,
@@ -220,7 +213,7 @@ final class IsrAlteration {
     if (asked.leaderEpoch() > state.leaderEpoch || asked.partitionEpoch() > state.partitionEpoch) {
       throw new Refusal(
           Errors.NOT_CONTROLLER,
-          "%s is at leader epoch %d and partition epoch %d here, the request knows %d and %d."
+          "%s has leader epoch %d and partition epoch %d on this controller, but the request has %d and %d."
               .formatted(
                   key,
                   state.leaderEpoch,
@@ -240,7 +233,7 @@ final class IsrAlteration {
     }
   }
 
-  /** KAFKA-14144: the answer to the same request was lost. */
+  /** Detects a retry after a lost response (KAFKA-14144). */
   private static boolean isThere(
       PartitionRegistration state, List<Integer> isr, LeaderRecoveryState recovery) {
     return state.leaderRecoveryState == recovery
@@ -270,11 +263,11 @@ final class IsrAlteration {
     if (recovery == LeaderRecoveryState.RECOVERING
         && (isr.size() > 1 || state.leaderRecoveryState == LeaderRecoveryState.RECOVERED)) {
       throw new Refusal(
-          Errors.INVALID_REQUEST, key + " cannot have a leader that recovers and the ISR " + isr);
+          Errors.INVALID_REQUEST, key + " cannot have a recovering leader with the ISR " + isr);
     }
   }
 
-  /** {@link MinIsrChanges}; the leader keeps the ISR it knows, and may ask again. */
+  /** See {@link MinIsrChanges}. A rejected leader keeps its current ISR and may retry. */
   private void checkFloorIsKnown(PartitionKey key) {
     if (!isFloorKnown(key)) {
       throw new Refusal(
@@ -301,7 +294,7 @@ final class IsrAlteration {
       if (!isEligible) {
         throw new Refusal(
             Errors.INELIGIBLE_REPLICA,
-            "Broker %d may not be in the ISR of %s: it is fenced, stops, or has registered anew."
+            "Broker %d may not be in the ISR of %s: it is fenced, is shutting down, or has registered again."
                 .formatted(member.brokerId(), key));
       }
     }

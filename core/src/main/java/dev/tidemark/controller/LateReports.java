@@ -45,7 +45,7 @@ final class LateReports {
     return wait;
   }
 
-  /** Forgets the elections that are over. */
+  /** Removes the waits of finished elections. */
   void retain(Set<PartitionKey> leaderless) {
     waits.keySet().retainAll(leaderless);
   }

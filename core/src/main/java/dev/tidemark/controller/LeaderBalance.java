@@ -8,12 +8,9 @@ import org.apache.kafka.image.MetadataImage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Gives partitions back to their preferred replicas from time to time
- * (auto.leader.rebalance.enable). Sets a timer only while there is something to give back.
- */
+/** Periodically moves leadership back to the preferred replicas (auto.leader.rebalance.enable). Sets a timer only while some partition has another leader. */
 final class LeaderBalance {
-  /** Partitions that move at once; the others follow with the next look. */
+  /** The most partitions moved per interval. */
   static final int MAX_MOVES = 1_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(LeaderBalance.class);
@@ -48,13 +45,13 @@ final class LeaderBalance {
             @Override
             public void succeed(Integer moves) {
               if (moves > 0) {
-                LOG.info("Gave {} partitions back to their preferred replicas", moves);
+                LOG.info("Moved the leadership of {} partitions back to their preferred replicas", moves);
               }
             }
 
             @Override
             public void fail(Throwable cause) {
-              LOG.warn("Leaders could not be balanced: {}", cause.getMessage());
+              LOG.warn("Failed to rebalance leaders: {}", cause.getMessage());
             }
           });
       onCommitted();

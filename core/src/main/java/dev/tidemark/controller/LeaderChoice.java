@@ -6,16 +6,14 @@ import java.util.function.IntPredicate;
 import org.apache.kafka.metadata.LeaderConstants;
 
 /**
- * Who may lead a partition, the best first: an in-sync replica; an eligible one (KIP-966); with
- * both sets empty the one whose log covers all others; the best of those present only where that is
- * allowed.
+ * The leader chosen for a partition. In order of preference: an ISR member; an ELR member (KIP-966); if both sets are empty, the replica whose log covers all others; and, if unclean elections are allowed, the best active replica.
  *
- * @param isUnclean acknowledged records may be lost with this leader
+ * @param isUnclean whether acknowledged records may be lost with this leader
  */
 record LeaderChoice(int leader, boolean isUnclean) {
   static final LeaderChoice NOBODY = new LeaderChoice(LeaderConstants.NO_LEADER, false);
 
-  /** {@code isActive} tells which replicas could lead now. */
+  /** {@code isActive} tests whether a replica can lead now. */
   static LeaderChoice of(
       List<Integer> replicas,
       List<Integer> isr,

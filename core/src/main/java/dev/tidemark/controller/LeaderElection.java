@@ -21,11 +21,7 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.PartitionRegistration;
 
-/**
- * Decides ElectLeaders (KIP-460): gives partitions back to their preferred replica, or, where none
- * of those that may lead is there, to one that may lack records. A partition whose old leader may
- * still serve is without one until that has stopped; the election that was asked for is held then.
- */
+/** Decides ElectLeaders (KIP-460). A preferred election moves leadership to the preferred replica. An unclean election picks a replica that may lack records, if no eligible one is available. While the old leader may still serve, the partition stays leaderless, and the requested election takes place once that leader has stopped. */
 final class LeaderElection {
   private final ElectionContext context;
   private final ElectionType type;
@@ -39,17 +35,16 @@ final class LeaderElection {
   private final Map<PartitionKey, PartitionResult> moving = new TreeMap<>();
 
   /**
-   * What was decided.
-   *
-   * @param moving partitions that wait for their old leader to stop, with their place in the
-   *     response
-   */
+ * The result of the elections.
+ *
+ * @param moving the partitions that wait for their old leader to stop, with their entries in the response
+ */
   record Outcome(
       ElectionType type,
       ElectLeadersResponseData response,
       Map<PartitionKey, PartitionResult> moving) {}
 
-  /** One partition; {@code isWanted}: named by the request, so that every outcome is told. */
+  /** A partition to elect. If {@code isNamed}, the request names it, so the response always includes it. */
   private record Asked(ReplicaElectionResult result, int partition, boolean isWanted) {}
 
   private LeaderElection(ElectionContext context, ElectionType type, int target) {
@@ -81,7 +76,7 @@ final class LeaderElection {
     }
   }
 
-  /** Partitions that need no election are left out, as in Kafka; their topics are not. */
+  /** Adds all partitions. As in Kafka, the response omits those that need no election, but not their topics. */
   private void askAll(MetadataImage image) {
     for (TopicImage topic : new TreeMap<>(image.topics().topicsByName()).values()) {
       List<Integer> needed = new ArrayList<>();
@@ -145,7 +140,7 @@ final class LeaderElection {
     if (!isNeeded(found)) {
       throw new Refusal(
           Errors.ELECTION_NOT_NEEDED,
-          "Broker %d leads %s-%d already.".formatted(found.leader, topicName, partition));
+          "Broker %d already leads %s-%d.".formatted(found.leader, topicName, partition));
     }
     PartitionKey key = new PartitionKey(topic.id(), partition);
     PartitionChange change = draft.change(key);
@@ -184,7 +179,7 @@ final class LeaderElection {
       return "no running broker has a usable log (%s). Start or repair one"
           .formatted(change.logs().describe());
     }
-    return "none of the brokers %s, which have its replicas, is there. Start one of them"
+    return "none of its replicas, on brokers %s, is available. Start one of them"
         .formatted(change.replicas());
   }
 
@@ -194,19 +189,19 @@ final class LeaderElection {
     }
     int preferred = change.replicas().get(0);
     if (change.isActive(preferred)) {
-      return "broker %d, the preferred leader, is not in sync; in sync are %s. Elect again once it has caught up"
+      return "broker %d, the preferred leader, is not in sync; the ISR is %s. Elect again once it has caught up"
           .formatted(preferred, change.isr());
     }
     BrokerRegistration broker = draft.image().cluster().broker(preferred);
     if (broker == null || broker.fenced()) {
-      return "broker %d, the preferred leader, is away. Start it, or see its log if it runs, and elect again once it is in sync"
+      return "broker %d, the preferred leader, is down or fenced. Start it, or check its log if it is running, and elect again once it is in sync"
           .formatted(preferred);
     }
     if (broker.inControlledShutdown()) {
-      return "broker %d, the preferred leader, is about to stop. Elect again once it is back and in sync"
+      return "broker %d, the preferred leader, is shutting down. Elect again once it is back and in sync"
           .formatted(preferred);
     }
-    return "the data folder of the partition on broker %d, the preferred leader, is offline. Repair its disk, and elect again once it is in sync"
+    return "the partition's log directory on broker %d, the preferred leader, is offline. Repair its disk, and elect again once it is in sync"
         .formatted(preferred);
   }
 }

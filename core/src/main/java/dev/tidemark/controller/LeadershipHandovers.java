@@ -19,33 +19,28 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 
 /**
- * Partitions that lost their leader while it may still serve: nobody is elected before the old
- * leader has acknowledged the metadata that took the partition from it, its lease has ended, or it
- * is proven to have stopped. So no two brokers ever serve one partition as its leader.
+ * Tracks the partitions whose old leader may still serve. No new leader is elected until the old one has acknowledged the metadata that removed it, its lease has expired, or it is proven to have stopped. So a partition never has two serving leaders.
  *
- * <p>Every partition that is left without a leader gets here by itself, whatever the reason;
- * whoever has a proof calls {@link #onStopped}. A new active controller waits for the last known
- * leader. If the metadata name none it waits for all brokers, since the old leader may have been
- * reassigned away.
+ * <p>Every partition that loses its leader is added automatically; callers with proof that a broker has stopped call {@link #onStopped}. A new active controller waits for the last known leader. If the metadata names none, it waits for all brokers, since the old leader may have been reassigned away.
  */
 final class LeadershipHandovers {
   private final Map<PartitionKey, Set<Integer>> waits = new HashMap<>();
 
-  /** The metadata offset that each broker must apply for each partition, the oldest first. */
+  /** The metadata offset that each broker must apply for each partition, oldest first. */
   private final NavigableMap<Integer, LinkedHashMap<PartitionKey, Long>> byBroker = new TreeMap<>();
 
   private final NavigableSet<PartitionKey> ready = new TreeSet<>();
 
-  /** Of those that wait: any replica may lead once the wait is over, as somebody asked for. */
+  /** The waiting partitions for which an unclean election was requested. */
   private final Set<PartitionKey> uncleanWishes = new HashSet<>();
 
-  /** True while no leader may be elected; {@code stopped} are brokers known not to serve. */
+  /** Whether the election must still wait. {@code stopped} are brokers known to have stopped serving. */
   boolean isHeld(PartitionKey key, Set<Integer> stopped) {
     Set<Integer> waited = waits.get(key);
     return waited != null && !stopped.containsAll(waited);
   }
 
-  /** The brokers that are waited for, in order. */
+  /** The brokers that some partition waits for, sorted by id. */
   List<Integer> brokers() {
     return List.copyOf(byBroker.keySet());
   }
@@ -54,12 +49,12 @@ final class LeadershipHandovers {
     return byBroker.containsKey(brokerId);
   }
 
-  /** Partitions for which all that may have led them have stopped; they are to be elected now. */
+  /** The partitions whose possible old leaders have all stopped, and that are ready for an election. */
   NavigableSet<PartitionKey> ready() {
     return ready;
   }
 
-  /** Somebody wants any replica to lead once the wait is over; forgotten when it is. */
+  /** Requests an unclean election for the end of the partition's current wait. */
   void wishUnclean(PartitionKey key) {
     if (waits.containsKey(key)) {
       uncleanWishes.add(key);
@@ -70,13 +65,13 @@ final class LeadershipHandovers {
     return uncleanWishes.contains(key);
   }
 
-  /** An election was tried, and nobody is there: who returns will be elected. */
+  /** Ends a handover whose election found no candidate. The next replica to return triggers another election. */
   void onNobodyElected(PartitionKey key) {
     ready.remove(key);
     uncleanWishes.remove(key);
   }
 
-  /** This node decides from now on. */
+  /** Rebuilds the waits when this node becomes the active controller. */
   void onActive(MetadataImage image, Iterable<PartitionKey> leaderless, List<Integer> brokers) {
     waits.clear();
     byBroker.clear();
@@ -95,7 +90,7 @@ final class LeadershipHandovers {
     }
   }
 
-  /** {@code needsNoWait} tells brokers that follow the metadata at once. */
+  /** {@code needsNoWait} tests for brokers that apply metadata synchronously. */
   void onMetadataUpdate(MetadataDelta delta, MetadataImage image, IntPredicate needsNoWait) {
     long offset = image.provenance().lastContainedOffset();
     PartitionDeltas.forEach(
@@ -110,7 +105,7 @@ final class LeadershipHandovers {
         });
   }
 
-  /** The broker has applied the metadata up to {@code offset} and acts upon it. */
+  /** Releases the waits that the broker has satisfied by applying the metadata up to {@code offset}. */
   void onAcknowledged(int brokerId, long offset) {
     Map<PartitionKey, Long> keys = byBroker.get(brokerId);
     while (keys != null && !keys.isEmpty()) {
@@ -122,7 +117,7 @@ final class LeadershipHandovers {
     }
   }
 
-  /** The broker's lease has ended, or it is proven that it does not run. */
+  /** Releases all waits for a broker whose lease has expired or that is proven to have stopped. */
   void onStopped(int brokerId) {
     onAcknowledged(brokerId, Long.MAX_VALUE);
   }

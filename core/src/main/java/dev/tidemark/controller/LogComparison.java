@@ -14,17 +14,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Compares the reported logs of a partition that has no in-sync or eligible replica to elect.
  *
- * <p>Usually each log is a prefix of the longest. Where two diverge, the higher epoch alone does
- * not decide: a leader can commit records of an older epoch without appending any of its own. A
- * branch wins only if something shows that it was the live one and nothing shows that of the other.
- * See docs/decisions/0021-elections-compare-logs.md.
+ * <p>Usually each log is a prefix of the longest. If two logs diverge, the higher epoch alone does not decide: a leader can commit records of an older epoch without appending any of its own. A branch wins only if there is evidence that it was the live branch, and none for the other. See docs/decisions/0021-elections-compare-logs.md.
  */
 final class LogComparison {
   private final List<Integer> replicas;
   private final List<Integer> lastLeader;
   private final Map<Integer, ReplicaReport> reports = new LinkedHashMap<>();
 
-  /** {@code lastLeader} is empty if unknown; {@code reportOf} gives null for a silent replica. */
+  /** {@code lastLeader} is empty if unknown; {@code reportOf} returns null for a replica that has not reported. */
   LogComparison(
       List<Integer> replicas,
       List<Integer> lastLeader,
@@ -47,13 +44,13 @@ final class LogComparison {
     return missing().isEmpty() ? ranked().stream().filter(this::coversAll).toList() : List.of();
   }
 
-  /** All replicas, the best first, for an election that accepts a loss. */
+  /** All replicas, best first, for an unclean election. */
   List<Integer> ranked() {
     Comparator<Integer> worstFirst =
         Comparator.<Integer, Boolean>comparing(replica -> !isOffline(replica))
             .thenComparing(this::coversAll)
 
-            // Of equal logs the one that has seen the last deletion, so that it is not undone.
+            // Among equal logs, prefer the highest log start offset, so that no deletion is undone.
             .thenComparingLong(replica -> coversAll(replica) ? report(replica).logStartOffset() : 0)
             .thenComparing(
                 reports::get,
@@ -118,7 +115,7 @@ final class LogComparison {
   }
 
   private static boolean provesLive(ReplicaReport report, long divergingOffset) {
-    // Losing the leader raised the epoch by one, so the epoch before is that of the last leader.
+    // Losing the leader raised the epoch by one, so the previous epoch is the last leader's.
     return report.highWatermark() > divergingOffset
         || report.lastEpoch() == report.leaderEpoch() - 1;
   }

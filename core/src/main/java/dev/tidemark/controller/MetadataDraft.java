@@ -22,13 +22,9 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.common.MetadataVersion;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A decision in the making: the committed metadata with what was decided so far on top, so that the
- * second step of a decision sees the first (KAFKA-13173: brokers that fall silent together are
- * fenced one after the other).
- */
+/** The committed metadata plus the changes of the decision in progress, so that each step of a decision sees the earlier steps (KAFKA-13173: brokers whose sessions expire together are fenced one after the other). */
 final class MetadataDraft {
-  /** Partitions that one batch changes; well below what a batch holds. */
+  /** The most partitions that one batch changes; well below the batch size limit. */
   static final int MAX_CHANGES = 10_000;
 
   private final MetadataImage image;
@@ -69,13 +65,13 @@ final class MetadataDraft {
     records.add(new ApiMessageAndVersion(record, version));
   }
 
-  /** The broker as this decision leaves it; null if it is not registered then. */
+  /** The broker's registration in this draft; null if it has none. */
   @Nullable BrokerRegistration broker(int brokerId) {
     Optional<BrokerRegistration> changed = brokers.get(brokerId);
     return changed == null ? image.cluster().broker(brokerId) : changed.orElse(null);
   }
 
-  /** The same of a broker that is registered. */
+  /** Like {@link #broker}, for a broker that must be registered. */
   BrokerRegistration registered(int brokerId) {
     BrokerRegistration broker = broker(brokerId);
     if (broker == null) {
@@ -84,23 +80,23 @@ final class MetadataDraft {
     return broker;
   }
 
-  /** The broker's record is to be added besides. */
+  /** Changes the draft only; the caller must also add the broker's record. */
   void setBroker(int brokerId, @Nullable BrokerRegistration broker) {
     brokers.put(brokerId, Optional.ofNullable(broker));
   }
 
-  /** It is proven that the broker's process does not serve any more. */
+  /** Records that the broker is proven to have stopped serving. */
   void noteStopped(int brokerId) {
     stopped.add(brokerId);
   }
 
-  /** The partition as it is committed. */
+  /** The committed state of the partition, or null. */
   @Nullable PartitionRegistration committed(PartitionKey key) {
     TopicImage topic = image.topics().getTopic(key.topicId());
     return topic == null ? null : topic.partitions().get(key.partition());
   }
 
-  /** The change of a partition that exists. */
+  /** The pending change of an existing partition, created on first use. */
   PartitionChange change(PartitionKey key) {
     PartitionChange known = changes.get(key);
     if (known != null) {
@@ -111,7 +107,7 @@ final class MetadataDraft {
     return change;
   }
 
-  /** Whether the broker is in sync there, as far as was decided. */
+  /** Whether the broker is in the partition's ISR in this draft. */
   boolean isInSync(PartitionKey key, int brokerId) {
     PartitionChange change = changes.get(key);
     return change == null
@@ -119,7 +115,7 @@ final class MetadataDraft {
         : change.isr().contains(brokerId);
   }
 
-  /** Whether the broker may lead there though it is not in sync, as far as was decided. */
+  /** Whether the broker is in the partition's ELR in this draft. */
   boolean isEligible(PartitionKey key, int brokerId) {
     PartitionChange change = changes.get(key);
     return change == null
@@ -127,7 +123,7 @@ final class MetadataDraft {
         : change.elr().contains(brokerId);
   }
 
-  /** Whether the partition has had no leader since this broker, as far as was decided. */
+  /** Whether the broker is the last known leader of a leaderless partition in this draft. */
   boolean isLastLeader(PartitionKey key, int brokerId) {
     PartitionChange change = changes.get(key);
     return change == null
@@ -135,7 +131,7 @@ final class MetadataDraft {
         : change.isLastLeader(brokerId);
   }
 
-  /** Who leads there, as far as was decided; -1 = nobody. */
+  /** The partition's leader in this draft; -1 for none. */
   int leader(PartitionKey key) {
     PartitionChange change = changes.get(key);
     return change == null ? existing(key).leader : change.leader();
@@ -154,7 +150,7 @@ final class MetadataDraft {
     return changes.size() >= MAX_CHANGES;
   }
 
-  /** All that was decided; what concerns partitions is last. */
+  /** All records of this draft, with the partition changes last. */
   List<ApiMessageAndVersion> records() {
     List<ApiMessageAndVersion> all = new ArrayList<>(records);
     short version = version().partitionChangeRecordVersion();
@@ -184,7 +180,7 @@ final class MetadataDraft {
         });
   }
 
-  /** What a partition's change asks. */
+  /** Supplies a partition's change with the state of this draft. */
   private final class Facts implements PartitionChange.Facts {
     private final PartitionKey key;
 
@@ -211,7 +207,7 @@ final class MetadataDraft {
           && !context.liveness().isLocal(brokerId);
     }
 
-    /** The process that decides looks after its own folders. */
+    /** A standalone node handles its own log directory failures. */
     private boolean isOnline(BrokerRegistration broker, Uuid directory) {
       return context.liveness().isLocal(broker.id()) || broker.hasOnlineDir(directory);
     }

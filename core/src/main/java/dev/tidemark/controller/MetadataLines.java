@@ -32,7 +32,7 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One line in the log for each committed change of metadata that an operator may look for. */
+/** Logs each committed metadata change that an operator may look for. */
 final class MetadataLines {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataLines.class);
 
@@ -40,14 +40,14 @@ final class MetadataLines {
 
   private MetadataLines() {}
 
-  /** Each gets a line, and a batch with ACLs has no other records. */
+  /** Whether the batch has too many ACLs to log on the shard. A batch with ACLs has no other records. */
   static boolean areManyAcls(List<ApiMessageAndVersion> records) {
     return records.size() > MAX_ACLS_ON_SHARD
         && (records.get(0).message() instanceof AccessControlEntryRecord
             || records.get(0).message() instanceof RemoveAccessControlEntryRecord);
   }
 
-  /** Tells of a committed batch, which changes {@code before}. */
+  /** Logs a committed batch. {@code before} is the image that the batch changes. */
   static void tell(List<ApiMessageAndVersion> records, MetadataImage before) {
     int unclean = 0;
     int alone = 0;
@@ -66,7 +66,7 @@ final class MetadataLines {
       }
     }
     if (alone > 0) {
-      LOG.info("{} partitions begin a new leader epoch after a stop that was not clean", alone);
+      LOG.info("{} partitions start a new leader epoch after an unclean shutdown", alone);
     }
     if (unclean > 0) {
       LOG.warn(
@@ -75,7 +75,7 @@ final class MetadataLines {
     }
   }
 
-  /** There was no choice, and what the replica lost at a power loss its recovery tells. */
+  /** A single replica is the only candidate, and log recovery reports what it lost at a power loss. */
   private static boolean isAlone(PartitionChangeRecord change, MetadataImage before) {
     TopicImage topic = before.topics().getTopic(change.topicId());
     PartitionRegistration state =
@@ -137,7 +137,7 @@ final class MetadataLines {
 
   private static boolean mayBeSecret(String brokerKey) {
     if (brokerKey.equals(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG)) {
-      return false; // every first start sets it, and need not load Kafka's definitions for that
+      return false; // every first start sets it, and should not have to load Kafka's definitions
     }
     ConfigDef.ConfigKey known = BrokerKeys.find(brokerKey);
     return known == null

@@ -13,11 +13,7 @@ import org.apache.kafka.image.TopicDelta;
 import org.apache.kafka.metadata.ScramCredentialData;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
-/**
- * Replays records into a delta. A delta that spans many batches forgets to delete the configs of a
- * topic that it has seen configured and removed; a topic that is created anew under the same name
- * would have them. So they are taken away before the topic is.
- */
+/** Replays records into a delta, working around two bugs of Kafka's deltas. A delta that spans many batches keeps the configs of a topic that was both configured and removed within it, so a new topic of the same name would inherit them. This class removes the configs before the topic. */
 final class MetadataReplay {
   private MetadataReplay() {}
 
@@ -30,10 +26,7 @@ final class MetadataReplay {
     }
   }
 
-  /**
-   * To be called before a delta is applied. Kafka's drops a SCRAM mechanism as soon as a removal
-   * leaves it without users, and with it every user that it adds afterwards. So additions go first.
-   */
+  /** Orders SCRAM additions before removals; call before applying a delta. Kafka's delta drops a mechanism as soon as a removal leaves it without users, and loses every user that is added afterwards. */
   static void orderScramChanges(MetadataDelta delta) {
     ScramDelta scram = delta.scramDelta();
     if (scram != null) {

@@ -11,19 +11,14 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Where in the metadata log min.insync.replicas was changed last. Who is eligible to lead (KIP-966)
- * is decided from the ISR and this floor; a leader that takes another ISR from an answer while it
- * still counts with the old floor could acknowledge what those that are eligible lack. So a leader
- * changes no ISR before it has applied the last change of the floor.
- */
+/** Tracks the metadata offset of the last change of min.insync.replicas. The ELR (KIP-966) is derived from the ISR and the min ISR. A leader that took a new ISR from an AlterPartition response while still using the old min ISR could acknowledge records that ELR members lack. So a leader may not change an ISR until it has applied the last change. */
 final class MinIsrChanges {
   private static final String KEY = TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG;
 
   private final Map<String, Long> topics = new HashMap<>();
   private long everywhere;
 
-  /** This node decides from now on; what was changed before, and when, it does not know. */
+  /** A new active controller does not know the earlier changes, so it assumes one at the end of the log. */
   void onActive(MetadataImage image) {
     topics.clear();
     everywhere = image.provenance().lastContainedOffset();
@@ -54,7 +49,7 @@ final class MinIsrChanges {
     }
   }
 
-  /** A topic that is new is not known to its leader before its configs are. */
+  /** A new topic does not count: its leader receives the topic and its configs together. */
   private static boolean changes(
       MetadataDelta delta, MetadataImage image, ConfigResource resource) {
     boolean isNew =
@@ -70,7 +65,7 @@ final class MinIsrChanges {
     return configs == null ? null : configs.data().get(KEY);
   }
 
-  /** Up to where a leader of the topic must have applied the metadata. */
+  /** The metadata offset that a leader of the topic must have applied. */
   long neededOffset(String topic) {
     return Math.max(everywhere, topics.getOrDefault(topic, everywhere));
   }

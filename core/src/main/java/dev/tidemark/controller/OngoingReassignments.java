@@ -14,11 +14,11 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the partitions that move to other brokers (KIP-455). */
+/** Builds ListPartitionReassignments responses (KIP-455). */
 public final class OngoingReassignments {
   private OngoingReassignments() {}
 
-  /** Those of the asked partitions, or all; what does not move or does not exist is left out. */
+  /** Lists the requested partitions, or all. Omits those that do not exist or are not being reassigned. */
   public static ListPartitionReassignmentsResponseData list(
       MetadataImage image, ListPartitionReassignmentsRequestData request) {
     ListPartitionReassignmentsResponseData response =

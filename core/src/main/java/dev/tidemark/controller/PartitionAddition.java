@@ -15,7 +15,7 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
-/** Decides CreatePartitions: topics grow, they never shrink. */
+/** Decides CreatePartitions. The partition count can only grow. */
 final class PartitionAddition {
   private final TopicPlacement placement;
 

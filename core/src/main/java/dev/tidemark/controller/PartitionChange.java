@@ -18,33 +18,28 @@ import org.apache.kafka.metadata.Replicas;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A partition's state on its way from what is committed to what a decision makes of it. Several
- * steps of one decision end in one record: one partition epoch, at most one leader epoch.
+ * Builds the change that one decision makes to a partition. All steps result in one record, with one new partition epoch and at most one new leader epoch.
  *
- * <p>Two rules hold whatever the steps are. A leader that may still serve is never replaced in one
- * go: the partition is left without a leader, and the next one is elected once the old one is known
- * to have stopped. And a replica that leaves the ISR while it is below its floor stays eligible
- * (KIP-966), because the high watermark stood still without it; one that stopped uncleanly does
- * not.
+ * <p>Two rules hold for any sequence of steps. First, a leader that may still serve is never replaced directly: the partition becomes leaderless, and the next leader is elected once the old one is known to have stopped. Second, a replica that leaves an ISR below the min ISR joins the ELR (KIP-966), because the high watermark cannot advance without it; a replica that shut down uncleanly does not.
  */
 final class PartitionChange {
   private static final int NOBODY = LeaderConstants.NO_LEADER;
 
-  /** What a decision knows of brokers and of this partition. */
+  /** The decision's view of the brokers and of this partition. */
   interface Facts {
-    /** The broker is unfenced, not shutting down, and the folder is online there. */
+    /** Whether the broker is unfenced, is not shutting down, and has the log directory online. */
     boolean isActive(int brokerId, Uuid directory);
 
-    /** It is not proven that the broker has stopped serving. */
+    /** True unless the broker is proven to have stopped serving. */
     boolean mayServe(int brokerId);
 
-    /** An earlier leader of this partition may still serve, so that none may be elected yet. */
+    /** Whether an earlier leader of this partition may still serve, which delays the election. */
     boolean isHeld();
 
-    /** The broker has just returned from a power loss and is expected to be unfenced soon. */
+    /** Whether the broker has just returned from a power loss and is expected to be unfenced soon. */
     boolean isRecovering(int brokerId);
 
-    /** min.insync.replicas, not capped. */
+    /** min.insync.replicas, not capped by the replication factor. */
     int minInsyncReplicas();
 
     boolean keepsEligible();
@@ -57,7 +52,7 @@ final class PartitionChange {
     /** Starts or continues the bounded wait for more reports; false once it has expired. */
     boolean awaitsLateReports();
 
-    /** What the broker has reported of its replica in the committed leader epoch, or null. */
+    /** The broker's report of its replica in the committed leader epoch, or null. */
     @Nullable ReplicaReport report(int brokerId);
   }
 
@@ -117,14 +112,12 @@ final class PartitionChange {
     return facts.commitSlack();
   }
 
-  /** It uses quorum commit and has no leader, so only its replicas' reports can elect one. */
+  /** Whether this is a leaderless quorum commit partition, whose election needs replica reports. */
   boolean awaitsReports() {
     return commitSlack() > 0 && !hasLeader();
   }
 
-  /**
-   * The ISR alone can take over from the quorum: it is complete, and large enough to need no ELR.
-   */
+  /** Whether the ISR rule can take over from quorum commit: the ISR has all committed records, and is large enough to need no ELR. */
   boolean isDrained() {
     ReplicaReport report = hasLeader() ? facts.report(leader) : null;
     return report != null
@@ -132,17 +125,17 @@ final class PartitionChange {
         && isr.size() >= floor();
   }
 
-  /** Only this replica's leadership would keep the reassignment from completing. */
+  /** Whether only this replica's leadership would keep the reassignment from completing. */
   boolean blocksReassignment(int replica) {
     return removing.contains(replica) && isr.containsAll(without(replicas, removing));
   }
 
-  /** The record will begin a new leader epoch. */
+  /** Whether the record will start a new leader epoch. */
   boolean beginsEpoch() {
     return leader != base.leader || (newEpoch && hasLeader());
   }
 
-  /** The election of this change may have lost acknowledged records. */
+  /** Whether this change's election may have lost acknowledged records. */
   boolean isUnclean() {
     return unclean;
   }
@@ -151,7 +144,7 @@ final class PartitionChange {
     return replicas.contains(replica) && facts.isActive(replica, directory(replica));
   }
 
-  /** The replica is in sync no more, but has all it had. */
+  /** Removes a replica that has lost no records from the ISR. */
   void leaveIsr(int replica) {
     if (isr.contains(replica)) {
       replaceIsr(without(isr, List.of(replica)), List.of());
@@ -159,10 +152,10 @@ final class PartitionChange {
     settle();
   }
 
-  /** What the replica had written may be gone. */
+  /** Removes a replica that may have lost records from the ISR and ELR. */
   void stopUncleanly(int replica) {
     if (leader == replica) {
-      loseLeader(); // it may lead again, but one epoch and offset must not stand for two records
+      loseLeader(); // it may lead again, but must not reuse offsets within the same epoch
     }
     if (!facts.keepsEligible()) {
       leaveIsr(replica);
@@ -175,10 +168,7 @@ final class PartitionChange {
     settle();
   }
 
-  /**
-   * The replica cannot serve, or has lost records. Returns false and changes nothing if it would be
-   * elected again at once.
-   */
+  /** Removes a replica that cannot serve or has lost records. Returns false and changes nothing if it would be elected again at once. */
   boolean withdraw(int replica) {
     List<Integer> heirs = new ArrayList<>(isr);
     heirs.addAll(elr);
@@ -200,14 +190,14 @@ final class PartitionChange {
     return true;
   }
 
-  /** Under quorum commit: too few other members run to elect a successor. */
+  /** Under quorum commit, whether too few other members are active to elect a successor. */
   boolean needsLeadersVote() {
     return commitSlack() > 0
         && !facts.allowsUncleanElection()
         && otherMembers().stream().filter(this::isActive).count() <= commitSlack();
   }
 
-  /** Takes followers out of ISR and ELR, unless those that remain could elect nobody. */
+  /** Removes followers from the ISR and ELR, unless too few members would remain for an election. */
   void excludeFromElection(List<Integer> followers) {
     if (without(otherMembers(), followers).size() > commitSlack()) {
       both(otherMembers(), followers).forEach(this::stopUncleanly);
@@ -220,20 +210,17 @@ final class PartitionChange {
         .toList();
   }
 
-  /** What the leader proposes; the leader is in it. */
+  /** Applies the ISR that the leader proposes, which includes the leader. */
   void setIsr(List<Integer> proposed, LeaderRecoveryState proposedRecovery) {
     replaceIsr(proposed, List.of());
     recovery = proposedRecovery;
     settle();
   }
 
-  /**
-   * Where the partition moves; {@code newReplicas} are the old ones that remain or leave, and the
-   * new ones. Those in none of the lists are dropped at once.
-   */
+  /** Sets the assignment. {@code newReplicas} includes the adding and removing replicas. Replicas outside it are dropped at once. */
   void setReplicas(List<Integer> newReplicas, List<Integer> newAdding, List<Integer> newRemoving) {
     if (!newReplicas.containsAll(replicas)) {
-      newEpoch = true; // so that those that left are refused as followers
+      newEpoch = true; // so that the leader rejects fetches of the dropped replicas
     }
     replicas = List.copyOf(newReplicas);
     adding = List.copyOf(newAdding);
@@ -244,18 +231,17 @@ final class PartitionChange {
     settle();
   }
 
-  /** The replica lies in this folder from now on. */
   void setDirectory(int replica, Uuid directory) {
     directories.put(replica, directory);
   }
 
-  /** Looks at the floor of the ISR anew. */
+  /** Recomputes the ELR against the current min ISR, and elects a leader if needed. */
   void reviewEligible() {
     replaceIsr(isr, List.of());
     settle();
   }
 
-  /** Begins a new epoch of the same leader. */
+  /** Starts a new leader epoch with the same leader. */
   void renewEpoch() {
     newEpoch = true;
   }
@@ -277,12 +263,12 @@ final class PartitionChange {
     return new LogComparison(replicas, lastKnown, facts::report);
   }
 
-  /** Elects a leader if there is none that may go on. */
+  /** Elects a leader if there is none, or if the current one cannot continue. */
   void electIfNeeded() {
     settle();
   }
 
-  /** Gives the partition to its preferred replica; false if that cannot lead or leads already. */
+  /** Moves leadership to the preferred replica; false if that replica cannot lead or already leads. */
   boolean electPreferred() {
     int preferred = replicas.get(0);
     if (leader == preferred
@@ -297,10 +283,7 @@ final class PartitionChange {
     return true;
   }
 
-  /**
-   * Elects the best replica that is there, where none that may lead is; false if none is there.
-   * Where an old leader may still serve, nobody is elected yet.
-   */
+  /** Elects the best active replica of a leaderless partition; false if there is none. While an old leader may still serve, returns true without electing. */
   boolean electUncleanly() {
     LeaderChoice choice =
         awaitsReports()
@@ -315,10 +298,7 @@ final class PartitionChange {
     return true;
   }
 
-  /**
-   * Elects the operator's choice, whatever it lacks; false if it cannot lead or an old leader may
-   * still serve.
-   */
+  /** Elects the operator's choice, even if it lacks records; false if it cannot lead or an old leader may still serve. */
   boolean electUncleanly(int replica) {
     if (hasLeader() || !isActive(replica) || logs().isOffline(replica) || facts.isHeld()) {
       return false;
@@ -336,7 +316,7 @@ final class PartitionChange {
     if (!facts.keepsEligible()) {
       elr = List.of();
       lastKnown = List.of();
-      isr = newIsr.isEmpty() ? isr : newIsr; // the last one stays, or none could ever lead again
+      isr = newIsr.isEmpty() ? isr : newIsr; // the last member stays, or no replica could lead again
       return;
     }
     // Under quorum commit, a replica that leaves the ISR may have records that the ISR lacks.
@@ -350,7 +330,7 @@ final class PartitionChange {
     isr = newIsr;
   }
 
-  /** Leads on, elects, or is left without a leader; then ends a reassignment that is done. */
+  /** Removes a leader that cannot continue, elects one if allowed, and completes a finished reassignment. */
   private void settle() {
     if (hasLeader() && !(isr.contains(leader) && isActive(leader))) {
       loseLeader();
@@ -394,7 +374,7 @@ final class PartitionChange {
     lastKnown = List.of();
     if (choice.isUnclean()) {
       isr = List.of(leader);
-      elr = List.of(); // theirs is another history from here on
+      elr = List.of(); // their logs diverge from the new leader's
       recovery = LeaderRecoveryState.RECOVERING;
       unclean = true;
     } else if (!isr.contains(leader)) {
@@ -412,7 +392,7 @@ final class PartitionChange {
     newEpoch = true;
   }
 
-  /** KAFKA-15665: all that are to stay must be in sync. */
+  /** Completes a reassignment once all target replicas are in sync (KAFKA-15665). */
   private void completeReassignment() {
     if ((adding.isEmpty() && removing.isEmpty()) || !hasLeader()) {
       return;
@@ -445,7 +425,7 @@ final class PartitionChange {
     replaceIsr(both(isr, targets), List.of());
   }
 
-  /** The record that leads from what is committed to here; empty if nothing changed. */
+  /** The record that applies this change to the committed state; empty if nothing changed. */
   Optional<PartitionChangeRecord> record(PartitionKey key) {
     PartitionChangeRecord record =
         new PartitionChangeRecord().setTopicId(key.topicId()).setPartitionId(key.partition());

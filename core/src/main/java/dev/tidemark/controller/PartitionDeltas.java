@@ -7,18 +7,18 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/** What a change of metadata means to each partition that it touches. */
+/** Iterates over the partitions that a metadata delta changes. */
 final class PartitionDeltas {
   private PartitionDeltas() {}
 
-  /** Hears of one partition; never are both null. */
+  /** Receives one changed partition. */
   interface Visitor {
     /**
-     * One partition was made, changed or deleted.
-     *
-     * @param before null of a new partition
-     * @param after null of one whose topic is deleted
-     */
+ * Called for a created, changed or deleted partition.
+ *
+ * @param before null for a new partition
+ * @param after null for a partition of a deleted topic
+ */
     void visit(
         PartitionKey key,
         @Nullable PartitionRegistration before,

@@ -8,10 +8,7 @@ import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Which partitions a broker has to do with, so that what happens to it costs as much as it has
- * partitions, however many the cluster has. Follows the committed metadata.
- */
+/** Indexes the committed partitions by broker and by state, so that the cost of a broker's state change depends on its own partitions and not on the size of the cluster. */
 final class PartitionIndex {
   private static final NavigableSet<PartitionKey> NONE =
       java.util.Collections.unmodifiableNavigableSet(new TreeSet<>());
@@ -22,7 +19,7 @@ final class PartitionIndex {
   private final NavigableSet<PartitionKey> notPreferred = new TreeSet<>();
   private final NavigableSet<PartitionKey> withEligible = new TreeSet<>();
 
-  /** The partitions that have a replica on the broker, in order. */
+  /** The partitions that have a replica on the broker, sorted. */
   NavigableSet<PartitionKey> of(int brokerId) {
     return byReplica.getOrDefault(brokerId, NONE);
   }
@@ -37,12 +34,12 @@ final class PartitionIndex {
     return leaderless;
   }
 
-  /** The partitions that are led, but not by their first replica. */
+  /** The partitions whose leader is not the preferred replica. */
   NavigableSet<PartitionKey> notPreferred() {
     return notPreferred;
   }
 
-  /** The partitions with replicas that may lead though they are not in sync (KIP-966). */
+  /** The partitions with a non-empty ELR (KIP-966). */
   NavigableSet<PartitionKey> withEligible() {
     return withEligible;
   }

@@ -2,7 +2,7 @@ package dev.tidemark.controller;
 
 import org.apache.kafka.common.Uuid;
 
-/** Names a partition, whatever its topic is called; ordered, so that equal histories act alike. */
+/** Identifies a partition by topic id. Keys are comparable, so that iteration order is deterministic. */
 record PartitionKey(Uuid topicId, int partition) implements Comparable<PartitionKey> {
   @Override
   public int compareTo(PartitionKey other) {

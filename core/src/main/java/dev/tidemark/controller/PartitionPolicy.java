@@ -6,7 +6,7 @@ import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.server.common.EligibleLeaderReplicasVersion;
 
-/** What configs and features say about elections. */
+/** Reads the configs and features that govern elections. */
 final class PartitionPolicy {
   private static final short OFF = 0;
 
@@ -22,7 +22,7 @@ final class PartitionPolicy {
     return Math.max(1, Integer.parseInt(value));
   }
 
-  /** Whether a replica that may lack records may lead, if no other is there. */
+  /** Whether a replica that may lack records can be elected if no other is available. */
   boolean allowsUncleanElection(MetadataImage image, String topic) {
     String value = find(image, topic, TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG, "false");
     return Boolean.parseBoolean(value);

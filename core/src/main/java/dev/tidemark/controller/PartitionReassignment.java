@@ -17,13 +17,7 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 
-/**
- * Decides AlterPartitionReassignments (KIP-455). A partition keeps its old replicas until all that
- * are to stay are in sync; who led and is to go gives the leadership up first. Another target, or a
- * cancellation, refers to the replicas the partition had when the first reassignment began; what
- * was being added and is not wanted any more is dropped at once, a leader among it when it has
- * given up. Throttles are topic configs, which stay as they are.
- */
+/** Decides AlterPartitionReassignments (KIP-455). A partition keeps its old replicas until all target replicas are in sync; a leader that is being removed steps down first. A new target or a cancellation is relative to the replicas from before the first reassignment. An adding replica that is not in the new target is dropped at once or, if it leads, after stepping down. Throttles are topic configs, and are not changed here. */
 final class PartitionReassignment {
   private final MetadataDraft draft;
   private final TopicPlacement placement;
@@ -78,7 +72,7 @@ final class PartitionReassignment {
     if (draft.isFull()) {
       throw new Refusal(
           Errors.POLICY_VIOLATION,
-          "A request may move up to %d partitions; send several."
+          "A request may reassign up to %d partitions; send several requests."
               .formatted(MetadataDraft.MAX_CHANGES));
     }
     List<Integer> replicas = Replicas.toList(state.replicas);
@@ -141,7 +135,7 @@ final class PartitionReassignment {
       String name, PartitionChange partition, List<Integer> remaining) {
     List<Integer> complete = new ArrayList<>(partition.isr());
     complete.addAll(partition.elr());
-    int slack = partition.commitSlack(); // so many of them may lack a committed record
+    int slack = partition.commitSlack(); // this many members may lack a committed record
     List<Integer> dropped =
         without(complete.size() <= slack ? partition.replicas() : complete, remaining);
     if (!dropped.isEmpty() && complete.size() - dropped.size() - slack < partition.floor()) {
@@ -162,18 +156,18 @@ final class PartitionReassignment {
       if (!seen.add(broker)) {
         throw new Refusal(
             Errors.INVALID_REPLICA_ASSIGNMENT,
-            "Broker %d stands twice in the assignment of %s.".formatted(broker, name));
+            "Broker %d appears twice in the assignment of %s.".formatted(broker, name));
       }
       if (draft.broker(broker) == null) {
         throw new Refusal(
             Errors.INVALID_REPLICA_ASSIGNMENT,
-            "There is no broker %d, so %s cannot go there.".formatted(broker, name));
+            "There is no broker %d, so %s cannot be assigned to it.".formatted(broker, name));
       }
     }
     if (!mayResize && target.size() != originals.size()) {
       throw new Refusal(
           Errors.INVALID_REPLICATION_FACTOR,
-          "%s has %d replicas; the request gives it %d and does not allow that to change."
+          "%s has %d replicas; the request assigns %d, but does not allow changing the replication factor."
               .formatted(name, originals.size(), target.size()));
     }
   }

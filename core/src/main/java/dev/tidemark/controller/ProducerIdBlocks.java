@@ -7,15 +7,15 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.common.ProducerIdsBlock;
 
-/** Hands out blocks of producer ids, each id once in the life of the cluster. */
+/** Allocates blocks of producer ids. No id is allocated twice in a cluster. */
 final class ProducerIdBlocks {
   private ProducerIdBlocks() {}
 
   static Decision<ProducerIdsBlock> decide(MetadataImage image, int brokerId, long brokerEpoch) {
     HeartbeatDecision.currentRun(image, brokerId, brokerEpoch);
-    long first = Math.max(0, image.producerIds().nextProducerId()); // -1 = none handed out yet
+    long first = Math.max(0, image.producerIds().nextProducerId()); // -1 before the first block
     if (first > Long.MAX_VALUE - ProducerIdsBlock.PRODUCER_ID_BLOCK_SIZE) {
-      throw new UnknownServerException("All producer ids of this cluster are handed out");
+      throw new UnknownServerException("This cluster has run out of producer ids");
     }
     ProducerIdsBlock block =
         new ProducerIdsBlock(brokerId, first, ProducerIdsBlock.PRODUCER_ID_BLOCK_SIZE);

@@ -45,7 +45,7 @@ final class QuorumElection {
     }
   }
 
-  /** The leader to elect now, or nobody while more reports are needed. */
+  /** The leader to elect now, or none while more reports are needed. */
   LeaderChoice choose() {
     Optional<Integer> qualified = firstQualified();
     if (qualified.isPresent()) {
@@ -63,7 +63,7 @@ final class QuorumElection {
         : LeaderChoice.NOBODY;
   }
 
-  /** The best active replica as far as is known, whether or not it has all committed records. */
+  /** The best active replica according to the reports so far, even if it lacks committed records. */
   LeaderChoice chooseUncleanly() {
     List<Integer> present = logs.keySet().stream().filter(partition::isActive).toList();
     if (present.isEmpty()) {
@@ -103,7 +103,7 @@ final class QuorumElection {
     return !other.epochs().isEmpty() && POSITION.compare(own, other) >= 0;
   }
 
-  /** One more report may qualify a replica that comes earlier in the assignment. */
+  /** Whether to wait, because one more report may qualify a replica that is earlier in the assignment. */
   private boolean awaitsPreferred(int qualified) {
     List<Integer> earlier = members.subList(0, members.indexOf(qualified));
     if (earlier.stream().noneMatch(partition::isActive) || haveReported(members)) {
@@ -116,7 +116,7 @@ final class QuorumElection {
     return replicas.stream().filter(partition::isActive).allMatch(id -> facts.report(id) != null);
   }
 
-  /** How far the checkpoints of damaged replicas show the partition to have been committed. */
+  /** The largest high watermark in the checkpoints of damaged replicas. */
   private long lostHighWatermark() {
     return partition.replicas().stream()
         .map(facts::report)
@@ -125,10 +125,7 @@ final class QuorumElection {
         .orElse(0);
   }
 
-  /**
-   * An active replica whose log is as good as the highest of {@code replicas}. A power loss can
-   * take the marker that committed a log's records, so a higher epoch alone does not decide.
-   */
+  /** An active replica whose log is as good as the highest of {@code replicas}. A power loss can remove the marker that committed a log's records, so a higher epoch alone does not decide. */
   private LeaderChoice highest(List<Integer> replicas, long minEndOffset) {
     LogComparison comparison = partition.logs();
     List<Integer> live = replicas.stream().filter(id -> !comparison.isDeadBranch(id)).toList();
@@ -151,8 +148,8 @@ final class QuorumElection {
     return candidates.stream()
         .filter(partition::isActive)
         .filter(id -> isHighest.test(log(id)) && log(id).logEndOffset() >= minEndOffset)
-        // Of equal logs the one that has seen the last deletion, so that it is not undone.
-        // Then a healthy one: another would withdraw and be elected again without end.
+        // Among equal logs, prefer the highest log start offset, so that no deletion is undone.
+        // Then prefer a healthy replica: an unhealthy one would withdraw and be reelected forever.
         .max(
             Comparator.<Integer>comparingLong(id -> log(id).logStartOffset())
                 .thenComparing(id -> log(id).isHealthy()))

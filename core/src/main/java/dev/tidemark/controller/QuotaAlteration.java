@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides AlterClientQuotas (KIP-546). A quota that brokers would not enforce is rejected. */
 final class QuotaAlteration {
-  /** Kafka's bound for one request; the records are one batch. */
+  /** Kafka's limit for one request; the records form one batch. */
   private static final int MAX_RECORDS = 10_000;
 
   private QuotaAlteration() {}

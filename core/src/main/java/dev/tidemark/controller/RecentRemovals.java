@@ -16,17 +16,12 @@ import org.apache.kafka.image.TopicDelta;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
-/**
- * The topics and brokers that have left the metadata so recently that a lease may still cover them.
- * Every node learns them from the log, active or not, so they survive a controller failover. Times
- * are of the monotonic clock and count from when this node read the record, which errs on the safe
- * side.
- */
+/** The topics and brokers that were removed so recently that a lease may still cover them. Every controller, active or not, reads them from the log, so they survive a failover. Times are from the monotonic clock and count from when this node read the record, which errs on the safe side. */
 final class RecentRemovals {
-  /** What {@link #deletionOffset} returns for a name that nobody can serve any more. */
+  /** Returned by {@link #deletionOffset} if no broker can still serve a deleted topic of the name. */
   static final long NONE = -1;
 
-  /** Beyond this many names, the oldest are treated like those that a snapshot hides. */
+  /** Beyond this many names, the oldest deletions are merged into {@link #unnamed}. */
   static final int MAX_TOPICS = 10_000;
 
   /**
@@ -43,7 +38,7 @@ final class RecentRemovals {
 
   private final Map<Integer, UnregisteredBroker> brokers = new HashMap<>();
 
-  /** Stands for the deletions whose names are not known. */
+  /** The latest deletion whose topic name is unknown. It applies to every name. */
   private Deletion unnamed = new Deletion(NONE, Long.MIN_VALUE);
 
   private record Deletion(long offset, long expiryMs) {}
@@ -56,7 +51,7 @@ final class RecentRemovals {
     this.sessionMs = settings.standalone() ? 0 : settings.maxSessionTimeoutMs();
   }
 
-  /** {@code delta} leads up to the batch, and does not contain it yet. */
+  /** {@code delta} has the records before the batch, but not the batch itself. */
   void onBatch(MetadataBatch batch, MetadataDelta delta) {
     for (ApiMessageAndVersion record : batch.records()) {
       if (record.message() instanceof RemoveTopicRecord removal) {
@@ -101,7 +96,7 @@ final class RecentRemovals {
     return new Deletion(offset, clock.monotonicMs() + RETAINED_SESSIONS * sessionMs);
   }
 
-  /** The metadata offset from which a broker knows that the last topic of this name is gone. */
+  /** The metadata offset of the last deletion of a topic with this name, or {@link #NONE}. */
   long deletionOffset(String name) {
     Deletion last = topics.getOrDefault(name, unnamed);
     if (unnamed.offset() > last.offset()) {
@@ -117,7 +112,7 @@ final class RecentRemovals {
         new UnregisteredBroker(broker.id(), broker.epoch(), clock.monotonicMs() + leaseMs));
   }
 
-  /** The unregistered brokers whose lease may still run. */
+  /** The unregistered brokers whose lease may still be valid. */
   List<UnregisteredBroker> unregisteredBrokers() {
     brokers.values().removeIf(broker -> clock.monotonicMs() >= broker.leaseEndMs());
     return List.copyOf(brokers.values());

@@ -7,10 +7,7 @@ import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.raft.KafkaRaftClient;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
-/**
- * Checks a decision's records before the metadata log gets them. A request within all limits may
- * lead to records beyond them, and the log would take that for a failure of its own.
- */
+/** Checks the size of a decision's records before they are appended. A request within all limits can still produce oversized records, which the metadata log would treat as its own failure. */
 final class RecordLimits {
   private static final int MAX_BYTES = KafkaRaftClient.MAX_BATCH_SIZE_BYTES;
   private static final int BATCH_OVERHEAD_BYTES = 64;

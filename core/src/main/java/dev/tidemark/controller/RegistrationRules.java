@@ -17,7 +17,7 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 
-/** What a broker must show to be registered (KIP-631, KIP-858). Throws {@link Refusal}. */
+/** Validates BrokerRegistration requests (KIP-631, KIP-858). Throws {@link Refusal}. */
 final class RegistrationRules {
   private static final int MAX_PORT = 65_535;
 
@@ -27,18 +27,18 @@ final class RegistrationRules {
     if (!clusterId.equals(request.clusterId())) {
       throw new Refusal(
           Errors.INCONSISTENT_CLUSTER_ID,
-          "Broker %d belongs to cluster %s, this is cluster %s: it was formatted for another one or talks to the wrong controller."
+          "Broker %d belongs to cluster %s, but this is cluster %s: it was formatted for another cluster or connects to the wrong controller."
               .formatted(request.brokerId(), request.clusterId(), clusterId));
     }
   }
 
-  /** Checks what the request says of the broker itself. */
+  /** Checks the broker's id, listeners, log directories and features. */
   static void checkRequest(MetadataImage image, BrokerRegistrationRequestData request) {
     if (request.brokerId() < 0) {
       throw invalid(request, "its id is negative");
     }
     if (request.isMigratingZkBroker()) {
-      throw invalid(request, "it comes from ZooKeeper, and this cluster never had one");
+      throw invalid(request, "it is migrating from ZooKeeper, which is not supported");
     }
     if (request.incarnationId() == null || request.incarnationId().equals(Uuid.ZERO_UUID)) {
       throw invalid(request, "it sent no incarnation id");
@@ -50,18 +50,18 @@ final class RegistrationRules {
 
   private static void checkListeners(BrokerRegistrationRequestData request) {
     if (request.listeners().isEmpty()) {
-      throw invalid(request, "it has no listener, so nobody could reach it");
+      throw invalid(request, "it has no listener");
     }
     Set<String> names = new HashSet<>();
     for (Listener listener : request.listeners()) {
       if (listener.name().isEmpty() || !names.add(listener.name())) {
         throw invalid(
-            request, "the listener name '" + listener.name() + "' is empty or twice there");
+            request, "the listener name '" + listener.name() + "' is empty or duplicated");
       }
       if (listener.host().isEmpty() || listener.port() < 1 || listener.port() > MAX_PORT) {
         throw invalid(
             request,
-            "listener %s has the address '%s:%d'"
+            "listener %s has the invalid address '%s:%d'"
                 .formatted(listener.name(), listener.host(), listener.port()));
       }
       if (!isProtocol(listener.securityProtocol())) {
@@ -85,7 +85,7 @@ final class RegistrationRules {
   private static void checkDirectories(MetadataImage image, BrokerRegistrationRequestData request) {
     List<Uuid> directories = request.logDirs();
     if (directories.isEmpty()) {
-      throw invalid(request, "it has no data folder");
+      throw invalid(request, "it has no log directory");
     }
     Set<Uuid> seen = new HashSet<>();
     for (Uuid directory : directories) {
@@ -102,14 +102,14 @@ final class RegistrationRules {
         if (!clash.isEmpty()) {
           throw invalid(
               request,
-              "the directory ids %s are those of broker %d: a folder was copied"
+              "the directory ids %s belong to broker %d: a log directory was copied"
                   .formatted(clash, other.id()));
         }
       }
     }
   }
 
-  /** A broker that does not understand what the cluster has made final may not take part. */
+  /** Rejects a broker that does not support a finalized feature level. */
   private static void checkFeatures(MetadataImage image, BrokerRegistrationRequestData request) {
     for (Map.Entry<String, Short> level : ClusterFeatures.finalizedLevels(image).entrySet()) {
       Feature feature = request.features().find(level.getKey());
@@ -118,7 +118,7 @@ final class RegistrationRules {
       if (level.getValue() < min || level.getValue() > max) {
         throw new Refusal(
             Errors.UNSUPPORTED_VERSION,
-            "Broker %d supports levels %d to %d of %s, but the cluster has made level %d final: install another version."
+            "Broker %d supports levels %d to %d of %s, but the cluster has finalized level %d: install another release."
                 .formatted(request.brokerId(), min, max, level.getKey(), level.getValue()));
       }
     }

@@ -25,10 +25,7 @@ final class ReplicaReports {
     return !replicas.isEmpty();
   }
 
-  /**
-   * Null unless this incarnation of the broker has reported its log in this leader epoch, or has
-   * none.
-   */
+  /** The report of this incarnation in this leader epoch, or null. An offline report from another epoch counts as unavailable. */
   @Nullable ReplicaReport of(BrokerRegistration broker, PartitionKey key, int leaderEpoch) {
     Reported reported = byBroker.get(broker.id());
     if (reported == null || reported.brokerEpoch != broker.epoch()) {
@@ -38,11 +35,12 @@ final class ReplicaReports {
     if (report == null || report.leaderEpoch() == leaderEpoch) {
       return report;
     }
-    // It may have been repaired since, so it does not count as lost; but it is a poor choice.
+    // The log may have been repaired since, so it does not count as lost; but it is a poor
+    // candidate.
     return report.isOnline() ? null : report.asUnavailable();
   }
 
-  /** The topics of which the broker has reported a drained partition, in a stable order. */
+  /** The topics for which the broker has reported a drained partition, sorted. */
   List<Uuid> drainedTopics(int brokerId) {
     Reported reported = byBroker.get(brokerId);
     return reported == null

@@ -28,9 +28,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
-/** Decides CreateTopics. Each topic stands for itself: one refusal does not touch the others. */
+/** Decides CreateTopics. Each topic succeeds or fails independently. */
 final class TopicCreation {
-  /** Partitions that one request may create; Kafka's bound. */
+  /** Kafka's limit on the partitions that one request may create. */
   static final int MAX_PARTITIONS_PER_REQUEST = 10_000;
 
   private final Randomness randomness;
@@ -232,7 +232,7 @@ final class TopicCreation {
       if (entry.getValue().size() != factor) {
         throw new Refusal(
             Errors.INVALID_REPLICA_ASSIGNMENT,
-            "Partition %d has %d replicas, but partition 0 has %d: all must have as many."
+            "Partition %d has %d replicas, but partition 0 has %d: all must have the same number."
                 .formatted(expected, entry.getValue().size(), factor));
       }
       expected++;
@@ -250,7 +250,7 @@ final class TopicCreation {
         (short) 0);
   }
 
-  /** A topic that can be created. */
+  /** A validated topic and its records. */
   private record Created(
       Uuid topicId,
       int partitions,

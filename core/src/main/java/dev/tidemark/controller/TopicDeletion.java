@@ -92,7 +92,7 @@ final class TopicDeletion {
       throw new Refusal(
           Errors.INVALID_REQUEST,
           byId
-              ? "A topic is named either by name or by id, not by both."
+              ? "Specify a topic either by name or by id, not both."
               : "Neither topic name nor id were specified.");
     }
     TopicImage topic =

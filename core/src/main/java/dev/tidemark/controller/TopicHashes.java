@@ -17,7 +17,7 @@ final class TopicHashes {
 
   private final Map<Integer, Integer> counts = new HashMap<>();
 
-  /** Visits every topic, so that no memory is kept for each. */
+  /** Scans all topics, so that no per-topic state has to be kept between requests. */
   TopicHashes(MetadataImage image, CreateTopicsRequestData request) {
     request.topics().forEach(topic -> counts.put(topic.name().hashCode(), 0));
     for (String name : image.topics().topicsByName().keySet()) {
@@ -25,7 +25,7 @@ final class TopicHashes {
     }
   }
 
-  /** Throws {@link Refusal}. No client can keep an internal topic from being created. */
+  /** Throws {@link Refusal}. Internal topics are exempt, so that no client can block their creation. */
   void check(String name) {
     if (counts.getOrDefault(name.hashCode(), 0) >= MAX_EQUAL && !Topic.isInternal(name)) {
       throw new Refusal(

@@ -11,10 +11,7 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.image.TopicsDelta;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Finds topics whose names differ only in '.' and '_': metrics write both alike, so two such topics
- * may not exist. Only names with one of the letters are kept.
- */
+/** Finds topics whose names differ only in '.' and '_', which would collide in metric names. Only names with one of these characters are stored. */
 final class TopicNames {
   private final Map<String, TreeSet<String>> byUnifiedName = new HashMap<>();
 
@@ -34,7 +31,7 @@ final class TopicNames {
     }
   }
 
-  /** The first topic, in the order of names, that {@code name} collides with, or null. */
+  /** The first topic, in name order, that {@code name} collides with, or null. */
   @Nullable String collisionOf(String name) {
     if (!Topic.hasCollisionChars(name)) {
       return null;

@@ -27,7 +27,7 @@ import org.apache.kafka.metadata.placement.StripedReplicaPlacer;
 import org.apache.kafka.metadata.placement.UsableBroker;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
-/** Chooses brokers and folders for new partitions and makes their records. */
+/** Chooses brokers and log directories for new partitions, and builds their records. */
 final class TopicPlacement {
 
   private final DirectoryLoads loads = new DirectoryLoads();
@@ -43,7 +43,7 @@ final class TopicPlacement {
     this.defaultReplicationFactor = settings.defaultReplicationFactor();
   }
 
-  /** To be called before the partitions of a decision are placed. */
+  /** Call before placing the partitions of a decision. */
   void startDecision() {
     loads.startDecision();
   }
@@ -56,19 +56,18 @@ final class TopicPlacement {
     return defaultPartitions;
   }
 
-  /** The replication factor of a topic that asks for the default. */
   int defaultReplicationFactor(MetadataImage image) {
     return defaultReplicationFactor.orElse(DefaultReplicationFactor.of(image));
   }
 
-  /** Reports a topic that was created with the default replication factor. */
+  /** Warns if a new topic's default replication factor was lowered for lack of brokers. */
   void onDefaultUsed(String topic, int replicas) {
     if (defaultReplicationFactor.isEmpty()) {
       DefaultReplicationFactor.warnIfLowered(topic, replicas, properties);
     }
   }
 
-  /** Replicas for {@code count} partitions from {@code firstPartition} on, the leader first. */
+  /** Replicas for {@code count} partitions starting at {@code firstPartition}, each with the leader first. */
   List<List<Integer>> place(
       MetadataImage image, int firstPartition, int count, int replicationFactor) {
     try {
@@ -95,12 +94,12 @@ final class TopicPlacement {
         : all;
   }
 
-  /** The folder of the broker for one more replica. */
+  /** Chooses the broker's log directory for a new replica. */
   Uuid chooseFolder(BrokerRegistration broker) {
     return loads.choose(broker.directories());
   }
 
-  /** Checks replicas that a client chose. */
+  /** Checks a manual assignment. */
   static void check(MetadataImage image, int partition, List<Integer> replicas) {
     if (replicas.isEmpty()) {
       throw new Refusal(
@@ -125,7 +124,7 @@ final class TopicPlacement {
     }
   }
 
-  /** A new partition, led by the first of its replicas that is not fenced. */
+  /** The record of a new partition, led by its first replica that is neither fenced nor shutting down. */
   ApiMessageAndVersion partitionRecord(
       MetadataImage image, Uuid topicId, int partition, List<Integer> replicas) {
     ClusterImage cluster = image.cluster();
@@ -158,7 +157,7 @@ final class TopicPlacement {
     return !broker.fenced() && !broker.inControlledShutdown();
   }
 
-  /** The cluster for Kafka's placer, in the order of broker ids. */
+  /** Describes the brokers to Kafka's replica placer, sorted by id. */
   private record Brokers(List<BrokerRegistration> brokers) implements ClusterDescriber {
     @Override
     public Iterator<UsableBroker> usableBrokers() {

@@ -3,7 +3,7 @@ package dev.tidemark.freshness;
 import dev.tidemark.log.LogId;
 import dev.tidemark.replica.PartitionFollower;
 
-/** A follower gets read points from its leader, and reaches them by replicating. */
+/** A follower's read gate. It gets read points from the leader, and reaches them by replicating. */
 final class FollowerGate extends ReadGate {
   /** The first Fetch request may be rejected just because no point was requested before it. */
   private static final int TOLERATED_MISSES = 1;
@@ -54,7 +54,7 @@ final class FollowerGate extends ReadGate {
       if (matchesLeader()) {
         wakeReads();
       } else {
-        points(round).onRequestFailed(); // the next request asks for a Fetch response again
+        points(round).onRequestFailed(); // the next request solicits a Fetch response again
       }
     }
   }
@@ -63,11 +63,11 @@ final class FollowerGate extends ReadGate {
   public void onFetch(boolean served) {
     missesInARow = served ? 0 : missesInARow + 1;
     if (missesInARow > TOLERATED_MISSES) {
-      request(false); // carries the report
+      request(false); // the request reports the misses to the leader
     }
   }
 
-  /** Whether the leader should stop sending consumers here, where they would make no progress. */
+  /** Whether the leader should stop sending consumers here, where they would make no progress. Resets the count if so. */
   boolean takeMissesBound() {
     boolean misses = missesInARow > TOLERATED_MISSES;
     if (misses) {

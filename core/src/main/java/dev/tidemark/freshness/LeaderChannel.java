@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** A connection to one leader for read points, on which no Fetch request waits. */
 @FunctionalInterface
 public interface LeaderChannel {
-  /** Calls back once, in a later event; with null if no response came within the timeout. */
+  /** Calls back once, in a later event; with null if no response arrived within the timeout. */
   void listOffsets(
       ListOffsetsRequestData request,
       long timeoutMs,

@@ -12,14 +12,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Finds and verifies positions in a replica's log. Only batch headers can verify one: in a log that
- * was copied after an earlier release compacted it, the epoch cache has epochs start too late.
- */
+/** Finds and verifies positions in a replica's log. Only batch headers can verify a position: if a log was copied after an earlier release compacted it, its epoch cache has start offsets that are too high. */
 public final class Positions {
   private Positions() {}
 
-  /** Judges a token by the first committed batch at or after its offset. */
+  /** Verifies a token against the first committed batch at or after its offset. */
   public static TokenVerdict verify(Position token, PartitionReplica replica) throws IOException {
     PartitionLog log = replica.log();
     if (!token.topicId().equals(log.id().topicId())) {

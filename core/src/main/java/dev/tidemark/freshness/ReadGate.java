@@ -27,10 +27,10 @@ public abstract sealed class ReadGate implements HighWatermarkListener
   /** Brings the points up to date with the replica. */
   abstract void update();
 
-  /** Asks for a new point. */
+  /** Requests a new read point. */
   abstract void request(boolean round);
 
-  /** Whether a read that asks for a round, or does not, needs one here. */
+  /** Whether a read needs a confirmation round here, given whether it requested one. */
   boolean needsRound(boolean round) {
     return round;
   }
@@ -38,16 +38,13 @@ public abstract sealed class ReadGate implements HighWatermarkListener
   /** Counts a Fetch request for a topic with a staleness bound. */
   public void onFetch(boolean served) {}
 
-  /** How stale the high watermark is at most for a read that arrived then; -1 if unknown. */
+  /** An upper bound of the high watermark's staleness at a read's arrival; -1 if unknown. */
   public final long stalenessMs(Moment arrival, boolean round) {
     update();
     return points(needsRound(round)).stalenessMs(arrival);
   }
 
-  /**
-   * Whether the high watermark covers all that was committed {@code maxStalenessMs} before {@code
-   * arrival}. Requests a point from half of that age on, so that a steady reader never waits.
-   */
+  /** Whether the high watermark covers everything that was committed {@code maxStalenessMs} before {@code arrival}. Requests a new point once the last is half that old, so that a steady reader never waits. */
   public final boolean admits(Moment arrival, long maxStalenessMs, boolean round) {
     long stalenessMs = stalenessMs(arrival, round);
     if (!points(needsRound(round)).isRequested(arrival, maxStalenessMs / 2)) {

@@ -89,7 +89,7 @@ public final class ReadGates {
     return wait;
   }
 
-  /** Has a follower ask for its leader's high watermark, instead of waiting out the linger. */
+  /** Makes a follower request its leader's high watermark, instead of waiting out the linger. */
   public void refreshHighWatermark(PartitionReplica replica) {
     if (replica instanceof PartitionFollower
         && replica.highWatermark() < replica.log().logEndOffset()) {

@@ -2,11 +2,7 @@ package dev.tidemark.freshness;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * The read points of one replica in one leader epoch, either all by lease or all by round. A read
- * point is a high watermark of the leader; it covers all that was committed before it was
- * <i>requested</i>, however late it arrives.
- */
+/** The read points of one replica in one leader epoch, either all by lease or all by round. A read point is a high watermark of the leader. It covers everything that was committed before it was <i>requested</i>, however late it arrives. */
 final class ReadPoints {
   private record Point(Moment requested, long highWatermark) {}
 
@@ -24,7 +20,7 @@ final class ReadPoints {
     lastRequest = null;
   }
 
-  /** Whether a point that is recent enough has arrived or is on its way. */
+  /** Whether a recent enough point has arrived or is in flight. */
   boolean isRequested(Moment arrival, long maxStalenessMs) {
     return lastRequest != null && lastRequest.ageMsAt(arrival) <= maxStalenessMs;
   }

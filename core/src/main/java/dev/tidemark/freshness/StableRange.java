@@ -4,9 +4,9 @@ import dev.tidemark.log.AbortedTxn;
 import java.util.List;
 
 /**
- * What a read knows of transactions.
+ * The transaction state that a read returns.
  *
  * @param lastStableOffset exclusive; no transaction below it is open
- * @param aborted those that touch the batches of a read_committed read; empty for another read
+ * @param aborted the aborted transactions that overlap the batches of a read_committed read; empty for other reads
  */
 public record StableRange(long lastStableOffset, List<AbortedTxn> aborted) {}

@@ -36,7 +36,7 @@ public enum TokenVerdict {
     return message;
   }
 
-  /** Whether only an unclean election can change it. */
+  /** Whether only an unclean election can change the verdict. */
   public boolean isFinal() {
     return this != PENDING && this != LOST_FOR_NOW;
   }

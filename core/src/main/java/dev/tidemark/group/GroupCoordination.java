@@ -49,11 +49,7 @@ import org.apache.kafka.server.share.persister.NoOpStatePersister;
 import org.apache.kafka.server.util.PartitionMetadataClient;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Kafka's group coordinator on the data shard. It is made when the first request needs it: its
- * classes cost a good part of a second and of the memory of an idle broker. From then on it leads
- * the groups of each offsets partition that this broker leads.
- */
+/** Runs Kafka's group coordinator on the data shard. The coordinator is created on first use, because loading its classes takes much of a second and a large share of an idle broker's memory. From then on it coordinates the groups of each offsets partition that this broker leads. */
 public final class GroupCoordination implements MetadataListener {
   private static final String OFFSETS = Topic.GROUP_METADATA_TOPIC_NAME;
   private static final long LOAD_RETRY_BACKOFF_MS = 5_000;
@@ -69,16 +65,17 @@ public final class GroupCoordination implements MetadataListener {
   private final Optional<Plugin<Authorizer>> authorizer;
   private final Map<Integer, OffsetsLeadership> elected = new TreeMap<>();
   private @Nullable ShardGroupCoordinator coordinator;
-  private int offsetsTopicPartitions; // of the configuration, while the topic is not there
+  private int offsetsTopicPartitions; // the configured count, until the topic exists
   private boolean stopped;
 
   /**
-   * @param properties the texts of server.properties, which were checked
-   * @param maxMessageBytes max.message.bytes of a topic, by its name
-   * @param maxHeapBytes new groups are rejected once the existing ones take this much
-   * @param authorizer limits a subscription by regular expression to the topics that its member may
-   *     describe
-   */
+ * Does not create the coordinator yet.
+ *
+ * @param properties the validated values of server.properties
+ * @param maxMessageBytes returns a topic's max.message.bytes
+ * @param maxHeapBytes new groups are rejected once the existing ones take this much
+ * @param authorizer limits a subscription by regular expression to the topics that its member may describe
+ */
   public GroupCoordination(
       OffsetsPartitions partitions,
       MetadataView view,
@@ -99,7 +96,7 @@ public final class GroupCoordination implements MetadataListener {
     this.maxMessageBytes = maxMessageBytes;
   }
 
-  /** The coordinator; made by the first call. */
+  /** Returns the coordinator, creating it on the first call. */
   public GroupCoordinator coordinator() {
     return started().coordinator();
   }
@@ -118,11 +115,10 @@ public final class GroupCoordination implements MetadataListener {
   }
 
   /**
-   * Refuses what members tell of themselves when it cannot be stored: it would be kept in memory
-   * until then.
-   *
-   * @throws RecordTooLargeException when the request is larger than max.message.bytes of the topic
-   */
+ * Rejects member metadata that is too large to store, which the coordinator would otherwise hold in memory until the write fails.
+ *
+ * @throws RecordTooLargeException if the request exceeds the offsets topic's max.message.bytes
+ */
   public void checkStorable(int requestBytes) {
     int maxBytes = maxMessageBytes.applyAsInt(OFFSETS);
     if (requestBytes > maxBytes) {
@@ -133,12 +129,11 @@ public final class GroupCoordination implements MetadataListener {
   }
 
   /**
-   * Each offset's record repeats the group's id, and the coordinator builds all records before it
-   * checks their size. It does so too for all offsets of a group that it deletes.
-   *
-   * @param spend counts bytes, and returns those of the request's earlier slices
-   * @throws InvalidCommitOffsetSizeException when they would take too much memory
-   */
+ * Bounds the total size of a group's offset keys. Each key repeats the group id, and the coordinator builds all records before it checks their size, both for a commit and for a group's deletion.
+ *
+ * @param spend adds to the request's byte count, and returns that of its earlier slices
+ * @throws InvalidCommitOffsetSizeException if the records would take too much memory
+ */
   public <T> void checkOffsets(
       String groupId,
       List<T> topics,
@@ -160,10 +155,7 @@ public final class GroupCoordination implements MetadataListener {
     }
   }
 
-  /**
-   * As the coordinator's method, for a member that joins. Its event runs within one that checks the
-   * group first, so that nothing changes the group in between.
-   */
+  /** Handles the ConsumerGroupHeartbeat of a joining member. The join runs inside an event that first checks the group, so that the group cannot change in between. */
   public CompletableFuture<ConsumerGroupHeartbeatResponseData> joinConsumerGroup(
       RequestContext context, ConsumerGroupHeartbeatRequestData request) {
     ShardGroupCoordinator current = started();
@@ -180,7 +172,7 @@ public final class GroupCoordination implements MetadataListener {
     return new GroupDeletion(started(), heapUsage, shard, context, groupIds).start();
   }
 
-  /** Throws a retriable error if the group is new and the heap has no room for it. */
+  /** Throws a retriable error if the group is new and the groups' share of the heap is full. */
   public void checkRoomFor(String groupId) {
     heapUsage.checkRoomFor(groupId);
   }
@@ -189,14 +181,14 @@ public final class GroupCoordination implements MetadataListener {
     return !stopped && view.image().topics().getTopic(OFFSETS) != null;
   }
 
-  /** Begins to load groups ahead of the first request, where there are some. */
+  /** Starts loading the groups before the first request, if the offsets topic exists. */
   public void warmUp() {
     if (view.image().topics().getTopic(OFFSETS) != null) {
       coordinator();
     }
   }
 
-  /** Ends all waiting group requests; nothing is accepted afterwards. */
+  /** Fails all pending group requests, and rejects later ones. */
   public void stop() {
     stopped = true;
     if (coordinator != null) {
@@ -204,10 +196,7 @@ public final class GroupCoordination implements MetadataListener {
     }
   }
 
-  /**
-   * A partition's log failed: groups in it are led again once it has a new leader epoch, from what
-   * the log holds then.
-   */
+  /** Resigns from an offsets partition whose log has failed. Its groups are reloaded from the log once the partition has a new leader epoch. */
   public void onOffline(String topic, int partition) {
     ShardGroupCoordinator current = coordinator;
     if (current != null && !stopped && topic.equals(OFFSETS) && elected.remove(partition) != null) {
@@ -283,7 +272,7 @@ public final class GroupCoordination implements MetadataListener {
     return ShardGroupCoordinator.create(nodeId, config, groupConfigs, environment, ports);
   }
 
-  /** Only share groups ask for the ends of partitions. */
+  /** Only share groups need the latest offsets of partitions. */
   private static PartitionMetadataClient noPartitionMetadata() {
     return new PartitionMetadataClient() {
       @Override
@@ -318,7 +307,7 @@ public final class GroupCoordination implements MetadataListener {
           .configs()
           .configMapForResource(resource)
           .forEach(
-              (key, value) -> configs.setProperty(key, value.trim())); // as their check read them
+              (key, value) -> configs.setProperty(key, value.trim())); // validation trims the values too
       made.updateGroupConfig(resource.name(), configs);
     }
   }
@@ -376,7 +365,7 @@ public final class GroupCoordination implements MetadataListener {
       }
     }
 
-    /** The runtime loads again only in a higher epoch, unless it has resigned in between. */
+    /** Resigns first, since the runtime otherwise reloads a partition only in a higher epoch. */
     private void retry(int partition, OffsetsLeadership failed, int epoch) {
       if (failed.equals(leadership(partition)) && failed.leaderEpoch() == epoch) {
         coordinator().onResignation(partition, OptionalInt.empty());

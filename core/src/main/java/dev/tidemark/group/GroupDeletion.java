@@ -11,11 +11,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.coordinator.group.ShardGroupCoordinator;
 
-/**
- * Deletes the groups of one request in steps, each in an event of its own once the one before is
- * committed. A step deletes as many whole groups as its tombstones allow. Only a group that exceeds
- * a step by itself loses its offsets over several.
- */
+/** Deletes the groups of one request in steps. Each step runs in a separate event once the previous one is committed, and deletes as many whole groups as its limit on tombstones allows. Only a group that exceeds the limit by itself has its offsets deleted over several steps. */
 final class GroupDeletion {
   private static final int OFFSETS_PER_STEP = 2_000;
 
@@ -61,7 +57,7 @@ final class GroupDeletion {
     return delete(step, stepsBefore).thenComposeAsync(unused -> deleteRemaining(), shard::execute);
   }
 
-  /** The steps are counted beforehand, so that commits in between cannot prolong them. */
+  /** The steps are counted in advance, so that concurrent commits cannot prolong the deletion. */
   private CompletableFuture<Void> delete(List<String> groupIds, int stepsBefore) {
     if (stepsBefore == 0) {
       return coordinator.deleteGroups(context, groupIds, results::add);

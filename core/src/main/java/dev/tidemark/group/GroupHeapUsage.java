@@ -20,10 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Estimates the heap that this coordinator's groups take from the records that it loads and writes,
- * and admits new groups while there is room. Owned by the data shard.
- */
+/** Estimates the heap usage of this coordinator's groups from the records that it loads and writes, and rejects new groups above a limit. Owned by the data shard. */
 final class GroupHeapUsage {
   private static final Logger LOG = LoggerFactory.getLogger(GroupHeapUsage.class);
   private static final int GROUP_BYTES = 2_048;
@@ -37,7 +34,7 @@ final class GroupHeapUsage {
   private long usedBytes;
   private long nextWarningMs = Long.MIN_VALUE;
 
-  /** The offsets of one group in one topic. All count with the longest metadata among them. */
+  /** The offsets of one group in one topic. Each is counted with the longest metadata among them. */
   private static final class TopicOffsets {
     private final BitSet partitions = new BitSet();
     private int metadataLength;
@@ -54,7 +51,7 @@ final class GroupHeapUsage {
     this.maxBytes = maxBytes;
   }
 
-  /** Kafka's serde, with every record counted. */
+  /** Returns Kafka's serde, extended to count every record. */
   GroupCoordinatorRecordSerde countingSerde() {
     return new GroupCoordinatorRecordSerde() {
       @Override

@@ -3,7 +3,7 @@ package dev.tidemark.group;
 import java.util.List;
 
 /**
- * A consumer group as its coordinator sees it.
+ * A consumer group's state and committed offsets.
  *
  * @param state Kafka's name for it, such as {@code Stable}
  */

@@ -4,7 +4,7 @@ import dev.tidemark.env.Clock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells once for all partitions that are loaded together what was loaded. */
+/** Logs one summary for all offsets partitions that load concurrently. */
 final class LoadCount {
   private static final Logger LOG = LoggerFactory.getLogger(LoadCount.class);
 
@@ -28,7 +28,7 @@ final class LoadCount {
     partitions++;
   }
 
-  /** One has ended, or failed, which is told apart. */
+  /** Called when a load ends, even if it failed; the failure is logged elsewhere. */
   void end(long ofRecords) {
     records += ofRecords;
     underWay--;

@@ -4,7 +4,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime.CoordinatorState;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntimeMetrics;
 
-/** Takes the coordinator's metrics about its threads, of which it has none here. */
+/** Discards the coordinator's runtime metrics, which describe threads that it does not have here. */
 final class NoRuntimeMetrics implements CoordinatorRuntimeMetrics {
   @Override
   public void recordPartitionStateChange(CoordinatorState oldState, CoordinatorState newState) {}

@@ -25,7 +25,7 @@ final class OffsetsLeadership {
     return loading;
   }
 
-  /** Keeps deletions for later: the coordinator rejects operations on a loading partition. */
+  /** Defers topic deletions, since the coordinator rejects operations on a loading partition. */
   void defer(List<DeletedTopic> deleted) {
     deletedWhileLoading.addAll(deleted);
   }

@@ -22,26 +22,20 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Replays an offsets partition into the coordinator, a bounded piece per event so that the shard
- * goes on with other work in between.
- */
+/** Replays an offsets partition into the coordinator, a bounded chunk per event so that the shard can do other work in between. */
 final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
   private static final Logger LOG = LoggerFactory.getLogger(OffsetsLoader.class);
 
   /** Bytes replayed per event. */
   private static final int STEP_BYTES = 256 * 1024;
 
-  /** How often a partition that is not open yet is looked at again. */
+  /** The polling interval for a partition that is not open yet. */
   private static final long WAIT_MS = 10;
 
-  /** How often in all before the load fails: ten minutes. */
+  /** The load fails after this many polls, which take ten minutes. */
   private static final int MAX_WAITS = 60_000;
 
-  /**
-   * How long a loaded partition waits for its high watermark to reach the log end. Until then reads
-   * would miss the previous leader's last commits, but below min ISR it never gets there.
-   */
+  /** How long a loaded partition waits for its high watermark to reach the LEO. Until then, reads would miss the previous leader's last commits. The wait is bounded because the high watermark does not advance below min ISR. */
   private static final long HIGH_WATERMARK_WAIT_MS = 2_000;
 
   /** The owner of the partitions being loaded. */
@@ -92,7 +86,7 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
     closed = true;
   }
 
-  /** One partition on its way into memory. */
+  /** The load of one partition. */
   private final class Load {
     private final CompletableFuture<LoadSummary> future = new CompletableFuture<>();
     private final TopicPartition partition;
@@ -100,7 +94,7 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
     private final @Nullable OffsetsLeadership leadership;
     private final StaleOffsets stale = new StaleOffsets(() -> view.image().topics());
     private final long startedMs = shard.clock().wallMs();
-    private long offset = -1; // -1 = not begun
+    private long offset = -1; // -1 until the load starts
     private long committedOffset = -1;
     private long records;
     private long bytes;
@@ -124,7 +118,8 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
 
     private void replayNext() {
       if (leadership == null || !leadership.equals(listener.leadership(partition.partition()))) {
-        // The future stays open: the runtime would take its result for that of a later load.
+        // Leave the future incomplete: the runtime would mistake its result for that of a later
+        // load.
         count.end(records);
         return;
       }
@@ -174,7 +169,7 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
 
     private void replay(MutableRecordBatch batch) {
       if (batch.nextOffset() <= offset) {
-        return; // a read begins with the whole batch that holds its offset
+        return; // a read starts with the whole batch that contains its offset
       }
       batch.ensureValid();
       if (batch.isControlBatch()) {

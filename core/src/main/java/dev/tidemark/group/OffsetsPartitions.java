@@ -13,22 +13,14 @@ import org.jspecify.annotations.Nullable;
  * uses them. Owned by the data shard.
  */
 public interface OffsetsPartitions {
-  /**
-   * Appends the batches in {@code records}, position to limit, in the leader's current epoch.
-   * Offsets are assigned; the bytes are copied before this returns. Returns the new log end offset,
-   * exclusive. Listeners hear of a new high watermark only after this returned. Throws Kafka's
-   * exceptions, e.g. NOT_LEADER_OR_FOLLOWER's or NOT_ENOUGH_REPLICAS's.
-   */
+  /** Appends the batches in {@code records}, from position to limit, in the current leader epoch, and returns the new log end offset. Offsets are assigned, and the bytes are copied before this returns. Listeners are notified of a new high watermark only afterwards. Throws Kafka's exceptions, such as those for NOT_LEADER_OR_FOLLOWER and NOT_ENOUGH_REPLICAS. */
   long append(
       TopicPartition partition,
       ByteBuffer records,
       @Nullable TransactionGuard guard,
       short transactionVersion);
 
-  /**
-   * Has the transaction coordinator confirm or add the partition, before a transactional append.
-   * {@code done} gets the guard for that append, which may be null, and the error.
-   */
+  /** Verifies or adds the partition at the transaction coordinator before a transactional append. {@code done} receives the guard for that append, which may be null, and the error. */
   void verifyTransaction(
       TopicPartition partition,
       String transactionalId,
@@ -37,24 +29,20 @@ public interface OffsetsPartitions {
       int requestVersion,
       BiConsumer<@Nullable TransactionGuard, Errors> done);
 
-  /**
-   * Whole batches from {@code startOffset} on, copied into a buffer of at most about {@code
-   * maxBytes} (one batch may be larger) that the caller owns; empty at the log end offset. Null if
-   * the partition is not led here.
-   */
+  /** Copies complete batches from {@code startOffset} into a buffer that the caller owns. Only a single batch may exceed {@code maxBytes}. The result is empty at the log end offset, and null if this broker is not the leader. */
   @Nullable ByteBuffer read(TopicPartition partition, long startOffset, int maxBytes)
       throws IOException;
 
-  /** Runs {@code action} once such a {@link #read} would not wait for the disk; often at once. */
+  /** Runs {@code action} once the same {@link #read} would not block on the disk, often at once. */
   void prefetch(TopicPartition partition, long startOffset, int maxBytes, Runnable action);
 
-  /** First offset in the log, or -1 if the partition is not led here. */
+  /** The log start offset, or -1 if this broker is not the leader. */
   long logStartOffset(TopicPartition partition);
 
-  /** End of what may be read, exclusive, or -1 if the partition is not led here. */
+  /** The high watermark, or -1 if this broker is not the leader. */
   long highWatermark(TopicPartition partition);
 
-  /** End of the log, exclusive, or -1 if the partition is not led here. */
+  /** The log end offset, or -1 if this broker is not the leader. */
   long logEndOffset(TopicPartition partition);
 
   /** Calls {@code listener} with every new high watermark of the partition from now on. */
@@ -62,7 +50,7 @@ public interface OffsetsPartitions {
 
   void removeHighWatermarkListener(TopicPartition partition, HighWatermarkListener listener);
 
-  /** Hears of a partition's high watermark, on the data shard, never within an append. */
+  /** Receives a partition's new high watermark, on the data shard and never within an append. */
   @FunctionalInterface
   interface HighWatermarkListener {
     void onHighWatermark(TopicPartition partition, long highWatermarkExclusive);

@@ -15,7 +15,7 @@ import org.apache.kafka.coordinator.common.runtime.PartitionWriter;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 
-/** The coordinator's appends, on our own partitions. */
+/** Adapts {@link OffsetsPartitions} to the writer through which Kafka's coordinator appends. */
 final class OffsetsWriter implements PartitionWriter {
   /** A commit that fails after its verification never appends, so old guards are dropped. */
   private static final int MAX_GUARDS = 10_000;
@@ -26,9 +26,7 @@ final class OffsetsWriter implements PartitionWriter {
   private final Map<Listener, HighWatermarkListener> listeners = new HashMap<>();
   private LogConfig config = new LogConfig(Map.of());
 
-  /**
-   * @param maxMessageBytes of a topic, by its name
-   */
+  /** {@code maxMessageBytes} returns a topic's max.message.bytes. */
   OffsetsWriter(OffsetsPartitions partitions, ToIntFunction<String> maxMessageBytes) {
     this.partitions = partitions;
     this.maxMessageBytes = maxMessageBytes;
@@ -39,7 +37,7 @@ final class OffsetsWriter implements PartitionWriter {
     HighWatermarkListener ours = listener::onHighWatermarkUpdated;
     listeners.put(listener, ours);
     partitions.addHighWatermarkListener(partition, ours);
-    // The mark may have moved since the partition was loaded.
+    // The high watermark may have advanced since the partition was loaded.
     long highWatermark = partitions.highWatermark(partition);
     if (highWatermark >= 0) {
       listener.onHighWatermarkUpdated(partition, highWatermark);

@@ -9,9 +9,9 @@ import org.apache.kafka.coordinator.common.runtime.CoordinatorEvent;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorEventProcessor;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the coordinator's events one after the other on the shard of the offsets partitions. */
+/** Runs the coordinator's events in order on the shard of the offsets partitions. */
 final class ShardEvents implements CoordinatorEventProcessor {
-  /** Events per turn, so that a burst of them does not keep the shard from everything else. */
+  /** The most events per turn, so that a burst does not starve the shard's other work. */
   private static final int MAX_PER_TURN = 64;
 
   private final Shard shard;
@@ -26,7 +26,7 @@ final class ShardEvents implements CoordinatorEventProcessor {
 
   @Override
   public void enqueueLast(CoordinatorEvent event) {
-    if (!shard.isCurrent()) { // the result of a task of ShardExecutor
+    if (!shard.isCurrent()) { // the result of a ShardExecutor task
       shard.execute(() -> enqueueResult(event));
       return;
     }
@@ -93,7 +93,7 @@ final class ShardEvents implements CoordinatorEventProcessor {
     }
   }
 
-  // The runtime expects that whatever an event throws ends in the event's own completion.
+  // The runtime expects an event's exception to be passed to that event's complete method.
   @SuppressWarnings("CatchingUnchecked")
   static void run(CoordinatorEvent event) {
     try {

@@ -3,7 +3,7 @@ package dev.tidemark.group;
 import dev.tidemark.env.Clock;
 import org.apache.kafka.common.utils.Time;
 
-/** Kafka's time, read from a shard's clock. Nothing on a shard sleeps. */
+/** Adapts a shard's clock to Kafka's {@link Time}. Sleeping is not supported. */
 record ShardTime(Clock clock) implements Time {
   @Override
   public long milliseconds() {

@@ -9,15 +9,11 @@ import org.apache.kafka.server.util.timer.Timer;
 import org.apache.kafka.server.util.timer.TimerTask;
 import org.apache.kafka.server.util.timer.TimerTaskEntry;
 
-/**
- * Kafka's timer on a shard's timers. Tasks that are due within the same ten milliseconds share one
- * of them. Nearly all tasks are time-outs that are cancelled, which Kafka's classes do not tell:
- * once the entries have doubled, the cancelled ones are looked for and dropped.
- */
+/** Adapts a shard's timers to Kafka's {@link Timer}. Tasks that are due within the same 10 ms share one timer. Nearly all tasks are timeouts that get cancelled without any notification, so cancelled entries are swept whenever the number of entries has doubled. */
 final class ShardTimer implements Timer {
   private static final long TICK_MS = 10;
 
-  /** Entries that may be held without a look at whether they are cancelled. */
+  /** How many entries may accumulate before the first sweep. */
   private static final int UNSWEPT = 1024;
 
   private final Shard shard;

@@ -1,4 +1,4 @@
-/** Consumer groups: Kafka's group coordinator over our own offsets partitions. */
+/** Consumer groups: Kafka's group coordinator on top of Tidemark's offsets partitions. */
 @NullMarked
 package dev.tidemark.group;
 

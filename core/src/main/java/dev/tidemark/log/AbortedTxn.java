@@ -3,9 +3,8 @@ package dev.tidemark.log;
 /**
  * An aborted transaction (KIP-98).
  *
- * @param producerId whose it was
- * @param firstOffset its first record
- * @param lastOffset its abort marker, inclusive
+ * @param firstOffset the offset of its first record
+ * @param lastOffset the offset of its abort marker
  * @param lastStableOffset the last stable offset right after the abort
  */
 public record AbortedTxn(

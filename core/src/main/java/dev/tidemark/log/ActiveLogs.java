@@ -12,13 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The logs of one shard that something was done with lately. Periodic work looks at these only, so
- * that a log that idles costs no time. A log comes in when it is used or when something falls due,
- * and leaves when nothing is open, unsaved or unsynced that ought not to be.
+ * The recently used logs of one shard. Periodic tasks visit only these, so an idle log costs no time. A log becomes active when it is used or a deadline passes, and becomes inactive when it has no open file, no change to checkpoint and no flush due.
  *
- * <p>Of those that have files open there are never more than a bound: the one that was not used for
- * longest closes its files when another opens some (second chance instead of exact order, so that a
- * use costs no more than a mark).
+ * <p>The number of logs with open files is bounded: when one more opens files, the least recently used closes its own. The order is approximated by the second-chance algorithm, so a use only sets a flag.
  */
 public final class ActiveLogs {
   private static final Logger LOG = LoggerFactory.getLogger(ActiveLogs.class);
@@ -30,12 +26,12 @@ public final class ActiveLogs {
   private final Set<PartitionLog> uncompacted = new LinkedHashSet<>();
   private long dueCounter;
 
-  /** {@code maxOpen}: how many logs may have files open at once, at least 1. */
+  /** Allows {@code maxOpen} logs, at least 1, to have open files at a time. */
   public ActiveLogs(int maxOpen) {
     this.maxOpen = maxOpen;
   }
 
-  /** When a log that idles is to be looked at again. */
+  /** The time at which an idle log becomes active again. */
   static final class Due implements Comparable<Due> {
     private final PartitionLog log;
     private final long dueMs;
@@ -85,7 +81,7 @@ public final class ActiveLogs {
     }
   }
 
-  /** Closes files that nobody used since the last call. */
+  /** Closes the files that were not used since the previous call. */
   public void closeIdle() {
     for (int left = open.size(); left > 0; left--) {
       PartitionLog log = open.remove();
@@ -96,17 +92,17 @@ public final class ActiveLogs {
     }
   }
 
-  /** Those that were used lately, in the order in which they came. */
+  /** The active logs, in the order of their activation. */
   public List<PartitionLog> all() {
     return List.copyOf(active);
   }
 
-  /** How many logs may have files open now. */
+  /** The number of logs that may have open files. */
   public int openCount() {
     return open.size();
   }
 
-  /** Lets go of the logs that need nothing until something falls due or they are used again. */
+  /** Deactivates the logs that need no work until their next use or deadline. */
   public void dismissResting() {
     active.removeIf(
         log -> {
@@ -119,7 +115,7 @@ public final class ActiveLogs {
         });
   }
 
-  /** Takes in a log that was just opened: looked at only when something falls due. */
+  /** Tracks a log that was just opened. It stays inactive until its first use or deadline. */
   public void add(PartitionLog log) {
     log.use().track(this);
     schedule(log, false);
@@ -132,17 +128,14 @@ public final class ActiveLogs {
     }
   }
 
-  /**
-   * Logs of compacted topics that came in, or went to rest, since this was last asked. With those
-   * that are active now they are all that may have changed.
-   */
+  /** Returns the logs of compacted topics that were added or deactivated since the previous call. Only these and the active logs can have changed. */
   public List<PartitionLog> takeUncompacted() {
     List<PartitionLog> taken = List.copyOf(uncompacted);
     uncompacted.clear();
     return taken;
   }
 
-  /** Forgets a log that is closed. */
+  /** Stops tracking a closed log. */
   public void remove(PartitionLog log) {
     Due queued = log.use().due();
     if (queued != null) {
@@ -161,12 +154,12 @@ public final class ActiveLogs {
     try {
       dueMs = log.use().nextDueMs(maySeek);
     } catch (IOException e) {
-      LOG.warn("When {} needs work next cannot be told: {}", log.id(), e.getMessage());
+      LOG.warn("Cannot determine when retention is next due for {}: {}", log.id(), e.getMessage());
       dueMs = Long.MIN_VALUE;
     }
     Due queued = log.use().due();
     if (queued != null && queued.dueMs <= dueMs) {
-      return; // it is asked again then
+      return; // the earlier deadline triggers a new calculation
     }
     if (queued != null) {
       due.remove(queued);
@@ -178,7 +171,7 @@ public final class ActiveLogs {
     log.use().setDue(next);
   }
 
-  /** Takes in those for which something has fallen due. */
+  /** Activates the logs whose deadline has passed. */
   public void activateDue(long wallMs) {
     while (!due.isEmpty() && due.first().dueMs <= wallMs) {
       PartitionLog log = Objects.requireNonNull(due.pollFirst()).log;

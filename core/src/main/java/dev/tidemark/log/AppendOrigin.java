@@ -1,13 +1,13 @@
 package dev.tidemark.log;
 
-/** Where records come from, which decides how much is checked. */
+/** The source of appended records, which determines how they are validated. */
 public enum AppendOrigin {
-  /** A Produce request: nothing is taken on trust. */
+  /** A Produce request, which is fully validated. */
   CLIENT,
-  /** Our own coordinators: control batches are allowed. */
+  /** A group or transaction coordinator. Control batches are allowed. */
   COORDINATOR,
-  /** The cluster metadata log: batches keep what their writer set except offset and epoch. */
+  /** The metadata log. Only the offset and the leader epoch are assigned. */
   METADATA,
-  /** A leader's answer to a fetch: offsets and epochs are the leader's. */
+  /** A leader's Fetch response. Offsets and leader epochs are kept. */
   REPLICATION
 }

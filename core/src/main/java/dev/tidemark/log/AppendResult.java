@@ -1,15 +1,12 @@
 package dev.tidemark.log;
 
 /**
- * Where an append went.
+ * The result of an append.
  *
- * @param baseOffset offset of the first record; of a duplicate, the offset it got the first time
- * @param lastOffset offset of the last record, inclusive
- * @param logAppendTimeMs the broker's time that was written into the batch, or -1 when the topic
- *     keeps the producer's time; of a duplicate, the newest timestamp of the batch either way, as
- *     Kafka answers
- * @param logStartOffset the log start offset at that moment
- * @param duplicate true when the batch was in the log already and nothing was written
+ * @param baseOffset the offset of the first record; for a duplicate, that of the original
+ * @param lastOffset the offset of the last record, inclusive
+ * @param logAppendTimeMs the broker's time that was written into the batch, or -1 with CreateTime; for a duplicate always the batch's max timestamp, as in Kafka
+ * @param duplicate true if the batch was already in the log and nothing was written
  */
 public record AppendResult(
     long baseOffset,

@@ -6,14 +6,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads runs of whole batches, checked, into one buffer that grows with the largest batch. */
+/** Reads and validates runs of complete batches for the cleaner. Its buffer grows to fit the largest batch. */
 final class BatchReader {
   private final BatchHeader header = new BatchHeader();
   private ByteBuffer buffer;
 
   private final @Nullable BatchRules rules;
 
-  /** Where the last read ended, so that the next can check the order of offsets. */
+  /** Where the previous read ended, so that the next can check the order of offsets. */
   private CleaningPlan.@Nullable Source lastSource;
 
   private int nextPosition;
@@ -25,11 +25,10 @@ final class BatchReader {
   }
 
   /**
-   * The whole batches from {@code position} on, at least one; from 0 to the buffer's limit, valid
-   * until the next call.
-   *
-   * @throws CorruptLog when a batch is damaged
-   */
+ * Returns at least one complete batch from {@code position} on. The buffer is valid until the next call.
+ *
+ * @throws CorruptLog if a batch is damaged
+ */
   ByteBuffer read(LogFile file, int position, CleaningPlan.Source source) throws IOException {
     int end = source.size();
     if (end - position < BatchHeader.SIZE) {
@@ -60,7 +59,7 @@ final class BatchReader {
     buffer.flip();
   }
 
-  /** The CRC does not cover a batch's offset, so that is checked against the segment's. */
+  /** The CRC does not cover the base offset, so offsets are checked against the segment's range. */
   private int wholeBatches(LogFile file, int position, CleaningPlan.Source source)
       throws CorruptLog {
     int at = 0;
@@ -90,7 +89,7 @@ final class BatchReader {
 
   private static CorruptLog damaged(LogFile file, int position) {
     return new CorruptLog(
-        "%s is damaged at position %d; restore the partition from a copy"
+        "%s is damaged at position %d; restore the partition from a backup"
             .formatted(file.path(), position));
   }
 }

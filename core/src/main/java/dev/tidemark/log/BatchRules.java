@@ -5,12 +5,12 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks stored batches, also the header fields that their CRC does not cover.
+ * Validates stored batches, including the header fields that the CRC does not cover.
  *
- * @param epochs a copy of the log's epochs, which are known from {@code logStartOffset} on
+ * @param epochs a copy of the log's leader epochs, which are reliable from {@code logStartOffset} on
  */
 record BatchRules(LeaderEpochs epochs, long logStartOffset) {
-  /** Returns why a batch cannot lie in this offset range, or null if it can. */
+  /** Returns why the header is invalid for this offset range, or null if it is valid. */
   @Nullable String violation(BatchHeader batch, long startOffset, long endOffset) {
     if (batch.baseOffset() < startOffset
         || batch.baseOffset() >= endOffset
@@ -23,7 +23,7 @@ record BatchRules(LeaderEpochs epochs, long logStartOffset) {
     return isKnown && epoch != batch.leaderEpoch() ? "wrong leader epoch" : null;
   }
 
-  /** Returns why these bytes are not intact batches in this offset range, or null if they are. */
+  /** Returns why the bytes are not valid batches of this offset range, or null if they are. */
   @Nullable String faultIn(ByteBuffer batches, long startOffset, long endOffset) {
     BatchHeader batch = new BatchHeader();
     long nextOffset = startOffset;

@@ -7,16 +7,12 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Walks the batches of a file from a position that is known to be the begin of one. Only headers
- * are read, unless {@link #loadWhole} asks for more. It ends at the first place where no whole
- * batch can begin, and {@link #fault} tells why.
- */
+/** Iterates over the batches of a file, starting at a batch boundary. Reads only headers unless {@link #loadWhole} is called. Stops at the first incomplete or invalid batch, and {@link #fault} gives the reason. */
 final class BatchScanner {
-  /** For the few batches between two index entries. */
+  /** The read size for the few batches between two index entries. */
   static final int NEAR_BYTES = 4096;
 
-  /** For walks through whole segments. */
+  /** The read size for scans of whole segments. */
   static final int FAR_BYTES = 1 << 18;
 
   private final LogFile file;
@@ -39,7 +35,7 @@ final class BatchScanner {
     this.bufferStart = position;
   }
 
-  /** Goes to the next batch; false at the end or at a fault. */
+  /** Advances to the next batch. Returns false at the end or at a fault. */
   boolean next() throws IOException {
     position = nextPosition;
     if (position >= end) {
@@ -53,7 +49,7 @@ final class BatchScanner {
     header.wrap(buffer, at);
     long size = header.sizeInBytes();
     if (size < BatchHeader.SIZE || header.magic() != BatchHeader.MAGIC_V2) {
-      return fail("holds no batch header (length " + size + ", magic " + header.magic() + ")");
+      return fail("has an invalid batch header (length " + size + ", magic " + header.magic() + ")");
     }
     if (position + size > end) {
       isTorn = true;
@@ -63,13 +59,13 @@ final class BatchScanner {
     return true;
   }
 
-  /** Brings the whole current batch into {@link #buffer} at the header's position. */
+  /** Loads the entire current batch into {@link #buffer}, at the header's position. */
   void loadWhole() throws IOException {
     int at = load((int) header.sizeInBytes());
     header.wrap(buffer, at);
   }
 
-  /** True when the CRC holds for the current batch, whose size alone may not be trusted yet. */
+  /** Verifies the current batch's CRC. A large batch is read in chunks, since its length may be corrupt. */
   boolean crcMatches() throws IOException {
     if (header.sizeInBytes() <= buffer.capacity()) {
       loadWhole();
@@ -102,7 +98,7 @@ final class BatchScanner {
       int read = file.read(buffer, position);
       if (read < bytes) {
         throw CorruptLog.ofLoss(
-            "%s has %d bytes, %d were expected: somebody cut it, or the disk lost its end"
+            "%s has %d bytes instead of %d: the file was truncated externally or by a disk fault"
                 .formatted(file.path(), position + Math.max(read, 0), end));
       }
       buffer.flip();
@@ -125,7 +121,7 @@ final class BatchScanner {
     return buffer;
   }
 
-  /** Where the current batch begins; after {@link #next} was false, where the walk ended. */
+  /** The position of the current batch; after {@link #next} returned false, where the scan stopped. */
   long position() {
     return position;
   }
@@ -134,12 +130,12 @@ final class BatchScanner {
     return nextPosition;
   }
 
-  /** Why no batch begins at {@link #position}, or null. */
+  /** Why no valid batch starts at {@link #position}, or null. */
   @Nullable String fault() {
     return fault;
   }
 
-  /** Whether the fault is that the bytes end inside a batch. */
+  /** Whether the fault is that the data ends inside a batch. */
   boolean isTorn() {
     return isTorn;
   }

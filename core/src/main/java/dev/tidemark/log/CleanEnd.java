@@ -2,10 +2,7 @@ package dev.tidemark.log;
 
 import dev.tidemark.env.Clock;
 
-/**
- * Up to where a log was compacted. That holds only for the records that were there: of a log that
- * was cut and grew again, all from the cut on is dirty.
- */
+/** Tracks the offset up to which a log is compacted. After a truncation, everything from the truncation offset on is dirty again. */
 final class CleanEnd {
   private final Clock clock;
   private long offset = -1;
@@ -13,14 +10,14 @@ final class CleanEnd {
   private long lastPassMs;
   private boolean isUnfinished;
 
-  /** Where the log ended at its shortest since it was opened or began to be compacted. */
+  /** The lowest log end offset since the log was opened or the latest pass started. */
   private long lowestLogEnd;
 
   CleanEnd(Clock clock) {
     this.clock = clock;
   }
 
-  /** -1 when it is not known. */
+  /** The first dirty offset, or -1 if unknown. */
   long offset() {
     return offset;
   }
@@ -29,7 +26,6 @@ final class CleanEnd {
     lowestLogEnd = logEndOffset;
   }
 
-  /** A pass of the cleaner begins. */
   void begin(long logEndOffset) {
     lowestLogEnd = logEndOffset;
     passes++;
@@ -37,17 +33,17 @@ final class CleanEnd {
     isUnfinished = true;
   }
 
-  /** How many passes have begun since the log was opened. */
+  /** The number of cleaner passes started since the log was opened. */
   int passes() {
     return passes;
   }
 
-  /** When the latest pass began, wall clock. */
+  /** The wall-clock time at which the latest pass started. */
   long lastPassMs() {
     return lastPassMs;
   }
 
-  /** When the pass began that may still replace segments; now if there is none. */
+  /** The start time of an unfinished pass, which may still replace segments; otherwise the current time. */
   long unfinishedSinceMs() {
     return isUnfinished ? lastPassMs : clock.wallMs();
   }

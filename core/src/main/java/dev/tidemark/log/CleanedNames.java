@@ -5,7 +5,7 @@ import dev.tidemark.env.LogFile;
 import java.io.IOException;
 import java.util.List;
 
-/** A log's folder under whose names a segment is written that does not count yet. */
+/** A view of a partition directory that appends {@code .cleaned} to file names. The cleaner writes new segments through it. */
 final class CleanedNames implements Directory {
   private final Directory folder;
 

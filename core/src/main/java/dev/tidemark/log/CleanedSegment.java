@@ -2,7 +2,7 @@ package dev.tidemark.log;
 
 import java.util.List;
 
-/** A segment that was written and synced to take the place of others. */
+/** A segment that the cleaner has written and synced, ready to replace its source segments. */
 public final class CleanedSegment {
   private final List<CleaningPlan.Source> sources;
   private final SegmentSummary summary;

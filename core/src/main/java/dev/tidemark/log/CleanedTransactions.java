@@ -10,16 +10,13 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The transactions of a log while its batches pass in order: which data was aborted, and which
- * markers end a transaction of which no batch is left (KAFKA-5196).
- */
+/** Tracks transactions during a scan in offset order. Finds the aborted data batches, and the markers whose transaction has no batch left (KAFKA-5196). */
 final class CleanedTransactions {
   private final Deque<AbortedTxn> coming;
   private final Map<Long, AbortedTxn> aborted = new HashMap<>();
   private final Set<Long> withData = new HashSet<>();
 
-  /** {@code aborted}: of all that passes, by first offset. */
+  /** {@code aborted} must cover the scanned range and be sorted by first offset. */
   CleanedTransactions(List<AbortedTxn> aborted) {
     this.coming = new ArrayDeque<>(aborted);
   }
@@ -34,7 +31,7 @@ final class CleanedTransactions {
     }
   }
 
-  /** True when a batch of data belongs to an aborted transaction. Called once for each batch. */
+  /** Whether a data batch belongs to an aborted transaction. Call once for each batch. */
   boolean isAborted(Batch batch) {
     return isAborted(
         batch.isTransactional(), batch.producerId(), batch.baseOffset(), batch.lastOffset());
@@ -50,13 +47,13 @@ final class CleanedTransactions {
     return txn != null && baseOffset >= txn.firstOffset() && lastOffset < txn.lastOffset();
   }
 
-  /** True when no batch of the marker's transaction has passed. Called once for each marker. */
+  /** Whether the scan has seen no batch of the marker's transaction. Call once for each marker. */
   boolean endsEmpty(Batch marker) {
     passTo(marker.lastOffset());
     return marker.commit() != null && !withData.remove(marker.producerId());
   }
 
-  /** The aborted transaction that a marker ended, or null; called after {@link #endsEmpty}. */
+  /** The aborted transaction that the marker ends, or null. Call after {@link #endsEmpty}. */
   @Nullable AbortedTxn endedBy(Batch marker) {
     AbortedTxn txn = aborted.get(marker.producerId());
     if (txn == null || txn.lastOffset() != marker.lastOffset()) {

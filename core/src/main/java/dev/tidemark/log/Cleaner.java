@@ -8,12 +8,7 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Compacts one log, a bounded step at a time: first the keys of its dirty section are read, then
- * all segments up to there are written anew without the records that a later one of the same key
- * replaces. Steps run off the shard, one after the other; between them the shard takes over each
- * segment that is ready ({@link Compaction#adopt}).
- */
+/** One compaction pass over one log, in bounded steps. It first builds the offset map of the dirty section, and then rewrites all segments up to the section's end without the superseded records. Steps run one at a time in the background. Between steps, the shard swaps in each finished segment ({@link Compaction#adopt}). */
 public final class Cleaner {
   private final CleaningPlan plan;
   private final CleanerBounds bounds;
@@ -39,7 +34,7 @@ public final class Cleaner {
     this.transactions = new CleanedTransactions(plan.aborted());
   }
 
-  /** A log with few records needs little memory: there are no more keys than offsets. */
+  /** Sizes the offset map. A section has no more keys than offsets, so a small one needs little memory. */
   private static int maxKeys(CleaningPlan plan, CleanerBounds bounds) {
     long fit =
         (long) ((double) bounds.dedupeBufferBytes() / OffsetMap.ENTRY_BYTES * bounds.loadFactor());
@@ -47,17 +42,17 @@ public final class Cleaner {
     return (int) Math.max(1, Math.min(Math.min(fit, offsets), Integer.MAX_VALUE / 32));
   }
 
-  /** How a step ended. */
+  /** The result of a step. */
   public enum Progress {
-    /** There is more to do. */
+    /** More steps must follow. */
     MORE,
-    /** A segment is ready to be adopted; then there is more to do. */
+    /** A segment is ready to be swapped in, and more steps must follow. */
     SEGMENT_READY,
-    /** All is done. */
+    /** The pass is complete. */
     DONE
   }
 
-  /** Reads about {@code maxBytes}, writes no more than that. Blocks. */
+  /** Reads about {@code maxBytes} and writes at most as much. Blocks. */
   public Progress step(int maxBytes) throws IOException {
     try {
       return stepOrThrow(maxBytes);
@@ -78,7 +73,8 @@ public final class Cleaner {
     if (current == null) {
       List<CleaningPlan.Source> next = groups.poll();
       if (next == null) {
-        // Old segments that came back below the cleaner's offset would outlive their tombstones.
+        // Makes the swaps durable. Old segments that reappeared below the cleaner offset would
+        // outlive their tombstones.
         plan.folder().sync();
         return Progress.DONE;
       }
@@ -106,7 +102,7 @@ public final class Cleaner {
     return Progress.SEGMENT_READY;
   }
 
-  /** Neighbours go into one segment as long as they are sure to fit. */
+  /** Groups adjacent segments that are certain to fit into one. */
   private void group() {
     List<CleaningPlan.Source> group = new ArrayList<>();
     long bytes = 0;
@@ -131,7 +127,6 @@ public final class Cleaner {
     }
   }
 
-  /** The segment that is ready. */
   public CleanedSegment takeReady() {
     CleanedSegment segment = ready;
     if (segment == null) {
@@ -141,7 +136,7 @@ public final class Cleaner {
     return segment;
   }
 
-  /** The mark that the log has with the segment that is ready; to be asked between steps. */
+  /** The log's purge mark once the ready segment is swapped in. Call between steps. */
   public PurgeMark purgeMark() {
     return purge.mark();
   }
@@ -150,12 +145,11 @@ public final class Cleaner {
     return plan.truncations();
   }
 
-  /** What was written so far. */
   public long bytesWritten() {
     return bytesWritten;
   }
 
-  /** What is still to be read and is not replaced yet; to be asked between steps. */
+  /** The source segments that have not been replaced yet. Call between steps. */
   List<CleaningPlan.Source> unread() {
     if (!scanned) {
       return plan.sources();
@@ -169,12 +163,12 @@ public final class Cleaner {
     return unread;
   }
 
-  /** Once all is done: where the dirty section of the log begins from now on. */
+  /** The log's first dirty offset, once the pass is complete. */
   public long cleanEndOffset() {
     return scan.endOffset();
   }
 
-  /** Removes what was written and not adopted; no step may follow. Blocks. */
+  /** Deletes the files that were not swapped in. No step may follow. Blocks. */
   public void abandon() throws IOException {
     SegmentRewrite current = rewrite;
     rewrite = null;

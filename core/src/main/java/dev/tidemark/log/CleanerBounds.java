@@ -1,10 +1,10 @@
 package dev.tidemark.log;
 
 /**
- * What compacting a log may use.
+ * The memory limits of a compaction pass.
  *
- * @param dedupeBufferBytes memory for keys, log.cleaner.dedupe.buffer.size
- * @param loadFactor how full it may get, log.cleaner.io.buffer.load.factor
- * @param ioBufferBytes what is read at once, log.cleaner.io.buffer.size; more for a larger batch
+ * @param dedupeBufferBytes log.cleaner.dedupe.buffer.size, the size of the offset map
+ * @param loadFactor log.cleaner.io.buffer.load.factor, the load factor of the offset map
+ * @param ioBufferBytes log.cleaner.io.buffer.size, the read size; exceeded for a larger batch
  */
 public record CleanerBounds(long dedupeBufferBytes, double loadFactor, int ioBufferBytes) {}

@@ -7,13 +7,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that compacting a log needs to know of it, as it was at one moment on its shard.
+ * The input of a compaction pass: a snapshot of the log's state, taken on its shard.
  *
  * @param sources the segments up to the end of the dirty section
- * @param aborted transactions with a marker anywhere in the log, by first offset
- * @param lastBatches what each producer appended last, by producer id
- * @param truncations the log's count; a segment may grow back to the same size after one
- * @param rules what batch headers must obey; null if no other replica could repair them
+ * @param aborted the aborted transactions of the whole log, sorted by first offset
+ * @param lastBatches each producer's last batch, by producer id
+ * @param truncations the log's truncation count, since a truncated segment may grow back to the same size
+ * @param rules validates batch headers; null if no other replica could repair them
  */
 record CleaningPlan(
     LogId id,
@@ -27,7 +27,7 @@ record CleaningPlan(
     long nowMs,
     @Nullable BatchRules rules) {
 
-  /** The aborted transactions with a marker in the range, in the order of their markers. */
+  /** The aborted transactions whose markers are in the range, in marker order. */
   List<AbortedTxn> abortedByMarker(long firstOffset, long lastOffset) {
     return aborted.stream()
         .filter(txn -> txn.lastOffset() >= firstOffset && txn.lastOffset() <= lastOffset)
@@ -35,13 +35,13 @@ record CleaningPlan(
         .toList();
   }
 
-  /** A whole segment. */
+  /** A segment to compact. */
   record Source(long baseOffset, int size, long endOffset) {
     String name() {
       return FileNames.of(baseOffset, FileNames.LOG);
     }
   }
 
-  /** The last batch of a producer; {@code lastOffset} is -1 when only its epoch is known. */
+  /** A producer's last batch. {@code lastOffset} is -1 if only the producer epoch is known. */
   record LastBatch(long lastOffset, short epoch) {}
 }

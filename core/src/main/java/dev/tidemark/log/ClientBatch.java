@@ -12,13 +12,9 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A client's batch on its way into a log: first it is checked against the topic's rules and stored
- * with the topic's codec, then it is appended. The check touches nothing of the log, so it may run
- * on another thread when there is much to inflate.
- */
+/** A produced batch before its append. Validation checks it against the topic's config and converts it to the topic's codec. Validation does not touch the log, so a batch that is expensive to decompress can be validated on another thread. */
 public final class ClientBatch {
-  /** A batch that becomes no more than this may change its codec on the shard. */
+  /** The largest uncompressed size of a batch that is rebuilt on the shard. */
   private static final long RECODED_ON_SHARD_BYTES = 64 << 10;
 
   /** Rebuilding puts whole records on the heap, and any client can send an irregular batch. */
@@ -34,11 +30,10 @@ public final class ClientBatch {
   }
 
   /**
-   * Checks as long as the work is small: compressed records that become no more than the budget,
-   * and a change of codec only of a small batch.
-   *
-   * @return false when there is more to do; nothing is known of the batch then
-   */
+ * Validates the batch if that is cheap: it decompresses within the budget, and is small if it must be rebuilt.
+ *
+ * @return false if the batch is too expensive, and so is not validated yet
+ */
   boolean checkIfSmall(BatchValidator validator, InflationBudget budget, long wallMs)
       throws RefusedAppend {
     if (!checked) {
@@ -57,7 +52,7 @@ public final class ClientBatch {
     return true;
   }
 
-  /** Checks whatever it costs within {@code budget}; on any thread, one at a time. */
+  /** Validates the batch, however expensive, within {@code budget}. Runs on any thread, but not concurrently. */
   public void check(InflationBudget budget, long wallMs) throws RefusedAppend {
     check(new BatchValidator(), budget, wallMs);
   }
@@ -72,14 +67,14 @@ public final class ClientBatch {
       throws RefusedAppend {
     if ((violation != null && violation.inflatesTooFar())
         || (validator.isIrregular() && validator.inflatedBytes() > MAX_IRREGULAR_INFLATED_BYTES)) {
-      // Clients split a batch that is too large, and send it again.
+      // Producers split a batch and retry on this error.
       throw new RefusedAppend(
           Errors.MESSAGE_TOO_LARGE,
           "The record batch for "
               + rules.partition()
-              + " becomes more than "
+              + " exceeds "
               + validator.inflatedBytes()
-              + " bytes when it is decompressed; send smaller ones.");
+              + " bytes when decompressed; send smaller batches.");
     }
     if (violation != null) {
       throw refusal(violation);
@@ -96,7 +91,7 @@ public final class ClientBatch {
 
   private int compressionId() {
     return records.remaining() < BatchHeader.SIZE
-        ? rules.compressionId() // too short for a batch, which the check will say
+        ? rules.compressionId() // too short for a batch; validation rejects it
         : new BatchHeader().wrap(records, records.position()).compressionId();
   }
 
@@ -143,15 +138,14 @@ public final class ClientBatch {
     return new RefusedAppend(violation.error(), violation.message(), errors);
   }
 
-  /** As it is stored, once it is checked. */
+  /** The size as stored, once the batch is validated. */
   public int sizeInBytes() {
     return records.remaining();
   }
 
-  /** The bytes to append. */
   ByteBuffer checkedRecords() {
     if (!checked) {
-      throw new IllegalStateException("The batch for " + rules.partition() + " is not checked");
+      throw new IllegalStateException("The batch for " + rules.partition() + " has not been validated");
     }
     return records;
   }

@@ -9,10 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What compaction does to a log on its shard: says what may be compacted, and puts segments that
- * were written anew in the place of the old ones.
- */
+/** The part of compaction that runs on the log's shard: finds the dirty section, and replaces old segments with cleaned ones. */
 public final class Compaction {
   private final LogState state;
   private final LogReader reader;
@@ -26,10 +23,7 @@ public final class Compaction {
     this.status = status;
   }
 
-  /**
-   * What compaction would find, from {@code firstDirtyOffset} on, which counts only if it lies in
-   * the log; null when there is nothing to do.
-   */
+  /** Returns the section to compact, or null if there is none. A {@code firstDirtyOffset} outside the log is replaced by the log start offset. */
   public @Nullable DirtySection dirtySection(long firstDirtyOffset, long highWatermark)
       throws IOException {
     if (status.isClosedOrFailed() || state.segments.count() == 1) {
@@ -43,12 +37,10 @@ public final class Compaction {
   }
 
   /**
-   * Begins to compact; the cleaner's steps run off this shard. The log must be synced up to {@link
-   * DirtySection#mustBeSyncedTo}.
-   *
-   * @param isReplicated a damaged offset or leader epoch then fails the pass, since the scrubber
-   *     can patch it only as long as the batch stays in place
-   */
+ * Starts a pass, whose steps run in the background. The log must be synced up to {@link DirtySection#mustBeSyncedTo}.
+ *
+ * @param isReplicated if true, a damaged offset or leader epoch fails the pass, because the scrubber can only patch a batch that has not moved
+ */
   public Cleaner clean(
       DirtySection section, CleanerBounds bounds, Purge purge, boolean isReplicated)
       throws IOException {
@@ -57,7 +49,7 @@ public final class Compaction {
           state.id
               + " is synced up to "
               + state.flushes.syncedEndOffset()
-              + " only, for "
+              + " only, too low for "
               + section);
     }
     use.touch();
@@ -65,12 +57,12 @@ public final class Compaction {
     return new Cleaner(plan(section, isReplicated), bounds, purge);
   }
 
-  /** The same for a log that has no other replica. */
+  /** Starts a pass for a log that has no other replica. */
   public Cleaner clean(DirtySection section, CleanerBounds bounds, Purge purge) throws IOException {
     return clean(section, bounds, purge, false);
   }
 
-  /** The same for a log that no follower is copying. */
+  /** Starts a pass for a log that has no other replica, with no limit on the removal of tombstones. */
   public Cleaner clean(DirtySection section, CleanerBounds bounds) throws IOException {
     return clean(
         section,
@@ -78,37 +70,26 @@ public final class Compaction {
         new Purge(PurgeMark.read(state.folder, state.logEndOffset), Long.MAX_VALUE));
   }
 
-  /**
-   * Up to where the log was compacted, exclusive, as far as that was told since it was opened; -1
-   * when not known. What was cut and appended again is not compacted.
-   */
+  /** The first dirty offset as reported to {@link #noteCompacted} and lowered by truncations; -1 if unknown. */
   public long cleanEndOffset() {
     return state.cleanEnd.offset();
   }
 
-  /**
-   * All below {@code endOffsetExclusive} was compacted: a cleaner has ended, or had in a run before
-   * and the log has not been compacted since it was opened. Counts only as far as the log was never
-   * shorter since then.
-   */
+  /** Records that the log is compacted below {@code endOffsetExclusive}, by a finished pass or according to the checkpoint. The offset is capped at the lowest log end offset since that pass started or the log was opened. */
   public void noteCompacted(long endOffsetExclusive) {
     state.cleanEnd.compactedTo(endOffsetExclusive);
   }
 
-  /**
-   * Whether the log still has the segments that a cleaner is to read; to be asked between its
-   * steps. If not, that it failed says nothing about the log: it is to be abandoned.
-   */
+  /** Whether the log still has the segments that the cleaner has yet to read. If not, a failed step does not indicate damage, and the pass must be abandoned. Call between steps. */
   public boolean holdsSourcesOf(Cleaner cleaner) {
     return cleaner.truncations() == state.truncations && holds(cleaner.unread());
   }
 
   /**
-   * Takes over a segment that a cleaner has ready. The old files are only renamed: see {@link
-   * PartitionLog#takeFilesToDelete}.
-   *
-   * @return false when the log has changed meanwhile; the cleaner is to be abandoned then
-   */
+ * Replaces the source segments with a cleaned one. The old files are only renamed: see {@link PartitionLog#takeFilesToDelete}.
+ *
+ * @return false if the log has changed, in which case the pass must be abandoned
+ */
   public boolean adopt(CleanedSegment cleaned) throws IOException {
     if (status.isClosedOrFailed()) {
       return false;
@@ -123,10 +104,7 @@ public final class Compaction {
     }
   }
 
-  /**
-   * Whole segments below {@code boundExclusive}, the last stable offset, and below the recovery
-   * point: what is compacted was synced.
-   */
+  /** Includes only whole segments below {@code boundExclusive}, the last stable offset, and below the recovery point, so that only synced data is compacted. */
   private @Nullable DirtySection dirtySectionBelow(long firstDirty, long boundExclusive)
       throws IOException {
     long bound = Math.min(boundExclusive, state.flushes.recoveryPoint());
@@ -198,12 +176,10 @@ public final class Compaction {
   }
 
   /**
-   * Replaces the sources of a segment by it. Names change so that an interruption at any point
-   * leaves all old segments or the new one: the new one waits under .swap until the old ones are
-   * gone, and the next opening goes on from there.
-   *
-   * @return false when the log has changed meanwhile: nothing was done
-   */
+ * Renames files so that a crash at any point leaves either all old segments or the new one. The new segment has the suffix .swap until the old ones are gone, and recovery completes an interrupted swap.
+ *
+ * @return false if the log has changed and nothing was done
+ */
   private boolean swapIn(CleanedSegment cleaned) throws IOException {
     int first = indexOf(cleaned.sources());
     if (first < 0 || cleaned.truncations() != state.truncations) {
@@ -237,7 +213,7 @@ public final class Compaction {
     return true;
   }
 
-  /** False when one of them was deleted, cut or replaced since the plan was made. */
+  /** False if a source was deleted, truncated or replaced since the plan was made. */
   private boolean holds(List<Source> sources) {
     for (Source source : sources) {
       int index = state.segments.floor(source.baseOffset());
@@ -267,7 +243,7 @@ public final class Compaction {
     return first;
   }
 
-  /** An old snapshot may show a transaction as open whose marker is gone. */
+  /** An old producer snapshot may show a transaction as open whose marker has been removed. */
   private void dropSnapshots(long belowOffset) throws IOException {
     long[] all = state.snapshots.offsets();
     for (long offset : all) {

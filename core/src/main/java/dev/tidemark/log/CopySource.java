@@ -4,11 +4,7 @@ import dev.tidemark.env.SuggestedCommand;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/**
- * A log as the source of one attempt to copy it on the same broker, while it goes on changing. It
- * tells when the attempt has to start over, and gives the copy the state that the copied batches do
- * not carry. Methods that take the copy block, and run on the thread that owns it.
- */
+/** The source log of one attempt to copy it to another log directory while it keeps changing. Detects when the attempt must start over, and gives the copy the state that its batches do not carry. Methods that take the copy block, and run on the thread that owns the copy. */
 public final class CopySource {
   private final PartitionLog log;
   private final LogState state;
@@ -19,7 +15,7 @@ public final class CopySource {
   private final long compactedSinceMs;
   private final long deleteRetentionMs;
 
-  /** On the log's shard; touches no file. */
+  /** Call on the log's shard. Does no I/O. */
   public CopySource(PartitionLog log) {
     this.log = log;
     this.state = log.state();
@@ -31,7 +27,7 @@ public final class CopySource {
     this.deleteRetentionMs = state.settings.deleteRetentionMs();
   }
 
-  /** Empties the copy, and gives it the producers of the records below the log start offset. */
+  /** Empties the copy, and gives it the producer state as of the log start offset. */
   public void start(PartitionLog copy) throws IOException {
     LogState before = view.read(this::replayToFirstBatch);
     if (before == null) {
@@ -43,7 +39,7 @@ public final class CopySource {
     }
     LogState target = copy.state();
     if (offset > 0 && !target.segments.active().exists()) {
-      target.segments.active().create(); // its name is all that tells where an empty log ends
+      target.segments.active().create(); // only the file name records an empty log's end offset
       target.unsynced.noteNamesChanged();
     }
     if (!before.producers.isEmpty()) {
@@ -62,34 +58,31 @@ public final class CopySource {
     return frozen;
   }
 
-  /** On the shard, after {@link #start}: false if the files that it read have changed meanwhile. */
+  /** Call on the shard after {@link #start}. False if the files that it read have changed since. */
   public boolean isStartCurrent() {
     return view.isCurrent();
   }
 
-  /** Where a copy that ends at {@code copyEndOffset} goes on. */
+  /** The next offset to read for a copy that ends at {@code copyEndOffset}. */
   public long nextOffset(long copyEndOffset) {
     return Math.max(copyEndOffset, startOffset);
   }
 
-  /** On the shard: whether appending to the copy can no longer make it equal to the log. */
+  /** Whether the source has changed so that the copy must start over. Call on the shard. */
   public boolean hasOutdated(long copyEndOffset) {
     return state.truncations != truncations
         || state.logStartOffset > nextOffset(copyEndOffset)
         || mayHaveLostTombstones();
   }
 
-  /**
-   * As any reader, a copy that takes longer than {@code delete.retention.ms} may get a record and
-   * miss the tombstone or abort marker that cancels it.
-   */
+  /** Like any reader, a copy that takes longer than {@code delete.retention.ms} may get a record and miss the tombstone or abort marker that cancels it. */
   private boolean mayHaveLostTombstones() {
     long retentionMs = Math.min(deleteRetentionMs, state.settings.deleteRetentionMs());
     return state.cleanEnd.passes() != compactions
         && state.cleanEnd.lastPassMs() - compactedSinceMs >= retentionMs;
   }
 
-  /** Finds the batches that follow the copy's end, on the thread that owns the log. */
+  /** Reads the batches that follow the copy's end. Call on the thread that owns the source log. */
   public Step read(long copyEndOffset, int maxBytes) throws IOException {
     try {
       LogRead read = log.read(nextOffset(copyEndOffset), maxBytes, true, log.logEndOffset());
@@ -99,13 +92,13 @@ public final class CopySource {
     }
   }
 
-  /** Gives a complete copy the leader epochs, including those that end below the log start. */
+  /** Gives a complete copy the leader epochs, including those that end below the log start offset. */
   public void finish(PartitionLog copy) {
     copy.state().epochs = LeaderEpochs.of(state.epochs.startsBelow(state.logEndOffset));
     copy.state().epochs.markChanged();
   }
 
-  /** Batches of the source. It holds a file until it is appended. */
+  /** A slice of the source's batches. It keeps a file open until it is appended. */
   public static final class Step {
     private final LogRead read;
     private final BatchRules rules;
@@ -119,7 +112,7 @@ public final class CopySource {
       return read.isEmpty();
     }
 
-    /** Whether the source had nothing more when it was read. */
+    /** Whether the read reached the source's log end offset. */
     public boolean isLast() {
       return read.isEmpty() || read.nextOffset() >= read.logEndOffset();
     }

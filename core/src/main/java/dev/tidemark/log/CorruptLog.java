@@ -2,10 +2,7 @@ package dev.tidemark.log;
 
 import java.io.IOException;
 
-/**
- * Bytes that were synced once are damaged now. The message names the file, the position and what to
- * do. The log stays closed; other partitions are not concerned.
- */
+/** Data that was once synced is damaged. The message names the file, the position and the remedy. Other partitions are not affected. */
 public final class CorruptLog extends IOException {
   private static final long serialVersionUID = 1L;
 
@@ -20,7 +17,7 @@ public final class CorruptLog extends IOException {
     this.isLoss = isLoss;
   }
 
-  /** A segment file is missing or shorter than the log knows it. */
+  /** A segment file is missing or shorter than expected. */
   static CorruptLog ofLoss(String message) {
     return new CorruptLog(message, true);
   }

@@ -3,8 +3,8 @@ package dev.tidemark.log;
 /**
  * Bytes of a segment that are not valid batches. Component names are part of the wire format.
  *
- * @param startOffset the offset after the last valid batch before it
- * @param endOffset where the next valid batch, or the next segment, begins
+ * @param startOffset the offset after the last valid batch before the damage
+ * @param endOffset the base offset of the next valid batch or the next segment
  * @param cause a phrase such as "checksum mismatch"
  */
 public record Damage(

@@ -1,13 +1,12 @@
 package dev.tidemark.log;
 
 /**
- * Which digest of a log to compute. Replicas of one history give the same sums for it. End offsets
- * are exclusive.
+ * Specifies a digest of a log. Replicas with the same history compute the same sums. End offsets are exclusive.
  *
  * @param horizon at least {@code endOffset}; markers and records at or above it are ignored
- * @param parts the range is split into this many equal parts, each with a sum of its own
- * @param keyBits for a digest of records, only keys count whose hash ends in this many given bits
- * @param keySlice those bits
+ * @param parts the number of equal parts of the range, each with its own sum
+ * @param keyBits for a digest of records, the number of bits of a key's hash that must equal {@code keySlice} for the key to be included
+ * @param keySlice the value of those bits
  */
 public record DigestQuery(
     Kind kind,
@@ -20,18 +19,18 @@ public record DigestQuery(
   public static final int MAX_PARTS = 64;
   public static final int MAX_KEY_BITS = 24;
 
-  /** What is summed. The order is part of the wire format. */
+  /** The input of the sums. The order is part of the wire format. */
   public enum Kind {
     /**
      * Each batch's offset, leader epoch and stored CRC, and whether it is aborted. Reads only
      * headers.
      */
     BATCHES,
-    /** The same, and a batch that does not match its CRC counts as damage. */
+    /** Like {@code BATCHES}, but a CRC mismatch counts as damage. */
     CHECKED_BATCHES,
-    /** The records that no compaction may remove, which are the same however far it has got. */
+    /** The records that compaction must keep, which do not depend on its progress. */
     LIVE_RECORDS,
-    /** The same with the records that have no key, for gaps that no cleaner seems to have made. */
+    /** Also includes records without a key. Used for gaps that compaction does not seem to have caused. */
     LIVE_AND_KEYLESS_RECORDS;
 
     public boolean isOfRecords() {
@@ -48,7 +47,7 @@ public record DigestQuery(
         || keyBits < 0
         || keyBits > MAX_KEY_BITS) {
       throw new IllegalArgumentException(
-          "no digest of offsets %d to %d below %d in %d parts with %d key bits"
+          "Invalid digest query: offsets %d to %d, horizon %d, %d parts, %d key bits"
               .formatted(startOffset, endOffset, horizon, parts, keyBits));
     }
   }
@@ -58,7 +57,7 @@ public record DigestQuery(
     return new DigestQuery(Kind.BATCHES, startOffset, endOffset, horizon, 1, 0, 0);
   }
 
-  /** A closer look at one part of this query's range. */
+  /** A finer query for one part of this query's range. */
   public DigestQuery within(int part) {
     long start = startOffset + part * width();
     long end = start + Math.min(width(), endOffset - start);

@@ -11,10 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Computes a {@link RangeDigest} in bounded steps off the shard, while the log goes on changing. A
- * batch belongs to the range that holds its last offset, which compaction never changes.
- */
+/** Computes a {@link RangeDigest} in bounded background steps while the log keeps changing. A batch belongs to the range that contains its last offset, which compaction never changes. */
 public final class DigestScan {
   private static final int STEP_BYTES = 4 << 20;
 
@@ -43,15 +40,12 @@ public final class DigestScan {
   private boolean isRewritten;
   private boolean isIndexWrong;
 
-  /** The producer whose next marker shows whether the index is right; -1 for none. */
+  /** The producer whose next marker verifies the transaction index; -1 for none. */
   private long awaitedProducerId = -1;
 
   private boolean isAwaitedAborted;
 
-  /**
-   * On the log's shard; touches no file. What the log lacks from {@code expectedStartOffset} on
-   * counts as a hole, not as deleted.
-   */
+  /** Call on the log's shard. Does no I/O. Records that are missing at or above {@code expectedStartOffset} count as a hole, not as deleted. */
   public DigestScan(PartitionLog log, long expectedStartOffset, DigestQuery query) {
     this.logStartOffset = expectedStartOffset;
     this.view = log.view();
@@ -64,7 +58,7 @@ public final class DigestScan {
     this.firstOffset = query.endOffset();
   }
 
-  /** On the log's shard, after each step: false if the result must be discarded. */
+  /** Call on the log's shard after each step. False if the result must be discarded. */
   public boolean isCurrent() {
     return view.isCurrent();
   }
@@ -191,7 +185,7 @@ public final class DigestScan {
     scanEndOffset = sumEndOffset;
   }
 
-  /** The entries themselves differ between healthy replicas, if one began within a transaction. */
+  /** The digest includes this flag and not the index entries, which differ between healthy replicas if one started inside a transaction. */
   private boolean isAborted(LogState log, BatchHeader batch) throws IOException {
     if (transactions == null) {
       List<AbortedTxn> aborted =

@@ -1,16 +1,12 @@
 package dev.tidemark.log;
 
 /**
- * What compaction would find in a log: whole segments below the last stable offset that are neither
- * active nor too young. Those from the first dirty offset on were not compacted yet.
+ * The part of a log that is ready for compaction: the whole segments from the first dirty offset up to the last stable offset, without the active segment and those younger than min.compaction.lag.ms.
  *
- * @param firstDirtyOffset where the dirty section begins
- * @param endOffsetExclusive where it ends
- * @param cleanBytes of the segments below it
- * @param dirtyBytes of its segments
- * @param overdue true when something in it is older than max.compaction.lag.ms
- * @param mustBeSyncedTo where the log ended when this was found: a marker up to there may decide a
- *     transaction, which a power loss must not open again after older records went for it
+ * @param cleanBytes the size of the segments below the section
+ * @param dirtyBytes the size of the section's segments
+ * @param overdue whether the section has a record older than max.compaction.lag.ms
+ * @param mustBeSyncedTo the log end offset when the section was computed. A marker below it may decide a transaction, and a power loss must not reopen that transaction after compaction has removed the records that it superseded
  */
 public record DirtySection(
     long firstDirtyOffset,
@@ -20,7 +16,7 @@ public record DirtySection(
     boolean overdue,
     long mustBeSyncedTo) {
 
-  /** The dirty bytes among all that would be read, 0 to 1 (min.cleanable.dirty.ratio). */
+  /** The dirty fraction of the bytes to read, 0 to 1 (min.cleanable.dirty.ratio). */
   public double cleanableRatio() {
     long all = cleanBytes + dirtyBytes;
     return all == 0 ? 0 : (double) dirtyBytes / all;

@@ -5,10 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Records the offset up to which a log has evicted producers, so that recovery does not bring back
- * more of them than the heap holds. Losing the file costs only memory.
- */
+/** A file with the offset up to which a log has evicted producers, so that recovery does not restore more producers than fit into the heap. Losing the file costs only memory. */
 final class EvictedProducers {
   private static final String FILE = FileNames.TIDEMARKS + "evicted-producers";
   private static final Pattern CONTENT = Pattern.compile("(\\d{1,18}) (\\d{1,9})\n");
@@ -20,7 +17,7 @@ final class EvictedProducers {
     state.unsynced.replace(FILE, line.getBytes(StandardCharsets.US_ASCII));
   }
 
-  /** The offset, or -1. Its leader epoch shows whether that record was truncated since. */
+  /** Returns the offset, or -1. The stored leader epoch shows whether that record was truncated since. */
   static long read(LogState state, long endOffset) throws IOException {
     if (!state.folder.exists(FILE)) {
       return -1;

@@ -4,16 +4,11 @@ import dev.tidemark.env.Directory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
-/**
- * A marker file in a partition's directory: the cluster may believe that the log reaches this
- * offset. Recovery removes the evidence of a loss, so the marker carries it over a crash until the
- * replica has left ISR and ELR. It also shows the next start that the log had failed. All methods
- * block.
- */
+/** A marker file in a partition directory with the log end offset that the cluster may expect of this replica. Recovery removes the evidence of lost records, so the marker preserves it across crashes until the replica has left the ISR and ELR. It also shows the next startup that the log had failed. All methods block. */
 public final class ExpectedEndMarker {
   static final String FILE = FileNames.TIDEMARKS + "expected-end";
 
-  /** Records are missing, and it is not known how many. */
+  /** An unknown number of records is missing. */
   static final long UNKNOWN = Long.MAX_VALUE;
 
   private ExpectedEndMarker() {}
@@ -37,7 +32,7 @@ public final class ExpectedEndMarker {
     }
   }
 
-  /** Not synced: a marker that reappears costs one needless withdrawal. */
+  /** Not synced: a marker that reappears only costs an unnecessary withdrawal from the ISR and ELR. */
   public static void delete(Directory partition) throws IOException {
     partition.delete(FILE);
   }

@@ -2,7 +2,7 @@ package dev.tidemark.log;
 
 import java.util.List;
 
-/** The names of a log's files: Kafka's. A segment's files are named by its base offset. */
+/** The names of the files in a partition directory, which follow Kafka's. A segment's files are named after its base offset. */
 final class FileNames {
   static final String LOG = ".log";
   static final String OFFSET_INDEX = ".index";
@@ -16,21 +16,21 @@ final class FileNames {
   static final String EPOCHS = "leader-epoch-checkpoint";
   static final String METADATA = "partition.metadata";
 
-  /** What truncations removed, and the list of it; not the log's own any more. */
+  /** The suffix of a lost tail, which holds truncated batches and is not part of the log. */
   static final String LOST_TAIL = ".losttail";
 
   static final String LOST_TAILS = "lost-tails";
 
-  /** Of the files of a segment, the one that makes it count last. */
+  /** The suffixes of a segment's files. The log file is last, because it makes the segment visible. */
   static final List<String> OF_SEGMENT = List.of(OFFSET_INDEX, TIME_INDEX, TXN_INDEX, LOG);
 
-  /** Stands beside the segments of the cluster's metadata; not the log's own. */
+  /** The Raft election state, in the metadata log's directory. */
   static final String QUORUM = "quorum-state";
 
-  /** Begins the names of other files of our own; not the log's own either. */
+  /** The prefix of Tidemark's additional files. */
   static final String TIDEMARKS = "tidemark-";
 
-  /** Snapshots of the cluster's metadata, and unfinished ones. */
+  /** The suffixes of complete and partial metadata snapshots. */
   static final String CHECKPOINT = ".checkpoint";
 
   static final String CHECKPOINT_PART = ".checkpoint.part";
@@ -49,7 +49,7 @@ final class FileNames {
     return new String(digits).concat(suffix);
   }
 
-  /** True for files that an interrupted replacement or deletion left. */
+  /** Whether the file is left over from an interrupted replacement or deletion. */
   static boolean isLeftover(String name) {
     return name.endsWith(DELETED)
         || name.endsWith(CLEANED)
@@ -57,7 +57,7 @@ final class FileNames {
         || name.endsWith(TEMPORARY);
   }
 
-  /** The offset in a name with this suffix, or -1 when it is no such name. */
+  /** The offset in a file name with this suffix, or -1 for any other name. */
   static long offsetIn(String name, String suffix) {
     if (name.length() != DIGITS + suffix.length() || !name.endsWith(suffix)) {
       return -1;

@@ -4,11 +4,7 @@ import dev.tidemark.env.Background;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A sync split in two: {@link #run()} syncs files and may run on any thread; {@link #onDone} tells
- * the log on its own shard. Both fit {@link Background#run}. When the sync fails the log takes no
- * more appends until it is opened again, because the kernel may have dropped the unsynced pages.
- */
+/** A flush to pass to {@link Background#run}: {@link #run()} syncs the files on any thread, and {@link #onDone} updates the log on its shard. After a failed sync the log rejects appends until it is reopened, because the kernel may have dropped the unsynced pages. */
 public final class FlushTask implements Background.Work<Boolean>, Background.Completion<Boolean> {
   private final Flushes flushes;
   private final LogStatus status;
@@ -20,12 +16,12 @@ public final class FlushTask implements Background.Work<Boolean>, Background.Com
     this.flush = flush;
   }
 
-  /** What will be synced once this is done, exclusive. */
+  /** The offset below which the log is synced once this task completes. */
   public long endOffsetExclusive() {
     return flush.endOffset();
   }
 
-  /** True when all was synced before: {@link #run()} does nothing. */
+  /** True if everything was already synced, so that {@link #run()} does nothing. */
   public boolean isEmpty() {
     return flush.isEmpty();
   }

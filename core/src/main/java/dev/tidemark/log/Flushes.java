@@ -8,12 +8,9 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The syncs of a log: what is unsynced, which syncs are under way, and up to where all is synced.
- * Syncs may end in any order; the synced end moves only over those that ended in order.
- */
+/** Tracks a log's flushes in progress, its synced end offset and its recovery point. Flushes may complete in any order, but the offsets advance only when all earlier flushes have completed. */
 final class Flushes {
-  /** Shared by all logs that sync nothing; never written to. */
+  /** Shared by all logs with no flush in progress; never modified. */
   private static final Deque<LogFlush> NONE = new ArrayDeque<>(0);
 
   private final LogState state;
@@ -25,7 +22,7 @@ final class Flushes {
   private LogFlush.@Nullable Cut nextCut;
   private boolean isCutPending;
 
-  /** Syncs that began before a truncation and prove nothing any more. */
+  /** Flushes that started before a truncation, and so must not advance the offsets. */
   private List<LogFlush> outdated = List.of();
 
   Flushes(LogState state) {
@@ -36,10 +33,7 @@ final class Flushes {
     return syncedEndOffset;
   }
 
-  /**
-   * An empty log claims nothing: a follower's first batch may begin below its log start offset, and
-   * a recovery would take that batch for synced.
-   */
+  /** Returns 0 for an empty log. A follower's first batch may start below its log start offset, and recovery would otherwise treat that batch as synced. */
   long recoveryPoint() {
     return state.segments.count() == 1 && state.segments.active().size() == 0 ? 0 : recoveryPoint;
   }
@@ -63,13 +57,13 @@ final class Flushes {
     sealedUnsynced = true;
   }
 
-  /** The next sync, which must be prepared at once, completes a truncation. */
+  /** Makes the next flush complete a truncation. That flush must be prepared immediately. */
   void beginNextWith(LogFlush.Cut cut) {
     nextCut = cut;
     isCutPending = true;
   }
 
-  /** True while the active segment's file may be longer than the log; for good after a failure. */
+  /** True while the active segment's file may be longer than the log. Stays true if the flush fails. */
   boolean isCutPending() {
     return isCutPending;
   }
@@ -92,7 +86,7 @@ final class Flushes {
         || (unsyncedSinceMs >= 0 && monotonicMs - unsyncedSinceMs >= settings.flushMs());
   }
 
-  /** Syncs what the syncs under way are to sync, or waits for them. Blocks. */
+  /** Runs or waits for all flushes in progress. Blocks. */
   void completeAll() throws IOException {
     for (LogFlush flush : List.copyOf(underWay)) {
       flush.syncFiles();
@@ -131,16 +125,13 @@ final class Flushes {
     return flush;
   }
 
-  /**
-   * The indexes of the active segment are not synced. If it rolls right here, a recovery from its
-   * end would take them on trust; so the recovery point stays within it.
-   */
+  /** The active segment's indexes are not synced. If it rolled at this offset, a recovery from its end would trust them, so the recovery point stays inside the segment. */
   private long nextRecoveryPoint() {
     boolean withinActive = state.segments.active().size() > 0;
     return withinActive ? state.logEndOffset - 1 : state.logEndOffset;
   }
 
-  /** Something else made all durable that was written. */
+  /** Records that the caller has synced all of the log's files by other means. */
   void allSynced() {
     syncedEndOffset = state.logEndOffset;
     recoveryPoint = Math.max(recoveryPoint, nextRecoveryPoint());
@@ -149,7 +140,7 @@ final class Flushes {
     state.changed = true;
   }
 
-  /** Takes in the end of a sync; returns false when it failed. */
+  /** Completes a flush. Returns false if it failed. */
   boolean finish(LogFlush flush, @Nullable Throwable failure) throws IOException {
     flush.finish();
     if (failure != null) {
@@ -179,7 +170,6 @@ final class Flushes {
     }
   }
 
-  /** The log ends at {@code offset} now. */
   void truncated(long offset) {
     syncedEndOffset = Math.min(syncedEndOffset, offset);
     recoveryPoint = Math.min(recoveryPoint, nextRecoveryPoint());

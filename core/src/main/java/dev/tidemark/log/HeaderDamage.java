@@ -7,18 +7,13 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Recognizes damage to the header fields that no CRC covers, in a recovery. Without this, a raised
- * base offset passes as a gap of compaction, a changed leader epoch rewrites the log's epochs, and
- * a changed length or magic passes as an interrupted write. A raised offset or epoch in the last
- * batch would also win an election that compares logs.
- */
+/** Detects damage to the header fields that the CRC does not cover, during recovery. Without this check, a raised base offset would look like a compaction gap, a changed leader epoch would rewrite the log's epochs, and a changed length or magic would look like an interrupted write. A raised offset or epoch in the last batch would also win an election that compares logs. */
 final class HeaderDamage {
   private final LogState state;
   private final LogOpening opening;
   private int lastEpoch = LeaderEpochs.NONE;
 
-  /** The index of the last segment in which the next batch has confirmed a gap. */
+  /** The index of the last segment with a gap that the following batch has confirmed. */
   private int lastWithGap = -1;
 
   HeaderDamage(LogState state, LogOpening opening) {
@@ -27,11 +22,11 @@ final class HeaderDamage {
   }
 
   /**
-   * Whether the gap before the scanner's batch is damage to its base offset.
-   *
-   * @param index of its segment
-   * @param size of that segment's file
-   */
+ * Whether the gap before the scanner's batch is caused by a damaged base offset.
+ *
+ * @param index the index of the batch's segment
+ * @param size the size of that segment's file
+ */
   boolean isDisplaced(int index, int size, BatchScanner scanner, long expectedOffset)
       throws IOException {
     BatchHeader batch = scanner.header();
@@ -55,8 +50,9 @@ final class HeaderDamage {
         return true;
       }
     }
-    // No batch confirms this gap. An earlier release may have copied it without leaving a marker,
-    // so the batch goes only if nothing speaks for it and another replica can supply it.
+    // No batch confirms this gap. An earlier release may have replicated it without writing a
+    // marker, so the batch is dropped only if nothing suggests a real gap and another replica can
+    // supply it.
     return isActive
         && opening.isReplicated()
         && lastOffset > opening.recoveryPoint()
@@ -64,10 +60,7 @@ final class HeaderDamage {
         && !SegmentMarkers.isSparse(state.folder, segment.baseOffset());
   }
 
-  /**
-   * Whether the batch at {@code position}, whose length or magic is invalid, was written in full:
-   * its CRC matches the bytes up to some end. A length of 0 is a page that a power loss has taken.
-   */
+  /** Whether the batch at {@code position}, whose length or magic is invalid, was written in full: its CRC matches the bytes up to some position. A length of 0 indicates a page lost in a power loss. */
   boolean wasWrittenInFull(LogFile file, long position, int size) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(BatchHeader.SIZE);
     if (file.read(bytes, position) < BatchHeader.SIZE || bytes.getInt(Long.BYTES) == 0) {
@@ -95,19 +88,17 @@ final class HeaderDamage {
     return bytes.getLong(0);
   }
 
-  /**
-   * To be called with each valid batch, in offset order. Returns why its epoch or an earlier one is
-   * damaged, or null.
-   */
+  /** Call with each valid batch, in offset order. Returns why its leader epoch or an earlier one is damaged, or null. */
   @Nullable String checkEpoch(BatchHeader batch) {
     int epoch = batch.leaderEpoch();
-    // Metadata that were restored may be older than a healthy log, whose epochs then say so.
+    // Restored metadata may be older than a healthy log, whose epoch file then has the higher
+    // epoch.
     if (epoch > opening.maxLeaderEpoch() && epoch > state.epochs.latest()) {
-      return "holds a batch of leader epoch %d, though the last leader had epoch %d"
+      return "has a batch of leader epoch %d, though the last leader had epoch %d"
           .formatted(epoch, opening.maxLeaderEpoch());
     }
     if (opening.isReplicated() && epoch != LeaderEpochs.NONE && epoch < lastEpoch) {
-      return "holds a batch of leader epoch %d after one of epoch %d".formatted(epoch, lastEpoch);
+      return "has a batch of leader epoch %d after one of epoch %d".formatted(epoch, lastEpoch);
     }
     lastEpoch = Math.max(lastEpoch, epoch);
     return null;

@@ -9,17 +9,12 @@ import java.nio.ByteBuffer;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A file of entries of one size in ascending order. New entries gather in memory and are written in
- * chunks, since a lost index is rebuilt from the log; old ones are read from the file in blocks, of
- * which one is kept, so that an idle index costs neither an open file nor heap.
- */
+/** A file of sorted entries of fixed size. New entries are buffered and written in chunks, since a lost index can be rebuilt from the log. Written entries are read in blocks, of which one is cached. An idle index needs neither an open file nor heap. */
 final class IndexFile {
   private static final int FIRST_TAIL_ENTRIES = 32;
   private static final int MAX_TAIL_ENTRIES = 512;
   private static final int UNKNOWN = -1;
 
-  /** Entries that are read at once. */
   private static final int BLOCK_ENTRIES = 512;
 
   private final Directory folder;
@@ -29,7 +24,7 @@ final class IndexFile {
   private @Nullable ByteBuffer tail;
   private @Nullable LogFile file;
 
-  /** The first entry of each block that a search came by, which makes the next one quick. */
+  /** Caches the first entry of each block that a binary search has probed. */
   private @Nullable ByteBuffer firsts;
 
   private final BitSet firstsKnown = new BitSet(1);
@@ -46,7 +41,6 @@ final class IndexFile {
     return name;
   }
 
-  /** Number of entries. */
   int count() throws IOException {
     return written() + (tail == null ? 0 : tail.position() / entryBytes);
   }
@@ -58,7 +52,7 @@ final class IndexFile {
     return written;
   }
 
-  /** True when the file is there and holds whole entries only. */
+  /** Whether the file exists and has no partial entry. */
   boolean looksWhole() throws IOException {
     return folder.exists(name) && hasWholeEntries();
   }
@@ -74,7 +68,7 @@ final class IndexFile {
         : ByteBuffer.allocate(tail.position()).put(tail.duplicate().flip()).flip();
   }
 
-  /** The buffer to put one new entry into. */
+  /** Returns the buffer into which the caller must put one new entry. */
   ByteBuffer add() throws IOException {
     written();
     ByteBuffer buffer = tail;
@@ -111,7 +105,7 @@ final class IndexFile {
     return wide ? block.getLong(index) : block.getInt(index);
   }
 
-  /** How entries are compared: one of their fields. */
+  /** Extracts the field by which entries are compared. */
   interface Key {
     long of(ByteBuffer entries, int index);
   }
@@ -207,7 +201,7 @@ final class IndexFile {
     int wanted = target.remaining();
     if (open().read(target, position) != wanted) {
       throw new IOException(
-          "The index " + open().path() + " has no " + wanted + " bytes at position " + position);
+          "The index " + open().path() + " is too short for a read of " + wanted + " bytes at position " + position);
     }
   }
 
@@ -231,7 +225,7 @@ final class IndexFile {
     }
   }
 
-  /** Brings all entries into the file. */
+  /** Writes the buffered entries to the file. */
   void writeOut() throws IOException {
     if (tail != null && tail.position() > 0) {
       LogFile target = open();
@@ -244,11 +238,11 @@ final class IndexFile {
     }
   }
 
-  /** Brings all entries into the file, which exists afterwards, and gives back their memory. */
+  /** Writes the buffered entries, creating the file if necessary, and frees the buffer. */
   void complete() throws IOException {
     writeOut();
     if (open().size() != (long) written() * entryBytes) {
-      throw new IOException(open().path() + " does not hold its " + written() + " entries");
+      throw new IOException(open().path() + " has the wrong size for its " + written() + " entries");
     }
     tail = null;
   }

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the dirty section of a log and notes the latest offset of each key that counts. */
+/** Builds the offset map: reads the dirty section and records the latest offset of each key, ignoring control batches and aborted records. */
 final class KeyScan {
   private final CleaningPlan plan;
   private final OffsetMap map;
@@ -28,12 +28,12 @@ final class KeyScan {
             plan.aborted().stream().filter(txn -> txn.lastOffset() >= endOffset).toList());
   }
 
-  /** Keys of what lies below it are in the map. */
+  /** The map covers the dirty records below this offset. */
   long endOffset() {
     return endOffset;
   }
 
-  /** Reads up to {@code maxBytes}; false when the section or the room for keys has ended. */
+  /** Reads about {@code maxBytes}. Returns false when the section has ended or the map is full. */
   boolean step(int maxBytes) throws IOException {
     int left = maxBytes;
     while (left > 0 && source < plan.sources().size()) {
@@ -67,7 +67,7 @@ final class KeyScan {
       if (counts && !noteKeys(batches, at)) {
         if (endOffset == plan.section().firstDirtyOffset()) {
           throw new IOException(
-              "%s: the keys of one batch do not fit into log.cleaner.dedupe.buffer.size; make it larger"
+              "%s: the keys of one batch do not fit into log.cleaner.dedupe.buffer.size; increase it"
                   .formatted(plan.id()));
         }
         return false;
@@ -88,7 +88,7 @@ final class KeyScan {
     return fits[0];
   }
 
-  /** The section may begin within a batch; there is room for the keys of its own records only. */
+  /** The section may start inside a batch, and the map is sized only for the section's own records. */
   private boolean noteKey(long offset, @Nullable ByteBuffer key) {
     return key == null || offset < plan.section().firstDirtyOffset() || map.put(key, offset);
   }

@@ -6,19 +6,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader epochs of a log and where each begins (KIP-101, KIP-279). Epochs and start offsets
- * both ascend strictly; a start that contradicts later ones removes them. The file is Kafka's
- * checkpoint: a version, a count, then "epoch offset" lines.
+ * A log's leader epoch cache: the start offset of each epoch (KIP-101, KIP-279). Epochs and start offsets both increase strictly, and a new entry removes the entries that conflict with it. The file has Kafka's format: a version, a count, then "epoch offset" lines.
  *
- * <p>Of epochs below the log start the last few stay known, for replicas only: one that was away
- * while its records were deleted here can still be told which of them were never here. To clients
- * the epoch that holds the log start begins there.
+ * <p>The last few epochs below the log start offset are kept, so that a follower that was offline while those records were deleted can still find where it diverges. For clients, the epoch that contains the log start offset starts at that offset.
  */
 final class LeaderEpochs {
   private static final int VERSION = 0;
   static final int NONE = -1;
 
-  /** So many that end at or before the log start stay known. */
+  /** The number of epochs to keep that end at or below the log start offset. */
   static final int MAX_ENDED = 16;
 
   private final List<EpochStart> starts = new ArrayList<>(1);
@@ -31,7 +27,7 @@ final class LeaderEpochs {
     return epochs;
   }
 
-  /** The epochs in a checkpoint file, or null when it is torn or not one. */
+  /** Parses a checkpoint file. Returns null if it is torn or malformed. */
   static @Nullable LeaderEpochs parse(byte[] file) {
     String[] lines = new String(file, StandardCharsets.UTF_8).split("\n", -1);
     LeaderEpochs epochs = new LeaderEpochs();
@@ -73,7 +69,7 @@ final class LeaderEpochs {
     return text.toString().getBytes(StandardCharsets.UTF_8);
   }
 
-  /** True once after each change: the file is to be written. */
+  /** Returns whether the file must be rewritten, and clears that flag. */
   boolean takeChanged() {
     boolean was = changed;
     changed = false;
@@ -89,7 +85,7 @@ final class LeaderEpochs {
     return starts.isEmpty() ? NONE : starts.get(starts.size() - 1).epoch();
   }
 
-  /** Those that have records in a log with this end offset. */
+  /** The epochs that start below {@code logEndOffset}, and so have records. */
   List<EpochStart> startsBelow(long logEndOffset) {
     int count = starts.size();
     while (count > 0 && starts.get(count - 1).startOffset() >= logEndOffset) {
@@ -102,7 +98,7 @@ final class LeaderEpochs {
     return List.copyOf(starts);
   }
 
-  /** Those that a log with this start offset has; the first begins there at the earliest. */
+  /** The epochs as clients see them: none starts below {@code logStartOffset}. */
   List<EpochStart> startsFrom(long logStartOffset) {
     int first = Math.max(0, floorByOffset(logStartOffset));
     List<EpochStart> from = new ArrayList<>(starts.subList(first, starts.size()));
@@ -112,7 +108,7 @@ final class LeaderEpochs {
     return from;
   }
 
-  /** Notes that {@code epoch} (0 or more) begins at {@code startOffset}, if that is news. */
+  /** Records that {@code epoch} starts at {@code startOffset}. Ignores a negative epoch and one that is already recorded. */
   void assign(int epoch, long startOffset) {
     if (epoch < 0) {
       return;
@@ -131,10 +127,7 @@ final class LeaderEpochs {
     changed = true;
   }
 
-  /**
-   * Notes an epoch that has no record yet. The file may do without it until one comes: an opening
-   * forgets epochs that begin at the log's end.
-   */
+  /** Records an epoch that has no record yet. The file need not be rewritten before the first record, because recovery drops epochs that start at the log end offset. */
   void assignAtEnd(int epoch, long logEndOffset) {
     boolean was = changed;
     assign(epoch, logEndOffset);
@@ -142,7 +135,7 @@ final class LeaderEpochs {
     changed = was;
   }
 
-  /** A record was appended: what {@link #assignAtEnd} noted is to be written now. */
+  /** After an append, the epoch from {@link #assignAtEnd} must be written to the file. */
   void noteRecord() {
     if (awaitsRecord) {
       awaitsRecord = false;
@@ -154,7 +147,7 @@ final class LeaderEpochs {
     return changed;
   }
 
-  /** Forgets epochs that begin at or after {@code endOffset}, also when no record was cut. */
+  /** Removes the epochs that start at or above {@code endOffset}, even if no record was truncated. */
   void truncateFromEnd(long endOffset) {
     int last = starts.size() - 1;
     while (last >= 0 && starts.get(last).startOffset() >= endOffset) {
@@ -163,7 +156,7 @@ final class LeaderEpochs {
     }
   }
 
-  /** Forgets the oldest epochs that end at or before {@code startOffset}, all but a few. */
+  /** Removes all but the last {@link #MAX_ENDED} epochs that end at or below {@code startOffset}. */
   void truncateFromStart(long startOffset) {
     int ended = floorByOffset(startOffset);
     if (ended > MAX_ENDED) {
@@ -191,14 +184,14 @@ final class LeaderEpochs {
     return i;
   }
 
-  /** Where {@code epoch} ends in a log with these offsets, as far as the log reaches. */
+  /** The end offset of {@code epoch}, raised to the log start offset if it is lower. */
   EpochEnd endOffsetFor(int epoch, long logStartOffset, long logEndOffset) {
     EpochEnd end = trueEndOffsetFor(epoch, logEndOffset);
     boolean isBelow = !end.isUndefined() && end.endOffsetExclusive() <= logStartOffset;
     return isBelow ? new EpochEnd(epoch, logStartOffset) : end;
   }
 
-  /** Where {@code epoch} ends in a log with this end offset, also if that is below its start. */
+  /** The end offset of {@code epoch}, even if it is below the log start offset. */
   EpochEnd trueEndOffsetFor(int epoch, long logEndOffset) {
     if (epoch < 0 || epoch > latest()) {
       return EpochEnd.UNDEFINED;

@@ -14,11 +14,7 @@ import java.util.zip.CRC32C;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Sums what compaction must leave of a range: each key's last record below the horizon, unless it
- * is a tombstone or aborted, and the start of each transaction that is still open there. Replicas
- * agree on that however differently they are compacted.
- */
+/** Sums the records of a range that compaction must keep: each key's last record below the horizon, unless it is a tombstone or aborted, and the start of each transaction that is open at the horizon. Replicas compute the same sums however far each is compacted. */
 final class LiveRecords {
   private static final int MIN_SLOTS = 64;
 
@@ -44,12 +40,12 @@ final class LiveRecords {
     this.keyless = new long[query.parts()];
   }
 
-  /** Whether a key was left out for lack of memory. */
+  /** Whether a key was dropped because the table is full. */
   boolean isFull() {
     return isFull;
   }
 
-  /** Takes the batches in offset order; each lies whole in {@code buffer}. */
+  /** Call in offset order, with the entire batch in {@code buffer}. */
   void add(BatchHeader batch, ByteBuffer buffer, boolean isAborted) {
     if (batch.isControl()) {
       openTransactions.remove(batch.producerId());
@@ -125,7 +121,7 @@ final class LiveRecords {
     table[at + 2] = recordHash;
   }
 
-  /** The key's slot, or the free one where it belongs. */
+  /** The position of the key's slot, or of the free slot for it. */
   private int find(long keyHash) {
     int mask = table.length / SLOT - 1;
     int slot = (int) keyHash & mask;

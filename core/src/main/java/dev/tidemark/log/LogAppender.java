@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** Appends: checks, gives offsets and epochs, writes, and only then lets the log grow. */
+/** The append path of a log: validates batches, assigns offsets and leader epochs, writes them, and only then advances the log end offset. */
 final class LogAppender {
   private final LogState state;
   private final Truncation truncation;
@@ -46,7 +46,7 @@ final class LogAppender {
     return batch.checkIfSmall(validator, budget, state.clock.wallMs());
   }
 
-  /** Appends a batch that was checked. */
+  /** Appends a validated batch. */
   AppendResult append(ClientBatch batch, int leaderEpoch) throws RefusedAppend, IOException {
     ByteBuffer records = batch.checkedRecords();
     ProducerWindow.Batch duplicate = checkSequence(records);
@@ -114,7 +114,7 @@ final class LogAppender {
     return duplicate;
   }
 
-  /** Gives offsets and epoch to all batches; returns the last offset. */
+  /** Assigns offsets and the leader epoch to all batches. Returns the last offset. */
   private long assign(ByteBuffer batches, int leaderEpoch, AppendOrigin origin)
       throws RefusedAppend {
     long next = state.logEndOffset;
@@ -147,7 +147,7 @@ final class LogAppender {
           Errors.CORRUPT_MESSAGE,
           "The records for "
               + state.id
-              + " hold no whole batch at byte "
+              + " have no complete batch at byte "
               + (at - batches.position())
               + " of "
               + batches.remaining());
@@ -164,7 +164,7 @@ final class LogAppender {
     }
   }
 
-  /** Appends what a leader sent; a batch that is cut off at the end is left out. */
+  /** Appends batches from the leader. A partial batch at the end is ignored. */
   AppendResult appendReplicated(ByteBuffer records) throws RefusedAppend, IOException {
     int start = records.position();
     int end = records.limit();
@@ -225,7 +225,7 @@ final class LogAppender {
       boolean holdsStart = header.lastOffset() >= expectedOffset;
       if (at == 0 && holdsStart && isEmpty()) {
         long logStartOffset = state.logStartOffset;
-        truncation.truncateFullyAndStartAt(header.baseOffset()); // only names change
+        truncation.truncateFullyAndStartAt(header.baseOffset()); // changes only file names
         state.logStartOffset = logStartOffset;
         return;
       }
@@ -245,7 +245,7 @@ final class LogAppender {
     return state.logStartOffset == state.logEndOffset && state.segments.sizeInBytes() == 0;
   }
 
-  /** Writes batches that go into one segment, then takes them in. */
+  /** Writes batches that belong to one segment, and then updates the log's state. */
   private void writeRun(
       ByteBuffer batches, int from, int to, long base, long last, long newestMs, boolean hasGap)
       throws IOException {

@@ -2,7 +2,7 @@ package dev.tidemark.log;
 
 import java.io.IOException;
 
-/** Closes a log. A clean close leaves files that the next opening need not scan. */
+/** Closes a log. After a clean close, the log can be opened without recovery. */
 final class LogClosing {
   private final LogState state;
   private final LogStatus status;
@@ -31,7 +31,8 @@ final class LogClosing {
       throw new IOException(
           "The log " + state.id + " cannot be closed cleanly: " + status.failure());
     }
-    // What they took is no longer dirty, though perhaps not synced, and their files close now.
+    // Segments in a running flush are not marked dirty but may be unsynced, and their files are
+    // about to be closed.
     state.flushes.completeAll();
     if (state.isSaved()) {
       return false;

@@ -7,16 +7,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Tells of what clients ask of one log and fails. They try again many times a second, so a fault is
- * told once, and again after a while with how many requests have failed meanwhile. A log that is
- * opened again begins anew. Owned by the log's shard.
- */
+/** Rate-limits the warnings about failed operations on one log. Clients retry many times a second, so each failure is logged once per interval, with the number of suppressed ones. Reopening the log resets the limiter. Owned by the log's shard. */
 public final class LogFaults {
-  /** So long nothing is told a second time. */
+  /** The interval within which a failure is not logged again. */
   public static final long QUIET_MS = 600_000;
 
-  /** Different faults that are told within that time. */
+  /** The number of distinct failures that are logged per interval. */
   public static final int MAX_FAULTS = 4;
 
   private static final Logger LOG = LoggerFactory.getLogger(LogFaults.class);
@@ -31,10 +27,10 @@ public final class LogFaults {
   }
 
   /**
-   * Something failed that will be asked for again.
-   *
-   * @param what it was, as in "Read at 7"
-   */
+ * Logs a failure, unless it was logged recently.
+ *
+ * @param what the operation, such as "Read at 7"
+ */
   public void tell(String what, IOException why) {
     String line = lineOf(what, why);
     if (line != null) {
@@ -42,13 +38,13 @@ public final class LogFaults {
     }
   }
 
-  /** Null when it was told lately. */
+  /** Returns the line to log, or null if it is suppressed. */
   @Nullable String lineOf(String what, IOException why) {
     long nowMs = state.clock.monotonicMs();
     String fault = String.valueOf(why.getMessage());
     String more = "";
     if (!told.isEmpty() && nowMs - beganMs >= QUIET_MS) {
-      more = leftOut == 0 ? "" : "; so did %d more since this was told last".formatted(leftOut);
+      more = leftOut == 0 ? "" : "; %d more failures were suppressed since the last warning".formatted(leftOut);
       told.clear();
       leftOut = 0;
     }
@@ -60,7 +56,7 @@ public final class LogFaults {
       beganMs = nowMs;
     }
     told.add(fault);
-    return "%s of %s failed: %s%s; if it goes on, it is told again in %d minutes"
+    return "%s of %s failed: %s%s; repeats are logged every %d minutes"
         .formatted(what, state.id, fault, more, QUIET_MS / 60_000);
   }
 }

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One sync under way: the files whose sync makes the log durable up to an end offset. */
+/** One flush: the files that must be synced to make the log durable up to an end offset. */
 final class LogFlush {
   private final long endOffset;
   private final long recoveryPoint;
@@ -20,7 +20,7 @@ final class LogFlush {
   private boolean synced;
   private @Nullable IOException failure;
 
-  /** The part of a truncation that has to wait for the disk. */
+  /** The part of a truncation that blocks on the disk. */
   interface Cut {
     void run() throws IOException;
   }
@@ -48,7 +48,7 @@ final class LogFlush {
     return endOffset;
   }
 
-  /** From where on a recovery must read when this was the last sync. */
+  /** The log's recovery point once this flush has completed. */
   long recoveryPoint() {
     return recoveryPoint;
   }
@@ -65,11 +65,7 @@ final class LogFlush {
     return done;
   }
 
-  /**
-   * Runs anywhere. Whoever calls it while another thread does, as a close may, waits for that one
-   * and gets its result: a file's failed sync is told once, and one more sync would succeed though
-   * the pages are lost. So there is a monitor, which no append and no read ever takes.
-   */
+  /** Runs on any thread. A concurrent caller, such as a close, waits for the first and gets its result: the kernel reports a failed sync only once, and a second sync would succeed although the pages are lost. Appends and reads never take this monitor. */
   synchronized void syncFiles() throws IOException {
     if (failure != null) {
       throw new IOException("A sync failed before: " + failure.getMessage(), failure);
@@ -85,7 +81,7 @@ final class LogFlush {
     }
   }
 
-  /** The folder last: a name must not outlive a power loss without its content. */
+  /** Syncs the directory last, so that a file name does not survive a power loss without its content. */
   private void syncEach() throws IOException {
     if (cut != null) {
       cut.run();
@@ -109,7 +105,7 @@ final class LogFlush {
     }
   }
 
-  /** After a truncation the sync under way proves nothing: all is to be synced again. */
+  /** Marks the segments dirty again, because a truncation has invalidated this flush. */
   void repeat() {
     for (Segment segment : segments) {
       segment.markDirty();

@@ -13,11 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What is in a log's folder. Left-overs of deletions and of writes that were interrupted are
- * removed, files that do not belong there are named in a warning and left alone.
+ * The files in a partition directory. Loading deletes the leftovers of interrupted writes and deletions, and warns about unknown files without touching them.
  *
  * @param segments base offsets, ascending
- * @param snapshots offsets, ascending
+ * @param snapshots the offsets of producer snapshots, ascending
  */
 record LogFolder(List<Long> segments, List<Long> snapshots, boolean hasEpochs) {
   private static final Logger LOG = LoggerFactory.getLogger(LogFolder.class);
@@ -46,7 +45,7 @@ record LogFolder(List<Long> segments, List<Long> snapshots, boolean hasEpochs) {
       unsynced.create(FileNames.METADATA, metadataOf(id));
     } else if (topicIdIn(folder) == null) {
       if (names.contains(FileNames.METADATA)) {
-        LOG.warn("{}/{} is damaged and is written anew", folder.path(), FileNames.METADATA);
+        LOG.warn("{}/{} is damaged; rewriting it", folder.path(), FileNames.METADATA);
       }
       unsynced.replace(FileNames.METADATA, metadataOf(id));
     }
@@ -61,10 +60,10 @@ record LogFolder(List<Long> segments, List<Long> snapshots, boolean hasEpochs) {
           || name.endsWith(FileNames.TEMPORARY)) {
         folder.delete(name);
       } else if (isOrphan(name, segments)) {
-        LOG.warn("{}/{} belongs to no segment and is deleted", folder.path(), name);
+        LOG.warn("Deleting {}/{}, which belongs to no segment", folder.path(), name);
         folder.delete(name);
       } else if (!isKnown(name)) {
-        LOG.warn("{}/{} is not a file of a log and is left alone", folder.path(), name);
+        LOG.warn("Ignoring the unknown file {}/{}", folder.path(), name);
       }
     }
   }
@@ -99,7 +98,7 @@ record LogFolder(List<Long> segments, List<Long> snapshots, boolean hasEpochs) {
         || FileNames.offsetIn(name, FileNames.SNAPSHOT) >= 0;
   }
 
-  /** Throws if the directory is another topic's. Nothing in it may be changed before this. */
+  /** Throws if the directory belongs to another topic id. Call before changing anything in it. */
   static void requireOwnedBy(LogId id, Directory folder) throws IOException {
     Uuid found = topicIdIn(folder);
     if (found != null && !found.equals(id.topicId())) {

@@ -2,9 +2,9 @@ package dev.tidemark.log;
 
 import org.apache.kafka.common.Uuid;
 
-/** Which partition a log belongs to. The topic id tells two topics of one name apart (KIP-516). */
+/** Identifies a log's partition. The topic id distinguishes topics with the same name (KIP-516). */
 public record LogId(String topic, int partition, Uuid topicId) {
-  /** The name of the log's folder, for example {@code orders-3}. */
+  /** The name of the partition directory, for example {@code orders-3}. */
   public String folderName() {
     return topic + "-" + partition;
   }

@@ -1,20 +1,16 @@
 package dev.tidemark.log;
 
 /**
- * What the broker knows about a log before it opens it.
+ * What the broker knows about a log before opening it, which determines how it is recovered.
  *
- * @param cleanStop true when the folder carries a clean-shutdown marker: nothing needs a scan
- * @param recoveryPoint every offset below it was synced before; 0 when not known
- * @param logStartOffset the lowest offset that may be read; 0 when not known
- * @param appendsSynced true when every append was synced before the next one: then no more than the
- *     last batch may be cut, damage before it is reported, and the last batch is written once more
- * @param afterFailure true when a sync may have failed, in this run or at the end of the one
- *     before: that may have left pages that count as synced though the disk has not got them, so
- *     all from the recovery point on is written once more
- * @param marking which truncations leave an {@link ExpectedEndMarker} first
- * @param writesSurvived true when unsynced writes cannot be missing, as after a kill
- * @param maxLeaderEpoch the last epoch in which the partition can have had a leader; {@link
- *     #ANY_EPOCH} if it is not known or the log has no other replica
+ * @param cleanStop whether the log directory has a clean shutdown marker, so that no scan is needed
+ * @param recoveryPoint every offset below it was synced; 0 if unknown
+ * @param logStartOffset 0 if unknown
+ * @param appendsSynced whether each append was synced before the next. Recovery then rewrites the last batch, may truncate only that batch, and reports any earlier damage
+ * @param afterFailure whether a sync may have failed, in this process or at the end of the previous one. The kernel may then treat unwritten pages as clean, so recovery rewrites everything from the recovery point on
+ * @param marking which truncations first write an {@link ExpectedEndMarker}
+ * @param writesSurvived whether unsynced writes cannot be missing, as after a process kill
+ * @param maxLeaderEpoch the last epoch in which the partition can have had a leader; {@link #ANY_EPOCH} if it is unknown or the log has no other replica
  */
 public record LogOpening(
     boolean cleanStop,
@@ -27,7 +23,7 @@ public record LogOpening(
     int maxLeaderEpoch) {
   public static final int ANY_EPOCH = Integer.MAX_VALUE;
 
-  /** Which truncations in a recovery may remove records that other replicas count on. */
+  /** Which truncations during recovery may remove records that other replicas rely on. */
   public enum Marking {
     /** The log has no other replica. */
     NONE,
@@ -37,7 +33,7 @@ public record LogOpening(
     ALL
   }
 
-  /** For a log that leaves no marker. */
+  /** Options that write no {@link ExpectedEndMarker}. */
   public LogOpening(
       boolean cleanStop,
       long recoveryPoint,
@@ -55,7 +51,7 @@ public record LogOpening(
         ANY_EPOCH);
   }
 
-  /** The same for a log that had failed when its process was killed. */
+  /** A copy for a log that had failed before its process was killed. */
   public LogOpening rewriting() {
     return new LogOpening(
         cleanStop,
@@ -68,7 +64,7 @@ public record LogOpening(
         maxLeaderEpoch);
   }
 
-  /** The same for a log that other replicas may have to follow. */
+  /** A copy for a log that other replicas may have to follow. */
   public LogOpening markingDamage(boolean pageCacheSurvived) {
     return new LogOpening(
         cleanStop,
@@ -81,7 +77,7 @@ public record LogOpening(
         maxLeaderEpoch);
   }
 
-  /** The same for a replicated partition that has had no leader after this epoch. */
+  /** A copy for a replicated partition that has had no leader after this epoch. */
   public LogOpening upToLeaderEpoch(int leaderEpoch) {
     return new LogOpening(
         cleanStop,
@@ -94,7 +90,7 @@ public record LogOpening(
         leaderEpoch);
   }
 
-  /** The same for a log whose unsynced writes are all in the page cache or on the disk. */
+  /** A copy for a log whose unsynced writes are all in the page cache or on disk. */
   public LogOpening withAllWrites() {
     return new LogOpening(
         cleanStop,
@@ -107,27 +103,27 @@ public record LogOpening(
         maxLeaderEpoch);
   }
 
-  /** For a log whose appends are synced now and then. */
+  /** Options for a log that does not sync every append. */
   public LogOpening(boolean cleanStop, long recoveryPoint, long logStartOffset) {
     this(cleanStop, recoveryPoint, logStartOffset, false, false);
   }
 
-  /** For a log that does not exist yet, or of which nothing is known. */
+  /** Options for a new log, or one without a checkpoint entry. */
   public static LogOpening unknown() {
     return new LogOpening(false, 0, 0);
   }
 
-  /** For a log that is synced with every append, which makes a recovery point needless. */
+  /** Options for a log that syncs every append, and so needs no recovery point. */
   public static LogOpening ofSyncedAppends() {
     return new LogOpening(false, 0, 0, true, false);
   }
 
-  /** The same, of a log that was closed in order when it ended at {@code endOffset}. */
+  /** Options for a log that syncs every append and was closed cleanly at {@code endOffset}. */
   public static LogOpening ofSyncedAppends(long endOffset) {
     return new LogOpening(true, endOffset, 0, true, false);
   }
 
-  /** For a log that was open when its disk failed, or may have been. */
+  /** Options for a log that may have been open when its disk failed. */
   public static LogOpening afterFailure(long recoveryPoint, long logStartOffset) {
     return new LogOpening(false, recoveryPoint, logStartOffset, false, true);
   }

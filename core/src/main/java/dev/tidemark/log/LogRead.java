@@ -6,15 +6,12 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whole record batches from one segment, and the log's bounds at that same moment. Whoever gets it
- * releases the slice.
+ * The result of a read: complete batches from one segment, and the log's offsets at that moment. The receiver must release the slice.
  *
- * @param slice the batches, or null when there is nothing to read
- * @param length bytes, 0 without a slice
- * @param startOffset the offset that was asked for; the first batch may begin below it
- * @param nextOffset where the next read goes on; the start offset when nothing was read
- * @param logStartOffset the log start offset
- * @param logEndOffset the log end offset, exclusive
+ * @param slice the batches, or null if there is nothing to read
+ * @param length in bytes; 0 without a slice
+ * @param startOffset the requested offset; the first batch may start below it
+ * @param nextOffset the offset for the next read; {@code startOffset} if nothing was read
  */
 public record LogRead(
     @Nullable FileSlice slice,

@@ -8,7 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Finds what a reader asks for: whole batches by offset, records by time, aborted transactions. */
+/** The read path of a log: finds batches by offset, records by timestamp, and aborted transactions. */
 final class LogReader {
   private final LogState state;
 
@@ -56,7 +56,7 @@ final class LogReader {
       }
     }
     if (index < state.segments.count() - 1) {
-      segment.requireAllOf(segment.file().size()); // a slice is sent without being read
+      segment.requireAllOf(segment.file().size()); // the slice is sent without being read
     }
     int length = limit - position;
     return new LogRead(
@@ -146,7 +146,7 @@ final class LogReader {
 
   @Nullable TimestampedOffset maxTimestamp(long endOffsetExclusive) throws IOException {
     TimestampedOffset found = maxTimestamp(endOffsetExclusive, true);
-    // A segment's maximum may be that of a batch which compaction has emptied.
+    // A segment's max timestamp may come from a batch that compaction has emptied.
     return found != null ? found : maxTimestamp(endOffsetExclusive, false);
   }
 
@@ -186,7 +186,7 @@ final class LogReader {
     return newestMs;
   }
 
-  /** Bisects, so that a batch of any size is read at most 64 times. */
+  /** Uses a binary search, so that a batch of any size is read at most 64 times. */
   private long maxTimestampFromLogStart(BatchScanner scanner) throws IOException {
     long low = TimeIndex.NO_TIMESTAMP;
     long high = scanner.header().maxTimestampMs();

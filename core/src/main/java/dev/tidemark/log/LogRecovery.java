@@ -12,12 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Opens what is in a folder. After a clean stop only sizes and the end of the last segment are
- * looked at. Otherwise everything from the recovery point on is read and checked: the log ends
- * where whole, valid, gapless batches end, and the indexes are built anew. What lies below the
- * recovery point was synced, so damage there is the disk's and is never cut away silently.
- */
+/** Loads a log from its partition directory. After a clean shutdown, only file sizes and the end of the last segment are checked. Otherwise every batch from the recovery point on is validated, the indexes are rebuilt, and the log is truncated at the first incomplete batch, invalid batch or unexplained gap. Data below the recovery point was synced, so damage there is a disk fault, which is reported and never silently truncated. */
 final class LogRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
 
@@ -48,7 +43,8 @@ final class LogRecovery {
       if (opening.cleanStop()) {
         requireWhole(folder, last.endOffset(), opening.recoveryPoint());
       } else {
-        // The process before may have died of a failed sync, so the last batch counts as unsynced.
+        // The previous process may have died after a failed sync, so the last batch counts as
+        // unsynced.
         UnsyncedRewrite.run(folder, last.baseOffset(), last.position());
       }
     }
@@ -78,12 +74,12 @@ final class LogRecovery {
     }
   }
 
-  /** No write was under way when the log was closed, so there is none that may be cut off. */
+  /** No write was in progress at a clean shutdown, so no batch may be torn. */
   private static void requireWhole(Directory folder, long endOffset, long endOffsetAtStop)
       throws CorruptLog {
     if (endOffset < endOffsetAtStop) {
       throw new CorruptLog(
-          "%s ends at offset %d, but ended at %d when it was closed in order: it was cut or replaced since. Nothing was changed. Restore the folder from a copy."
+          "%s ends at offset %d, but ended at %d at the last clean shutdown: it was truncated or replaced since. Nothing was changed. Restore the directory from a backup."
               .formatted(folder.path(), endOffset, endOffsetAtStop));
     }
   }
@@ -101,13 +97,13 @@ final class LogRecovery {
                 + FileNames.of(base, FileNames.LOG)
                 + " has "
                 + bytes
-                + " bytes, more than any segment: it is not a file of this log. Move it away.");
+                + " bytes, more than a segment can have: it does not belong to this log. Move it away.");
       }
       state.segments.add(new Segment(state.folder, base, (int) bytes, state.clock.wallMs()));
     }
     boolean isNew = state.segments.count() == 0;
     if (isNew) {
-      // Its file is made with the first records.
+      // The segment file is created by the first append.
       state.logEndOffset = opening.logStartOffset();
       state.segments.add(new Segment(state.folder, state.logEndOffset, 0, state.clock.wallMs()));
     } else if (!opening.cleanStop()) {
@@ -134,21 +130,22 @@ final class LogRecovery {
     int last = state.segments.count() - 1;
     for (int i = 0; i < last; i++) {
       if (!state.segments.get(i).indexesLookWhole()) {
-        LOG.warn("The indexes of {} do not hold and are rebuilt", state.segments.get(i).path());
+        LOG.warn("Rebuilding the missing or damaged indexes of {}", state.segments.get(i).path());
         rebuild(i, true);
       }
     }
     Segment active = state.segments.active();
     boolean trusted = active.size() == 0 || active.indexesLookWhole();
     long end = trusted ? active.findEnd(state.settings.indexIntervalBytes()) : -1;
-    // A clean shutdown leaves the recovery point at the end, and no CRC covers a base offset.
+    // A clean shutdown leaves the recovery point at the log end offset, and no CRC covers a base
+    // offset.
     boolean isRaised =
         end > opening.recoveryPoint() && opening.recoveryPoint() > active.baseOffset();
     if (end >= 0 && !isRaised) {
       state.logEndOffset = end;
     } else {
       LOG.warn(
-          "{} does not end as it should after a clean stop; it is read from its begin",
+          "{} has an unexpected end after a clean shutdown; recovering the whole segment",
           active.path());
       rebuild(last, false);
     }
@@ -157,7 +154,7 @@ final class LogRecovery {
   private void recoverFrom(int first) throws IOException {
     for (int i = 0; i < first; i++) {
       if (!state.segments.get(i).indexesLookWhole()) {
-        LOG.warn("The indexes of {} do not hold and are rebuilt", state.segments.get(i).path());
+        LOG.warn("Rebuilding the missing or damaged indexes of {}", state.segments.get(i).path());
         rebuild(i, true);
       }
     }
@@ -165,11 +162,11 @@ final class LogRecovery {
     for (int i = first; i < state.segments.count(); i++) {
       Segment segment = state.segments.get(i);
       if (!followsOn(segment)) {
-        requireUnsynced(segment, 0, "begins at another offset than its predecessor ends");
+        requireUnsynced(segment, 0, "does not start where the previous segment ends");
         if (opening.marksTruncation(false)) {
           ExpectedEndMarker.raise(state.folder, ExpectedEndMarker.UNKNOWN);
         }
-        dropFrom(i, segment, 0, "does not go on where its predecessor ends");
+        dropFrom(i, segment, 0, "does not start where the previous segment ends");
         return;
       }
       if (segment.size() > 0) {
@@ -182,7 +179,7 @@ final class LogRecovery {
             state.segments.count() - first);
       }
       if (rebuild(i, false)) {
-        dropFrom(i + 1, segment, segment.size(), "was cut");
+        dropFrom(i + 1, segment, segment.size(), "was truncated");
       } else if (i < state.segments.count() - 1) {
         segment.seal();
         state.flushes.noteSealed();
@@ -190,7 +187,7 @@ final class LogRecovery {
     }
   }
 
-  /** A gap before a segment is a loss, unless it was synced or the roll has marked it. */
+  /** A gap before a segment means lost records, unless it is below the recovery point or has a gap marker. */
   private boolean followsOn(Segment segment) throws IOException {
     long baseOffset = segment.baseOffset();
     if (baseOffset <= state.logEndOffset) {
@@ -204,7 +201,7 @@ final class LogRecovery {
     while (state.segments.count() > index) {
       Segment stray = state.segments.active();
       LOG.warn(
-          "{} ({} bytes) is taken out of {}: it lies behind {}, which {} at position {}",
+          "Removing {} ({} bytes) from {}: it follows {}, which {} at position {}",
           stray.path(),
           stray.size(),
           state.id,
@@ -218,10 +215,10 @@ final class LogRecovery {
   }
 
   /**
-   * Reads a segment, checks each batch and builds its indexes. Returns true when it had to be cut.
-   *
-   * @param synced true when nothing in it may be missing
-   */
+ * Validates each batch of a segment and rebuilds its indexes. Returns true if it had to be truncated.
+ *
+ * @param synced true if the whole segment was synced, so that it must not be truncated
+ */
   private boolean rebuild(int index, boolean synced) throws IOException {
     Segment segment = state.segments.get(index);
     int bytes = segment.size();
@@ -238,7 +235,7 @@ final class LogRecovery {
       fault = faultOf(scanner, next);
       if (fault == null && headers.isDisplaced(index, bytes, scanner, next)) {
         fault =
-            "holds a batch at offset %d where %d is due"
+            "has a batch at offset %d instead of %d"
                 .formatted(scanner.header().baseOffset(), next);
       }
       if (fault == null) {
@@ -270,7 +267,7 @@ final class LogRecovery {
     }
     Probe.RECOVERY_CUTS_A_TAIL.reached();
     LOG.warn(
-        "{} {} at position {}: {} bytes behind it were never synced and are cut; {} ends at {}",
+        "{} {} at position {}; truncating {} bytes that were never synced. {} ends at offset {}",
         segment.path(),
         fault,
         position,
@@ -285,23 +282,23 @@ final class LogRecovery {
   private @Nullable String faultOf(BatchScanner scanner, long expectedOffset) throws IOException {
     BatchHeader batch = scanner.header();
     if (batch.baseOffset() < expectedOffset || batch.lastOffsetDelta() < 0) {
-      return "holds the offsets "
+      return "has the offsets "
           + batch.baseOffset()
           + " to "
           + batch.lastOffset()
           + " where "
           + expectedOffset
-          + " or more is due";
+          + " or higher is expected";
     }
-    return scanner.crcMatches() ? null : "holds a batch whose CRC does not match";
+    return scanner.crcMatches() ? null : "has a batch whose CRC does not match";
   }
 
-  /** No interrupted write causes this, and it is not known which of the two batches is damaged. */
+  /** An interrupted write cannot cause an epoch out of order, and either of the two batches may be the damaged one. */
   private void requireEpochInOrder(Segment segment, BatchScanner scanner) throws CorruptLog {
     String fault = headers.checkEpoch(scanner.header());
     if (fault != null) {
       throw new CorruptLog(
-          "%s is damaged at or before position %d: it %s. %s stays offline unless another replica leads, from which it is copied again; else restore it from a copy."
+          "%s is damaged at or before position %d: it %s. %s stays offline until it is copied again from a leader on another broker. If there is none, restore it from a backup."
               .formatted(segment.path(), scanner.position(), fault, state.id));
     }
   }
@@ -319,14 +316,14 @@ final class LogRecovery {
             + position
             + ": it "
             + fault
-            + ". What lies below offset "
+            + ". The log was synced up to offset "
             + opening.recoveryPoint()
-            + " was synced before, so this is not an interrupted write. "
+            + " before, so this is not an interrupted write. "
             + state.id
-            + " stays offline unless another replica leads, from which a start copies it anew; else restore it from a copy.");
+            + " stays offline until it is copied again from a leader on another broker. If there is none, restore it from a backup.");
   }
 
-  // --- what follows from the segments ---
+  // --- state derived from the segments ---
 
   private void settleOffsets() throws IOException {
     long first = state.segments.first().baseOffset();
@@ -342,7 +339,7 @@ final class LogRecovery {
     }
     if (state.logStartOffset > state.logEndOffset) {
       LOG.warn(
-          "{} ends at {}, below its log start offset {}: it is emptied and starts there",
+          "{} ends at {}, below its log start offset {}; truncating it fully and starting there",
           state.id,
           state.logEndOffset,
           state.logStartOffset);
@@ -359,7 +356,7 @@ final class LogRecovery {
     } else {
       if (files.hasEpochs()) {
         LOG.warn(
-            "{}/{} is damaged; the epochs are rebuilt from the batches",
+            "{}/{} is damaged; rebuilding the leader epochs from the batches",
             state.folder.path(),
             FileNames.EPOCHS);
       }
@@ -376,10 +373,7 @@ final class LogRecovery {
     }
   }
 
-  /**
-   * After a kill the log may begin again where it did at the last checkpoint, while the epochs were
-   * written when it began later: what lies between belongs to epochs that they do not know.
-   */
+  /** After a kill, the log start offset may fall back to its checkpointed value while the epoch file reflects a later one. The file then lacks the epochs of the records in between. */
   private boolean epochsBeginTooLate() throws IOException {
     long first =
         state.epochs.starts().isEmpty()
@@ -416,7 +410,7 @@ final class LogRecovery {
     state.epochs.truncateFromEnd(state.logEndOffset);
     state.epochs.truncateFromStart(state.logStartOffset);
     if (!opening.cleanStop() && files.hasEpochs()) {
-      // What the process before wrote may be unsynced, and names it created too.
+      // The previous process may not have synced the file or its name.
       state.unsynced.noteWritten(FileNames.EPOCHS);
     }
     state.writeEpochs();
@@ -428,10 +422,10 @@ final class LogRecovery {
     state.snapshots.deleteStray(state.segments);
   }
 
-  /** No flush may be due for long, and the cleaner stops at an unsynced segment. */
+  /** Syncs the rebuilt indexes here, because the next flush may be far off and the cleaner stops at an unsynced segment. */
   private void syncReindexed() throws IOException {
     for (Segment segment : reindexed) {
-      if (state.segments.first().baseOffset() <= segment.baseOffset()) { // unless it was emptied
+      if (state.segments.first().baseOffset() <= segment.baseOffset()) { // unless the log was fully truncated
         for (LogFile file : segment.takeUnsynced()) {
           file.sync();
         }

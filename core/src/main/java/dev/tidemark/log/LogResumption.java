@@ -4,14 +4,16 @@ import dev.tidemark.env.Clock;
 import dev.tidemark.env.Directory;
 import java.util.List;
 
-/** Makes a log of what is known of it, without a look at its files. */
+/** Restores a log's state from a {@link LogSummary}, without reading its files. */
 final class LogResumption {
   private LogResumption() {}
 
   /**
-   * @param cleanStop true when all of it was synced
-   * @throws CorruptLog when the summary contradicts itself
-   */
+ * Builds the state.
+ *
+ * @param cleanStop true if the whole log was synced
+ * @throws CorruptLog if the summary is inconsistent
+ */
   static LogState resume(
       LogId id,
       Directory folder,
@@ -48,13 +50,13 @@ final class LogResumption {
     }
     List<ProducerWindow> windows = ProducerSnapshot.parse(left.producers);
     if (windows == null) {
-      throw new CorruptLog("What was kept of the producers of " + state.id + " is damaged");
+      throw new CorruptLog("The checkpointed producer state of " + state.id + " is damaged");
     }
     windows.forEach(state.producers::restore);
     state.producers.expire(state.clock.wallMs(), state.settings.producerIdExpirationMs());
   }
 
-  /** What the process before had not synced is still to be synced, and the epochs with it. */
+  /** Schedules a sync of the segments that the previous process had not synced, and of the epoch file. */
   private static void markUnsynced(LogState state, LogSummary left) {
     for (int i = 0; i < state.segments.count(); i++) {
       if (state.segments.endOffset(i, left.logEndOffset) > left.syncedEndOffset) {

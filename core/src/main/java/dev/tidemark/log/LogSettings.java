@@ -2,10 +2,7 @@ package dev.tidemark.log;
 
 import java.util.function.Consumer;
 
-/**
- * The settings of a topic that its logs obey, by Kafka's names; times in milliseconds, sizes in
- * bytes. Immutable: {@code withX} gives a changed copy. Values were checked where they were read.
- */
+/** The topic configs that apply to a log. Times are in milliseconds and sizes in bytes. Immutable: {@code withX} returns a modified copy. The caller validates the values. */
 public final class LogSettings implements Cloneable {
   private static final long DAY_MS = 86_400_000;
   private static final LogSettings DEFAULTS = new LogSettings();
@@ -54,7 +51,7 @@ public final class LogSettings implements Cloneable {
     }
   }
 
-  /** True when an acknowledgement waits for a sync of its records: flush.messages = 1. */
+  /** Whether records are synced before they are acknowledged: flush.messages = 1. */
   public boolean syncBeforeAck() {
     return flushMessages == 1;
   }
@@ -77,7 +74,7 @@ public final class LogSettings implements Cloneable {
     return with(s -> s.segmentMs = value);
   }
 
-  /** When a segment is rolled: what is to be compacted in time must not stay in the active one. */
+  /** The age at which a segment rolls. For a compacted topic it is at most max.compaction.lag.ms, since the active segment is never compacted. */
   long rollMs() {
     return compact ? Math.min(segmentMs, maxCompactionLagMs) : segmentMs;
   }
@@ -145,7 +142,7 @@ public final class LogSettings implements Cloneable {
     return with(s -> s.indexIntervalBytes = value);
   }
 
-  /** retention.ms, -1 = for ever. */
+  /** retention.ms, -1 = unlimited. */
   public long retentionMs() {
     return retentionMs;
   }
@@ -154,7 +151,7 @@ public final class LogSettings implements Cloneable {
     return with(s -> s.retentionMs = value);
   }
 
-  /** retention.bytes, -1 = no bound. */
+  /** retention.bytes, -1 = unlimited. */
   public long retentionBytes() {
     return retentionBytes;
   }

@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a log consists of, shared by the classes that append, read, truncate, retain, recover. */
+/** The mutable state of a log, shared by the classes that append, read, truncate, delete and recover. */
 final class LogState {
   private static final Logger LOG = LoggerFactory.getLogger(LogState.class);
 
-  /** Read at an opening without hesitation. */
+  /** Opening a log can replay this much of a segment cheaply, without a producer snapshot. */
   private static final int SNAPSHOT_BYTES = 1 << 20;
 
   final LogId id;
@@ -35,10 +35,10 @@ final class LogState {
   long logStartOffset;
   long logEndOffset;
 
-  /** Lets a reader on another thread tell whether bytes that it read were replaced. */
+  /** Counts truncations, so that a reader on another thread can detect that its bytes were replaced. */
   int truncations;
 
-  /** Something changed that a checkpoint tells, since it was last asked. */
+  /** Whether the log's checkpoint entry has changed since this flag was last cleared. */
   boolean changed = true;
 
   private @Nullable PositionCache positions;
@@ -71,7 +71,7 @@ final class LogState {
     positions = null;
   }
 
-  /** Takes in a batch that was written at the end of the active segment. */
+  /** Updates the state for a batch that was written at the end of the active segment. */
   void added(BatchHeader batch, ByteBuffer buffer) throws IOException {
     Segment active = segments.active();
     positions().put(batch.baseOffset(), active.baseOffset(), active.size());
@@ -106,7 +106,7 @@ final class LogState {
     }
   }
 
-  /** Brings producer state up to a batch that lies wholly in the buffer if it is a control one. */
+  /** Applies a batch to the producer state. A control batch must be entirely in the buffer. */
   @Nullable AbortedTxn noteProducer(BatchHeader batch, ByteBuffer buffer) {
     if (!batch.isControl()) {
       producers.added(batch);
@@ -116,7 +116,7 @@ final class LogState {
     return marker == null ? null : producers.ended(batch, marker);
   }
 
-  /** Begins a new active segment; durable with the next flush. */
+  /** Creates a new active segment, which is durable after the next flush. */
   void startSegment(long baseOffset) throws IOException {
     Segment segment = new Segment(folder, baseOffset, 0, clock.wallMs());
     segment.create();
@@ -151,7 +151,7 @@ final class LogState {
     return false;
   }
 
-  /** True when nothing waits for a sync that is not worth waiting for. */
+  /** Whether a clean close has nothing to write or sync. */
   boolean isSaved() {
     for (int i = 0; i < segments.count(); i++) {
       if (segments.get(i).isAnythingDirty()) {
@@ -161,10 +161,7 @@ final class LogState {
     return !unsynced.hasChangedNames() && !epochs.isChanged();
   }
 
-  /**
-   * True when opening it by its files would have to read much to know its producers. What opens it
-   * by a summary knows them anyway.
-   */
+  /** Whether loading the log from its files would need a long replay to rebuild the producer state. Resuming from a summary needs none. */
   boolean isLongWithoutSnapshot() {
     Segment active = segments.active();
     long newest = snapshots.newestAtOrBelow(logEndOffset);
@@ -173,7 +170,7 @@ final class LogState {
         || newest > active.baseOffset();
   }
 
-  /** All that was written has been synced. */
+  /** Records that all of the log's files have been synced. */
   void noteSynced() {
     for (int i = 0; i < segments.count(); i++) {
       segments.get(i).markSynced();
@@ -196,7 +193,7 @@ final class LogState {
     }
   }
 
-  /** Takes a segment's files out of the log; they are deleted later. */
+  /** Renames a segment's files and queues them for deletion. */
   void drop(Segment segment) throws IOException {
     if (filesToDelete.isEmpty()) {
       filesToDelete = new ArrayList<>();

@@ -5,7 +5,7 @@ import java.io.IOException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** Whether a log is open, failed or closed, and what it still allows. Owned by the log's shard. */
+/** Whether a log is open, failed or closed, and which operations it allows. Owned by the log's shard. */
 final class LogStatus {
   private final PartitionLog log;
   private PartitionLog.@Nullable FailureListener listener;
@@ -69,7 +69,7 @@ final class LogStatus {
   void requireConsistent() throws IOException {
     if (inconsistent) {
       throw new IOException(
-          "The log %s serves no read_committed consumer until it is reopened: %s"
+          "The log %s cannot serve read_committed consumers until it is reopened: %s"
               .formatted(log.id(), failure));
     }
   }
@@ -87,9 +87,9 @@ final class LogStatus {
       throw new RefusedAppend(
           Errors.KAFKA_STORAGE_ERROR,
           damaged
-              ? "The log %s takes no appends since its files are damaged: %s."
+              ? "The log %s rejects appends because its files are damaged: %s."
                   .formatted(log.id(), failure)
-              : "The log %s takes no appends since its disk failed: %s. Free some space or repair the disk; the log is then opened again without a restart."
+              : "The log %s rejects appends because its disk failed: %s. Free some space or repair the disk; the log is then opened again without a restart."
                   .formatted(log.id(), failure));
     }
   }
@@ -104,13 +104,13 @@ final class LogStatus {
     return cause;
   }
 
-  /** As {@link #failed}, when the segment list may no longer match the files. */
+  /** Like {@link #failed}, for when the segment list may no longer match the files. */
   IOException failedHalfway(String operation, IOException cause) {
     inconsistent = true;
     return failed(operation, cause);
   }
 
-  /** The reason leaves out the exception's message, which may quote users' data. */
+  /** The recorded reason omits the exception's message, which may quote users' data. */
   RuntimeException failedUnexpectedly(String operation, RuntimeException cause) {
     inconsistent = true;
     failedByBug |= !isClosedOrFailed();

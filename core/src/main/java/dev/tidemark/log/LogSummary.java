@@ -8,13 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * All that opening a log needs to know of its files, so that they need not be looked at. It holds
- * for the moment it was made: whoever keeps it has to know that nothing was written since, by a
- * clean stop or by {@link #isStillTrue}. Immutable.
- */
+/** The state needed to open a log without reading its files. It is valid only if nothing was written since it was taken, which a clean shutdown or {@link #isStillTrue} proves. Immutable. */
 public final class LogSummary {
-  /** A log with more of either is opened by its files. */
+  /** A log with more segments or producers has no summary, and is loaded from its files. */
   static final int MAX_SEGMENTS = 1000;
 
   static final int MAX_PRODUCERS = 200;
@@ -47,7 +43,7 @@ public final class LogSummary {
     this.producers = producers;
   }
 
-  /** The summary of a log as it is now, or null when it would be too long or come too early. */
+  /** Returns null if the summary would be too large, or a rolled segment is not synced yet. */
   static @Nullable LogSummary of(LogState state) {
     int segmentCount = state.segments.count();
     if (segmentCount > MAX_SEGMENTS || state.producers.count() > MAX_PRODUCERS) {
@@ -56,7 +52,7 @@ public final class LogSummary {
     List<SegmentSummary> segments = new ArrayList<>(segmentCount);
     for (int i = 0; i < segmentCount; i++) {
       if (i < segmentCount - 1 && state.segments.get(i).isDirty()) {
-        return null; // it waits for its sync, which a recovery asks for again
+        return null; // recovery must schedule the segment's sync again
       }
       segments.add(state.segments.get(i).summary());
     }
@@ -73,15 +69,11 @@ public final class LogSummary {
 
   private static final byte[] NO_BYTES = {};
 
-  /** End of the log, exclusive. */
   public long logEndOffset() {
     return logEndOffset;
   }
 
-  /**
-   * Looks whether a log's folder is as the summary says: no segment came or went, none grew. That
-   * proves that nothing was appended since. Blocks.
-   */
+  /** Whether the partition directory has exactly the summary's segments and sizes, which proves that nothing was appended since. Blocks. */
   public boolean isStillTrue(Directory folder) throws IOException {
     SegmentSummary active = segments.get(segments.size() - 1);
     boolean foundActive = false;
@@ -99,16 +91,13 @@ public final class LogSummary {
         return false;
       }
     }
-    // The file of a new log is made with its first records; no other may be missing.
+    // A new log's segment file is created by the first append. No other file may be missing.
     boolean activeIsToCome = !foundActive && active.size() == 0;
     return found + (activeIsToCome ? 1 : 0) == segments.size()
         && TxnIndexChecksum.unconfirmed(folder, names).isEmpty();
   }
 
-  /**
-   * Marks the segments of a summary from a clean shutdown, so that recovery misses those that are
-   * gone even if an earlier release wrote the log. Blocks.
-   */
+  /** Writes the segment markers for a summary from a clean shutdown, so that recovery detects missing segments even if an earlier release wrote the log. Blocks. */
   public void markSegmentsIn(LogId id, Directory folder) throws IOException {
     LogFolder.requireOwnedBy(id, folder);
     for (SegmentSummary segment : segments) {
@@ -127,7 +116,7 @@ public final class LogSummary {
     return false;
   }
 
-  /** Bytes that {@link #write} needs. */
+  /** The serialized size. */
   public int sizeInBytes() {
     return 4 * Long.BYTES
         + 4 * Integer.BYTES
@@ -137,7 +126,6 @@ public final class LogSummary {
         + producers.length;
   }
 
-  /** Writes it at the buffer's position. */
   public void write(ByteBuffer to) {
     to.putLong(recoveryPoint).putLong(syncedEndOffset);
     to.putLong(logStartOffset).putLong(logEndOffset);
@@ -158,10 +146,10 @@ public final class LogSummary {
   }
 
   /**
-   * Reads what {@link #write} wrote.
-   *
-   * @throws BufferUnderflowException or IllegalArgumentException when it is something else
-   */
+ * Reads the output of {@link #write}.
+ *
+ * @throws BufferUnderflowException or IllegalArgumentException if the data is malformed
+ */
   public static LogSummary read(ByteBuffer from) {
     long recoveryPoint = from.getLong();
     long syncedEndOffset = from.getLong();
@@ -198,7 +186,7 @@ public final class LogSummary {
   private static int count(ByteBuffer from, int atLeast) {
     int count = from.getInt();
     if (count < atLeast || count > from.remaining()) {
-      throw new IllegalArgumentException("a count is " + count);
+      throw new IllegalArgumentException("invalid count " + count);
     }
     return count;
   }

@@ -5,11 +5,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * When a log was used, whether it has files open, and when something falls due in it: what {@link
- * ActiveLogs} goes by. Whatever may open a file tells this, else nobody would close it. Owned by
- * the log's shard.
- */
+/** A log's entry in {@link ActiveLogs}: whether it was used recently, whether it has open files, and its next deadline. Every operation that may open a file must report here, or the file is never closed. Owned by the log's shard. */
 final class LogUse {
   private static final Logger LOG = LoggerFactory.getLogger(LogUse.class);
 
@@ -30,7 +26,7 @@ final class LogUse {
     this.status = status;
   }
 
-  /** Tells {@code all} of each use from now on, which closes the log's files when it idles. */
+  /** Reports each use to {@code all}, which closes the log's files when it is idle. */
   void track(@Nullable ActiveLogs all) {
     logs = all;
     noteFiles();
@@ -44,19 +40,19 @@ final class LogUse {
     due = next;
   }
 
-  /** Whether it counts among the logs that may have files open. */
+  /** Whether the log is counted among those that may have open files. */
   boolean isOpen() {
     return open;
   }
 
-  /** Makes the log an active one; false when it was. */
+  /** Marks the log active. Returns false if it already was. */
   boolean activate() {
     boolean was = active;
     active = true;
     return !was;
   }
 
-  /** Somebody uses the log, and may open files of it. */
+  /** Records a use of the log, which may open files. */
   void touch() {
     lately = true;
     if (!open && logs != null) {
@@ -65,7 +61,7 @@ final class LogUse {
     }
   }
 
-  /** Something was done for which files may have been opened, though nobody uses the log. */
+  /** Registers files that maintenance work has opened, without counting that as a use. */
   void noteFiles() {
     if (!open && logs != null && state.hasOpenFiles()) {
       open = true;
@@ -73,14 +69,14 @@ final class LogUse {
     }
   }
 
-  /** True once after it was used. */
+  /** Returns whether the log was used since the previous call. */
   boolean takeLately() {
     boolean was = lately;
     lately = false;
     return was;
   }
 
-  /** Closes files that nothing used since the last call; they open again when needed. */
+  /** Closes the files that were not used since the previous call. They are reopened on demand. */
   void releaseIdleFiles() throws IOException {
     for (int i = 0; i < state.segments.count(); i++) {
       state.segments.get(i).closeIfIdle();
@@ -91,10 +87,7 @@ final class LogUse {
     }
   }
 
-  /**
-   * Closes what idles, or all files; returns true when none is open then. What cannot be written is
-   * as bad as a failed append.
-   */
+  /** Closes the idle files, or all files. Returns true if none remains open. A write error fails the log, as it does in an append. */
   boolean closeFiles(boolean all) {
     try {
       releaseIdleFiles();
@@ -103,7 +96,7 @@ final class LogUse {
       }
     } catch (IOException e) {
       LOG.warn(
-          "{} takes no appends any more: {}",
+          "{} has failed and rejects appends: {}",
           log.id(),
           status.failed("closing idle files", e).getMessage());
     }
@@ -111,7 +104,7 @@ final class LogUse {
     return !open;
   }
 
-  /** Leaves the active logs if nothing is left to be done for it. */
+  /** Marks the log inactive if it has no pending work, and returns whether it did. */
   boolean leaveIfResting() {
     noteFiles();
     boolean busy =
@@ -124,11 +117,7 @@ final class LogUse {
     return !busy;
   }
 
-  /**
-   * When periodic work will next have something to do here, wall clock; {@code MAX} if never,
-   * {@code MIN} also when that takes a look at files and {@code maySeek} is false. No file is open
-   * afterwards that was not before.
-   */
+  /** The wall-clock time at which retention or producer expiration is next due. {@code MAX_VALUE} means never; {@code MIN_VALUE} means now, or that a file must be read and {@code mayReadFiles} is false. Leaves no files open in a log that had none open. */
   long nextDueMs(boolean maySeek) throws IOException {
     if (!status.allows(retention)) {
       return Long.MAX_VALUE;

@@ -6,11 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A log as it was at one moment, for a long read on a background thread. It opens the files itself,
- * read-only, and shares nothing with the log. The shard may change those files meanwhile, so a
- * result counts only if the view {@linkplain #isCurrent is still current} afterwards.
- */
+/** A snapshot of a log for a long read on a background thread. It opens the files itself, read-only, and shares no state with the log. The shard may change those files meanwhile, so a result is valid only if the view {@linkplain #isCurrent is still current} afterwards. */
 final class LogView {
   private static final Logger LOG = LoggerFactory.getLogger(LogView.class);
 
@@ -23,7 +19,7 @@ final class LogView {
     T from(LogState state) throws IOException;
   }
 
-  /** On the log's shard; touches no file. */
+  /** Call on the log's shard. Does no I/O. */
   LogView(LogState original) {
     this.original = original;
     this.segmentRemovals = original.segments.removals();
@@ -58,7 +54,7 @@ final class LogView {
     }
   }
 
-  /** On the log's shard: false if records were removed or rewritten since the view was taken. */
+  /** Call on the log's shard. False if records were removed or rewritten since the view was taken. */
   boolean isCurrent() {
     return original.truncations == copy.truncations
         && original.logStartOffset == copy.logStartOffset

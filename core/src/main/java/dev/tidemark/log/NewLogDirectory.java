@@ -7,11 +7,7 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The directory of a new log, which serves before the directory exists. A background thread calls
- * {@link #create}. Only a write that overtakes it creates the directory on the shard, or waits for
- * the thread that is creating this very directory. Thread-safe.
- */
+/** The directory of a new log, which can serve requests before the directory exists. A background thread calls {@link #create}. If a write comes first, it creates the directory on the shard, or waits for the thread that is creating it. Thread-safe. */
 public final class NewLogDirectory implements Directory {
   private static final String FIRST_SEGMENT = FileNames.of(0, FileNames.LOG);
 
@@ -21,7 +17,7 @@ public final class NewLogDirectory implements Directory {
   /** Null once the directory exists. */
   private volatile @Nullable Precondition precondition;
 
-  /** Runs before anything is created, and throws if nothing may be. */
+  /** Runs before the directory is created, and throws to prevent that. */
   public interface Precondition {
     void check() throws IOException;
   }
@@ -36,7 +32,7 @@ public final class NewLogDirectory implements Directory {
     return precondition == null;
   }
 
-  /** Creates the directory with its first files, unsynced; without effect after a success. */
+  /** Creates the directory and its first files without syncing them. Idempotent. */
   @Override
   public synchronized void create() throws IOException {
     Precondition pending = precondition;
@@ -65,7 +61,7 @@ public final class NewLogDirectory implements Directory {
     return folder.path();
   }
 
-  /** The first files count from the start, or a truncation would leave the first segment behind. */
+  /** Reports the first files before they are created, or a truncation would leave the first segment behind. */
   @Override
   public boolean exists(String name) throws IOException {
     return isCreated()

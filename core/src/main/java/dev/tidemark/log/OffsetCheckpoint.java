@@ -7,11 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
-/**
- * A file of one offset for each partition, in Kafka's text format: a version (0), the number of
- * entries, then a line with topic, partition and offset for each. They are written for Kafka's
- * tools; the broker itself does not read them. Reading and writing block.
- */
+/** A checkpoint file in Kafka's text format: a version (0), the number of entries, then one line per partition with topic, partition and offset. These files are written for Kafka's tools; the broker does not read them. All methods block. */
 public final class OffsetCheckpoint {
   public static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
   public static final String LOG_START_OFFSETS = "log-start-offset-checkpoint";
@@ -24,10 +20,10 @@ public final class OffsetCheckpoint {
   private OffsetCheckpoint() {}
 
   /**
-   * Reads a file; nothing when there is none.
-   *
-   * @throws CorruptLog when it is damaged
-   */
+ * Reads a file. Returns an empty map if it does not exist.
+ *
+ * @throws CorruptLog if it is damaged
+ */
   public static Map<TopicPartition, Long> read(Directory folder, String name) throws IOException {
     Map<TopicPartition, Long> offsets = new HashMap<>();
     if (!folder.exists(name)) {
@@ -36,7 +32,7 @@ public final class OffsetCheckpoint {
     String[] lines = new String(folder.readAll(name), StandardCharsets.UTF_8).split("\n", -1);
     try {
       if (!lines[0].equals(VERSION)) {
-        throw new NumberFormatException("it has version " + lines[0]);
+        throw new NumberFormatException("unsupported version " + lines[0]);
       }
       int count = Integer.parseInt(lines[1]);
       for (int i = 2; i < 2 + count; i++) {
@@ -50,7 +46,7 @@ public final class OffsetCheckpoint {
     }
   }
 
-  /** Replaces the file; after a power loss the old or the new one is there. */
+  /** Replaces the file atomically and durably. */
   public static void write(Directory folder, String name, Map<TopicPartition, Long> offsets)
       throws IOException {
     StringBuilder text = new StringBuilder(16 + 32 * offsets.size());

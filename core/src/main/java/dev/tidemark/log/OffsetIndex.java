@@ -3,10 +3,7 @@ package dev.tidemark.log;
 import dev.tidemark.env.Directory;
 import java.io.IOException;
 
-/**
- * The sparse index from offset to file position. An entry holds the last offset of a batch,
- * relative to the segment's base, and where that batch begins.
- */
+/** The sparse index from offset to file position. An entry has a batch's last offset, relative to the segment's base offset, and the batch's position. */
 final class OffsetIndex {
   static final int ENTRY_BYTES = 8;
 
@@ -26,13 +23,13 @@ final class OffsetIndex {
     entries.add().putInt((int) (lastOffset - baseOffset)).putInt(position);
   }
 
-  /** Begin of the last indexed batch that ends at or before {@code offset}; 0 without one. */
+  /** The position of the last indexed batch that ends at or before {@code offset}, or 0. */
   int positionBefore(long offset) throws IOException {
     int entry = entries.floor(OFFSET, offset - baseOffset);
     return entry < 0 ? 0 : entries.intAt(entry, Integer.BYTES);
   }
 
-  /** Begin of the last indexed batch at or before {@code position}; 0 without one. */
+  /** The position of the last indexed batch at or before {@code position}, or 0. */
   int boundaryBefore(int position) throws IOException {
     int entry = entries.floor(POSITION, position);
     return entry < 0 ? 0 : entries.intAt(entry, Integer.BYTES);
@@ -46,24 +43,24 @@ final class OffsetIndex {
         && baseOffset + entries.intAt(entry, 0) == lastOffset;
   }
 
-  /** As {@link #positionBefore}, but only among the newest entries, which need no file. */
+  /** Like {@link #positionBefore}, but searches only the buffered entries and does no I/O. */
   int positionInMemoryBefore(long offset) throws IOException {
     return entries.isInMemory(OFFSET, offset - baseOffset) ? positionBefore(offset) : 0;
   }
 
-  /** Begin of the first indexed batch after {@code position}; {@code size} without one. */
+  /** The position of the first indexed batch after {@code position}, or {@code size}. */
   int boundaryAfter(long position, int size) throws IOException {
     int entry = entries.floor(POSITION, position) + 1;
     return entry < entries.count() ? entries.intAt(entry, Integer.BYTES) : size;
   }
 
-  /** Begin of the last indexed batch; 0 without one. */
+  /** The position of the last indexed batch, or 0. */
   int lastPosition() throws IOException {
     int count = entries.count();
     return count == 0 ? 0 : entries.intAt(count - 1, Integer.BYTES);
   }
 
-  /** Forgets batches that end at or after {@code offset}. */
+  /** Removes the entries of batches that end at or after {@code offset}. */
   void truncate(long offset) throws IOException {
     entries.truncate(entries.floor(OFFSET, offset - 1 - baseOffset) + 1);
   }

@@ -4,13 +4,8 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/**
- * The latest offset of each key in a part of a log, in a fixed amount of memory: a hash table with
- * open addressing that keeps 16 bytes of the key's SHA-256 instead of the key. No two keys of a
- * topic share them, also not if someone tries to make them.
- */
+/** The cleaner's map from key to latest offset, in a fixed amount of memory. It is a hash table with open addressing that stores 16 bytes of the key's SHA-256 instead of the key, so that even crafted keys do not collide in practice. */
 final class OffsetMap {
-  /** Memory for one key. */
   static final int ENTRY_BYTES = 24;
 
   private static final int MAX_SLOTS = Integer.MAX_VALUE / ENTRY_BYTES;
@@ -24,7 +19,7 @@ final class OffsetMap {
   private final byte[] hash = new byte[32];
   private int keys;
 
-  /** Room for {@code maxKeys} keys at {@code loadFactor}, between 0 and 1. */
+  /** Sizes the table for {@code maxKeys} keys at {@code loadFactor}, which is between 0 and 1. */
   OffsetMap(int maxKeys, double loadFactor) {
     this.slots = (int) Math.max(2, Math.min(MAX_SLOTS, Math.ceil(maxKeys / loadFactor)));
     this.maxKeys = Math.min(maxKeys, slots - 1);
@@ -40,12 +35,11 @@ final class OffsetMap {
     return keys;
   }
 
-  /** True when no further key fits. */
   boolean isFull() {
     return keys >= maxKeys;
   }
 
-  /** Notes an offset, higher than those before; false when it is a new key and there is no room. */
+  /** Records a key's offset; offsets must increase. Returns false if the key is new and the map is full. */
   boolean put(ByteBuffer key, long offset) {
     int at = find(key);
     if (!isTaken(at)) {
@@ -59,7 +53,7 @@ final class OffsetMap {
     return true;
   }
 
-  /** The latest offset of the key, -1 when it has none. */
+  /** The latest offset of the key, or -1. */
   long get(ByteBuffer key) {
     int at = find(key);
     return isTaken(at) ? table.getLong(at + HASH_BYTES) - 1 : -1;
@@ -69,7 +63,7 @@ final class OffsetMap {
     return table.getLong(at + HASH_BYTES) != 0;
   }
 
-  /** Where the key stands or would stand. */
+  /** The position of the key's slot, or of the free slot for it. */
   private int find(ByteBuffer key) {
     digest.update(key.duplicate());
     try {

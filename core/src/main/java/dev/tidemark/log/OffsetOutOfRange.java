@@ -10,7 +10,7 @@ public final class OffsetOutOfRange extends Exception {
             + offset
             + " of "
             + log
-            + " is outside the log, which holds offsets from "
+            + " is out of range: the log has the offsets from "
             + logStartOffset
             + " to "
             + logEndOffset

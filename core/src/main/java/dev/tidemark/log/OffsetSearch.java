@@ -22,7 +22,7 @@ final class OffsetSearch {
     this.checksOrder = checksOrder;
   }
 
-  /** What a checked search looks up in the index: it needs the batch before the wanted one. */
+  /** The offset that a checked search looks up in the index, since it also needs the preceding batch. */
   static long checkedFrom(long offset) {
     return offset - 1;
   }
@@ -31,11 +31,11 @@ final class OffsetSearch {
   int run(OffsetIndex index) throws IOException {
     int indexed = index.positionBefore(checksOrder ? checkedFrom(offset) : offset);
     int found = indexed > 0 && indexed < segment.size() ? scanFrom(indexed) : NOT_THERE;
-    // An index that is wrong must only cost time.
+    // A corrupt index must only cost time.
     return found == NOT_THERE ? scanFrom(0) : found;
   }
 
-  /** {@link #NOT_THERE} if an indexed position is beyond the batch, or is that of no batch. */
+  /** Returns {@link #NOT_THERE} if an indexed {@code start} is past the batch or is not a batch boundary. */
   private int scanFrom(int start) throws IOException {
     BatchScanner scanner = segment.near(start);
     long expectedOffset = segment.baseOffset();

@@ -9,11 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log of one partition: record batches in ascending offsets, on disk in Apache Kafka's layout.
- * Owned by one shard; only {@link #open} and the work of a {@link FlushTask} may run elsewhere.
- * Offsets named end are exclusive. After a write or a sync failed the log refuses appends until it
- * is opened again ({@link LogOpening#afterFailure}), because nobody knows what the disk holds;
- * reads go on.
+ * The log of one partition: record batches in offset order, stored in Apache Kafka's layout. Owned by one shard; only {@link #open} and the work of a {@link FlushTask} may run on other threads. End offsets are exclusive.
+ *
+ * <p>After a failed write or sync the state of the disk is unknown, so the log rejects appends until it is reopened ({@link LogOpening#afterFailure}). It still serves reads.
  */
 public final class PartitionLog implements AutoCloseable {
   private final LogState state;
@@ -32,12 +30,11 @@ public final class PartitionLog implements AutoCloseable {
   }
 
   /**
-   * Opens the log in {@code folder}, or creates it. Blocks: after an unclean stop for as long as it
-   * takes to read what lies above the recovery point. May run on a background thread.
-   *
-   * @throws CorruptLog when bytes that were synced before are damaged
-   * @throws IOException also when the folder belongs to another topic id
-   */
+ * Opens or creates the log in {@code dir}. Blocks, after an unclean shutdown for as long as it takes to read the data above the recovery point. May run on a background thread.
+ *
+ * @throws CorruptLog if data that was synced is damaged
+ * @throws IOException also if the directory belongs to another topic id
+ */
   public static PartitionLog open(
       LogId id, Directory folder, LogSettings settings, LogOpening opening, Clock clock)
       throws IOException {
@@ -45,12 +42,11 @@ public final class PartitionLog implements AutoCloseable {
   }
 
   /**
-   * Makes a log of what is known of it. No file is touched before the log is used; if it finds them
-   * changed then, that use fails.
-   *
-   * @param cleanStop true when the summary was made after everything was synced
-   * @throws CorruptLog when the summary contradicts itself
-   */
+ * Opens a log from its summary, without I/O. If the files turn out to have changed, the first operation that uses them fails.
+ *
+ * @param cleanStop true if the summary was taken after everything was synced
+ * @throws CorruptLog if the summary is inconsistent
+ */
   public static PartitionLog resume(
       LogId id,
       Directory folder,
@@ -62,7 +58,7 @@ public final class PartitionLog implements AutoCloseable {
     return new PartitionLog(LogResumption.resume(id, folder, settings, left, cleanStop, clock));
   }
 
-  /** An empty log. It touches no file until it is written to or {@code folder} is created. */
+  /** Creates an empty log, which does no I/O until it is written to or {@code dir} is created. */
   public static PartitionLog empty(
       LogId id, NewLogDirectory folder, LogSettings settings, Clock clock) {
     LogState state = new LogState(id, folder, settings, clock);
@@ -71,17 +67,17 @@ public final class PartitionLog implements AutoCloseable {
     return new PartitionLog(state);
   }
 
-  /** For a resumed log whose files were checked, as {@link #open} does by itself. Blocks. */
+  /** Writes the missing segment markers of a resumed log whose files were checked, as {@link #open} does. Blocks. */
   public void markSegments() {
     SegmentMarkers.complete(state);
   }
 
-  /** False of an {@link #empty} log until its directory exists. */
+  /** False for an {@link #empty} log until its directory is created. */
   public boolean hasDirectory() {
     return !(state.folder instanceof NewLogDirectory awaited) || awaited.isCreated();
   }
 
-  /** What {@link #resume} needs; null when the log must be opened by its files next time. */
+  /** The input for {@link #resume}, or null if the log must be loaded from its files next time. */
   public @Nullable LogSummary summary() {
     return failure() == null ? LogSummary.of(state) : null;
   }
@@ -98,23 +94,20 @@ public final class PartitionLog implements AutoCloseable {
     return state.settings;
   }
 
-  /** Takes effect with the next call. */
   public void updateSettings(LogSettings settings) {
     state.settings = settings;
-    appender = null; // it holds what it derived from them
+    appender = null; // it caches rules derived from the config
     use.touch();
   }
 
   // --- appending ---
 
   /**
-   * Appends what a Produce request or a coordinator hands over, from position to limit. Offsets and
-   * leader epoch are set in place, so the buffer must be writable; its bounds are kept. Not synced.
-   * Of a batch that was appended before, the first offsets come back and nothing is written.
-   *
-   * @throws RefusedAppend when the records break a rule; nothing was written
-   * @throws IOException when the disk fails; the log takes no more appends then
-   */
+ * Appends records from a Produce request or a coordinator, without syncing. Offsets and the leader epoch are set in place, so the buffer must be writable; its position and limit are preserved. For a duplicate batch, returns the original offsets and writes nothing.
+ *
+ * @throws RefusedAppend if the records are invalid; nothing was written
+ * @throws IOException if the disk fails; the log then rejects further appends
+ */
   public AppendResult append(ByteBuffer records, int leaderEpoch, AppendOrigin origin)
       throws RefusedAppend, IOException {
     requireWritable();
@@ -127,22 +120,22 @@ public final class PartitionLog implements AutoCloseable {
     }
   }
 
-  /** A batch of a client, from position to limit, to be checked and then appended. */
+  /** Wraps a client's batch, so that it can be validated and appended in separate steps. */
   public ClientBatch clientBatch(ByteBuffer records) {
     return appender().clientBatch(records);
   }
 
   /**
-   * Checks {@code batch} if that is little work within {@code budget}.
-   *
-   * @return false when it is more; the batch is then to be checked by itself, in the background
-   * @throws RefusedAppend when it breaks a rule
-   */
+ * Validates {@code batch} if that is cheap and within {@code budget}.
+ *
+ * @return false if the caller must validate the batch in the background instead
+ * @throws RefusedAppend if the batch is invalid
+ */
   public boolean checkIfSmall(ClientBatch batch, InflationBudget budget) throws RefusedAppend {
     return appender().checkIfSmall(batch, budget);
   }
 
-  /** Appends a batch that was checked, as {@link #append(ByteBuffer, int, AppendOrigin)} does. */
+  /** Appends a validated batch, as {@link #append(ByteBuffer, int, AppendOrigin)} does. */
   public AppendResult append(ClientBatch checked, int leaderEpoch)
       throws RefusedAppend, IOException {
     requireWritable();
@@ -155,12 +148,7 @@ public final class PartitionLog implements AutoCloseable {
     }
   }
 
-  /**
-   * Appends batches with the offsets and epochs that the leader gave them. They must begin at the
-   * log end offset or above it; only an empty log also takes a batch that begins below and holds
-   * it, because log start offsets need not be batch bounds (KAFKA-6975). A batch cut off at the end
-   * is left out; the result's offsets are -1 when there was no whole one.
-   */
+  /** Appends batches with the offsets and epochs that the leader assigned. They must start at or above the log end offset. An empty log also accepts a batch that straddles it, because a log start offset need not be a batch boundary (KAFKA-6975). A partial batch at the end is ignored; the result's offsets are -1 if there was no complete batch. */
   public AppendResult appendReplicated(ByteBuffer records) throws RefusedAppend, IOException {
     requireWritable();
     try {
@@ -184,7 +172,7 @@ public final class PartitionLog implements AutoCloseable {
     status.requireWritable();
     if (state.flushes.isCutPending()) {
       throw new IllegalStateException(
-          state.id + " is appended to before its truncation is durable");
+          state.id + " cannot be appended to before its truncation is durable");
     }
   }
 
@@ -193,17 +181,17 @@ public final class PartitionLog implements AutoCloseable {
     status.requireOpen();
   }
 
-  /** Whom to tell, once, when this log takes no more appends. */
+  /** Sets the listener for this log's failures. */
   public void onFailure(FailureListener listener) {
     status.setListener(listener);
   }
 
-  /** Hears of a log that failed. */
+  /** Receives a log's failures. */
   public interface FailureListener {
-    /** Called within the call of the log that failed: nothing may be done to the log here. */
+    /** Called once, from within the operation that failed the log. Must not modify the log. */
     void onFailed(PartitionLog log);
 
-    /** A read failed, each time; the log goes on. As {@link #onFailed}. */
+    /** Called for a read error that does not fail the log. Must not modify the log. */
     void onReadFailed(PartitionLog log);
   }
 
@@ -216,19 +204,17 @@ public final class PartitionLog implements AutoCloseable {
     return status.failedUnexpectedly(operation, cause);
   }
 
-  /**
-   * Whether {@link #failure} is one of {@link #failUnexpectedly}, so that the disk is not at fault.
-   */
+  /** Whether the {@link #failure} came from {@link #failUnexpectedly}, and so is not a disk fault. */
   public boolean hasFailedUnexpectedly() {
     return status.hasFailedUnexpectedly();
   }
 
-  /** True when it failed because its files are not as it left them. */
+  /** Whether the log failed because its files are damaged or were changed externally. */
   public boolean isDamaged() {
     return status.isDamaged();
   }
 
-  /** Where it is told what fails of what clients ask of this log. */
+  /** The rate-limited logger for failed operations on this log. */
   public LogFaults faults() {
     LogFaults known = faults;
     if (known == null) {
@@ -238,7 +224,7 @@ public final class PartitionLog implements AutoCloseable {
     return known;
   }
 
-  /** Why the log refuses appends, or null when it does not. */
+  /** Why the log has failed and rejects appends, or null. */
   public @Nullable String failure() {
     return status.failure();
   }
@@ -246,12 +232,11 @@ public final class PartitionLog implements AutoCloseable {
   // --- reading ---
 
   /**
-   * Finds whole batches from the one that holds or follows {@code startOffset} on.
-   *
-   * @param maxBytes the bound for the result
-   * @param atLeastOneBatch true when the first batch counts even if it is larger than the bound
-   * @param endOffsetExclusive batches that reach it or lie above it are left out
-   */
+ * Reads complete batches, starting with the one that contains or follows {@code startOffset}.
+ *
+ * @param atLeastOneBatch whether to return the first batch even if it exceeds {@code maxBytes}
+ * @param endOffsetExclusive batches that end at or above this offset are excluded
+ */
   public LogRead read(
       long startOffset, int maxBytes, boolean atLeastOneBatch, long endOffsetExclusive)
       throws OffsetOutOfRange, IOException {
@@ -287,33 +272,33 @@ public final class PartitionLog implements AutoCloseable {
     return new LogView(state);
   }
 
-  /** Bytes of the batches between two batch bounds, without those that were deleted. */
+  /** The size of the batches between two batch boundaries, not counting deleted ones. */
   public long bytesBetween(long startOffset, long endOffsetExclusive) throws IOException {
     requireOpen();
     return reader().bytesBelow(endOffsetExclusive) - reader().bytesBelow(startOffset);
   }
 
-  /** The aborted transactions that touch the range, by first offset. */
+  /** The aborted transactions that overlap the range, sorted by first offset. */
   public List<AbortedTxn> abortedTransactions(long startOffset, long endOffsetExclusive)
       throws IOException {
     requireOpen();
-    status.requireConsistent(); // a missing index would pass for an empty one
+    status.requireConsistent(); // a missing index would look like an empty one
     return reader().abortedTransactions(startOffset, endOffsetExclusive);
   }
 
-  /** The first offset that a reader of committed records must not see; at most the watermark. */
+  /** The first offset that a read_committed consumer must not see; at most the high watermark. */
   public long lastStableOffset(long highWatermark) {
     return state.lastStableOffset(highWatermark);
   }
 
-  /** The first record at or after a time, below the end offset; null without one. */
+  /** The first record below the end offset with at least this timestamp, or null. */
   public @Nullable TimestampedOffset offsetForTimestamp(long timestampMs, long endOffsetExclusive)
       throws IOException {
     requireOpen();
     return reader().offsetForTimestamp(timestampMs, endOffsetExclusive);
   }
 
-  /** The first of the newest records below the end offset (KIP-734); null without one. */
+  /** The first record with the largest timestamp below the end offset (KIP-734), or null. */
   public @Nullable TimestampedOffset maxTimestamp(long endOffsetExclusive) throws IOException {
     requireOpen();
     return reader().maxTimestamp(endOffsetExclusive);
@@ -337,71 +322,59 @@ public final class PartitionLog implements AutoCloseable {
 
   // --- epochs ---
 
-  /** The latest leader epoch, -1 without one. */
+  /** The latest leader epoch, or -1. */
   public int latestEpoch() {
     return state.epochs.latest();
   }
 
-  /** Where a leader epoch ends; see {@link EpochEnd}. */
+  /** The end offset of a leader epoch; see {@link EpochEnd}. */
   public EpochEnd endOffsetForEpoch(int epoch) {
     return state.epochs.endOffsetFor(epoch, state.logStartOffset, state.logEndOffset);
   }
 
-  /**
-   * The same for a replica that may have records of before this log's start: the end may lie below
-   * it. Of an epoch so old that it is forgotten the end is told too high.
-   */
+  /** Like {@link #endOffsetForEpoch}, but the result may be below the log start offset, for a follower that still has older records. It is too high for an epoch that has been dropped from the cache. */
   public EpochEnd trueEndOffsetForEpoch(int epoch) {
     return state.epochs.trueEndOffsetFor(epoch, state.logEndOffset);
   }
 
-  /** The leader epoch of the record at {@code offset}, -1 when not known. */
+  /** The leader epoch of the record at {@code offset}, or -1 if unknown. */
   public int epochForOffset(long offset) {
     return state.epochs.epochForOffset(offset);
   }
 
-  /** All known epochs, ascending. */
+  /** The leader epochs from the log start offset on, ascending. */
   public List<EpochStart> epochStarts() {
     return state.epochs.startsFrom(state.logStartOffset);
   }
 
-  /**
-   * Notes at an election that {@code epoch} begins at the log end offset (KAFKA-7415), also when no
-   * record follows. Written with the flush of its first records.
-   */
+  /** Records after an election that {@code epoch} starts at the log end offset, even if no record follows (KAFKA-7415). The entry is written with the flush of the epoch's first records. */
   public void assignEpochStart(int epoch) {
     state.epochs.assignAtEnd(epoch, state.logEndOffset);
   }
 
   // --- syncing ---
 
-  /** Everything below it survives a power loss. */
+  /** Everything below this offset survives a power loss. */
   public long syncedEndOffset() {
     return state.flushes.syncedEndOffset();
   }
 
-  /**
-   * From where on an opening after an unclean stop must read; what the broker keeps in
-   * recovery-point-offset-checkpoint. At most the synced end, and often one less.
-   */
+  /** The offset at which recovery starts after an unclean shutdown, as in recovery-point-offset-checkpoint. At most the synced end offset, and often one less. */
   public long recoveryPoint() {
     return state.flushes.recoveryPoint();
   }
 
-  /** True when flush.messages or flush.ms ask for a sync, or a rolled segment is not synced. */
+  /** Whether flush.messages or flush.ms requires a flush, or a rolled segment is not synced. */
   public boolean needsFlush() {
     return state.flushes.isDue(state.settings, state.clock.monotonicMs());
   }
 
-  /** True while a sync that began is not done; starting another one then seldom helps. */
+  /** Whether a flush is in progress, in which case starting another seldom helps. */
   public boolean isFlushing() {
     return state.flushes.isUnderWay();
   }
 
-  /**
-   * Prepares a sync of all that was appended so far. It must be run and its end be told, unless it
-   * is empty.
-   */
+  /** Prepares a flush of everything appended so far. Unless the task is empty, the caller must run and complete it. */
   public FlushTask flush() throws IOException {
     try {
       LogFlush flush = state.flushes.prepare();
@@ -418,15 +391,12 @@ public final class PartitionLog implements AutoCloseable {
     }
   }
 
-  /** Syncs here and now; blocks. */
+  /** Flushes on the calling thread. Blocks. */
   public void flushAndWait() throws IOException {
     flush().runAndComplete();
   }
 
-  /**
-   * As {@link #flushAndWait}, for what another process wrote, which may have died of a failed sync:
-   * all that is not synced is written once more before. Blocks.
-   */
+  /** Like {@link #flushAndWait}, but first rewrites the unsynced data, because the process that wrote it may have died after a failed sync. Blocks. */
   public void rewriteAndWait() throws IOException {
     UnsyncedRewrite.run(state);
     flushAndWait();
@@ -437,17 +407,14 @@ public final class PartitionLog implements AutoCloseable {
     return new Scrubbing(state, status);
   }
 
-  // --- growing smaller ---
+  // --- deleting and truncating ---
 
   /** The operations that the log cleaner runs on this log. */
   public Compaction compaction() {
     return new Compaction(state, reader(), use, status);
   }
 
-  /**
-   * Deletes old segments by the topic's settings and the log start offset; returns how many. Their
-   * files are only renamed: see {@link #takeFilesToDelete}.
-   */
+  /** Deletes the segments that are past retention or below the log start offset, and returns their number. The files are only renamed: see {@link #takeFilesToDelete}. */
   public int deleteOldSegments(long highWatermark) throws IOException {
     if (!status.allows(retention) || state.flushes.isCutPending()) {
       return 0;
@@ -463,7 +430,7 @@ public final class PartitionLog implements AutoCloseable {
     }
   }
 
-  // These two have no state of their own, and an idle partition should take little heap.
+  // These two are stateless and created on demand, so that an idle partition takes little heap.
   private LogReader reader() {
     return new LogReader(state);
   }
@@ -472,7 +439,7 @@ public final class PartitionLog implements AutoCloseable {
     return new Truncation(state);
   }
 
-  /** Names in the folder to be deleted, each told once. Deleting them may run anywhere. */
+  /** Returns and clears the names of the files that await deletion. Any thread may delete them. */
   public List<String> takeFilesToDelete() {
     List<String> names = List.copyOf(state.filesToDelete);
     state.filesToDelete = List.of();
@@ -480,27 +447,23 @@ public final class PartitionLog implements AutoCloseable {
   }
 
   /**
-   * Moves the log start offset up, as DeleteRecords asks; without effect if it is not below.
-   *
-   * @throws OffsetOutOfRange when {@code newStart} is above the high watermark
-   */
+ * Raises the log start offset, as DeleteRecords does. Ignores an offset that is not higher.
+ *
+ * @throws OffsetOutOfRange if {@code newStart} is above the high watermark
+ */
   public void advanceLogStartOffset(long newStart, long highWatermark)
       throws OffsetOutOfRange, IOException {
     use.touch();
     try {
       retention.advanceStart(newStart, highWatermark);
     } catch (IOException e) {
-      throw status.failed("moving the log start", e);
+      throw status.failed("advancing the log start offset", e);
     } catch (RuntimeException e) {
-      throw failUnexpectedly("moving the log start", e);
+      throw failUnexpectedly("advancing the log start offset", e);
     }
   }
 
-  /**
-   * Cuts everything from {@code offset} on, and what the epochs know from there. Blocks until that
-   * is durable. If the offset lies inside a batch, the whole batch goes. A recovery point that the
-   * broker keeps elsewhere must be lowered before the next append.
-   */
+  /** Removes the records and leader epochs from {@code offset} on, including the whole batch that contains it. Blocks until that is durable. The caller must lower a checkpointed recovery point before the next append. */
   public void truncateTo(long offset) throws IOException {
     boolean removesRecords = offset < state.logEndOffset;
     shorten(() -> truncation().truncateTo(offset, null));
@@ -509,22 +472,19 @@ public final class PartitionLog implements AutoCloseable {
     }
   }
 
-  /** Makes the log an empty one that begins and ends at {@code offset}. Blocks until durable. */
+  /** Empties the log and restarts it at {@code offset}. Blocks until that is durable. */
   public void truncateFullyAndStartAt(long offset) throws IOException {
     beginTruncateFullyAndStartAt(offset).runAndComplete();
   }
 
-  /**
-   * As {@link #truncateTo}, without a sync. The log is shorter at once, but takes appends only
-   * after the returned task has completed.
-   */
+  /** Like {@link #truncateTo}, but without waiting for the sync. The log is shorter immediately, but accepts appends only after the returned task has completed. */
   public FlushTask beginTruncateTo(long offset, @Nullable PreparedTruncation prepared)
       throws IOException {
     shorten(() -> truncation().truncateTo(offset, prepared));
     return flush();
   }
 
-  /** As {@link #truncateFullyAndStartAt}, in the manner of {@link #beginTruncateTo}. */
+  /** Like {@link #truncateFullyAndStartAt}, but asynchronous as {@link #beginTruncateTo} is. */
   public FlushTask beginTruncateFullyAndStartAt(long offset) throws IOException {
     shorten(() -> truncation().truncateFullyAndStartAt(offset));
     return flush();
@@ -542,7 +502,7 @@ public final class PartitionLog implements AutoCloseable {
     }
   }
 
-  /** Begins a new segment, unless the active one is empty. */
+  /** Rolls a new segment, unless the active one is empty. */
   public void roll() throws IOException {
     use.touch();
     if (state.segments.active().size() > 0) {
@@ -562,7 +522,7 @@ public final class PartitionLog implements AutoCloseable {
     return state.producers;
   }
 
-  /** Forgets idle producers (producer.id.expiration.ms); returns how many. */
+  /** Removes idle producers (producer.id.expiration.ms), and returns their number. */
   public int expireProducers() {
     int expired =
         state.producers.expire(state.clock.wallMs(), state.settings.producerIdExpirationMs());
@@ -570,7 +530,7 @@ public final class PartitionLog implements AutoCloseable {
     return expired;
   }
 
-  /** Forgets producers as if they had expired; see {@link ProducerState#evictOldest}. */
+  /** Removes producers as if they had expired; see {@link ProducerState#evictOldest}. */
   void evictProducers(int keep, long idleSinceMs) throws IOException {
     long offset = state.producers.evictOldest(keep, idleSinceMs);
     if (offset >= 0 && !status.isClosedOrFailed()) {
@@ -582,12 +542,11 @@ public final class PartitionLog implements AutoCloseable {
 
   // --- idling and closing ---
 
-  /** How it is used. */
   LogUse use() {
     return use;
   }
 
-  /** Closes files that nothing used since the last call; they open again when needed. */
+  /** Closes the files that were not used since the previous call. They are reopened on demand. */
   public void releaseIdleFiles() throws IOException {
     try {
       use.releaseIdleFiles();
@@ -600,7 +559,7 @@ public final class PartitionLog implements AutoCloseable {
     appender = null;
   }
 
-  /** True once after something changed that a checkpoint tells. */
+  /** Returns whether the log's checkpoint entry has changed since the previous call. */
   public boolean takeChanged() {
     boolean was = state.changed;
     state.changed = false;
@@ -608,32 +567,29 @@ public final class PartitionLog implements AutoCloseable {
   }
 
   /**
-   * Closes the log; without effect when closed.
-   *
-   * @param clean true to sync everything so that the next opening needs no scan; a log that failed
-   *     cannot be closed so, and the broker must leave no clean marker then. Waits for a {@link
-   *     FlushTask} that runs on another thread, and does the work of one that has yet to run
-   */
+ * Closes the log. Idempotent.
+ *
+ * @param clean true to sync everything, including any pending {@link FlushTask}, so that the log can be opened without recovery. This throws for a failed log, and the broker must then not write a clean shutdown marker
+ */
   public void close(boolean clean) throws IOException {
     new LogClosing(state, status).close(clean);
   }
 
   /**
-   * Writes what is kept in memory into files, as the first half of a clean close. Returns false
-   * when nothing of this log waits for a sync. Blocks while a sync runs on another thread.
-   *
-   * @throws IOException also of a log that failed
-   */
+ * The first half of a clean close: writes in-memory state to files. Returns false if nothing needs a sync. Blocks while a flush runs on another thread.
+ *
+ * @throws IOException also if the log has failed
+ */
   public boolean writeOut() throws IOException {
     return new LogClosing(state, status).writeOut();
   }
 
-  /** Closes a log after {@link #writeOut} and a sync of all that is in its folder. */
+  /** Closes the log after {@link #writeOut} and a sync of everything in its directory. */
   public void closeSynced() throws IOException {
     new LogClosing(state, status).closeSynced();
   }
 
-  /** Closes it cleanly. */
+  /** Closes the log cleanly. */
   @Override
   public void close() throws IOException {
     close(true);

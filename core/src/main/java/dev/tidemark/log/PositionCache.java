@@ -2,11 +2,7 @@ package dev.tidemark.log;
 
 import java.util.Arrays;
 
-/**
- * Remembers where some batches begin: the newest ones, and those where a read stopped. Readers at
- * the tail and readers that go on where they were need no index then. A few hundred bytes to a
- * kilobyte, given back when the log idles.
- */
+/** Caches the file positions of the newest batches and of those at which a read stopped, so that tailing and sequential readers need no index lookup. It takes about a kilobyte, which is freed when the log is idle. */
 final class PositionCache {
   private static final int SLOTS_LOG2 = 6;
   private static final long EMPTY = -1;
@@ -24,7 +20,7 @@ final class PositionCache {
     return (int) ((offset * GOLDEN) >>> (Long.SIZE - SLOTS_LOG2));
   }
 
-  /** The batch that begins with {@code offset} begins at {@code position} of that segment. */
+  /** Records the position of the batch whose base offset is {@code offset}. */
   void put(long offset, long segmentBase, int position) {
     int slot = slot(offset);
     offsets[slot] = offset;

@@ -14,9 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings what some reads will touch into the page cache, on background threads, so that the reads
- * themselves wait for no disk on their shard. It changes nothing else: a read that follows checks
- * leadership and offsets as any other does, and reports the failures that are only logged here.
+ * Loads the data for upcoming reads into the page cache on background threads, so that the reads do not block their shard on the disk. It has no other effect: each read still checks leadership and offsets, and reports the failures that are only logged here.
  *
  * <p>Used once, on the logs' shard. If it {@linkplain #isEmpty is not empty}, it must be started.
  */
@@ -29,7 +27,7 @@ public final class Prefetch {
   /** Per shard and log directory, so that cold readers cannot take all background threads. */
   private static final int QUEUES = 2;
 
-  /** A reader is likely to go on, so the next reads of its size are loaded too. */
+  /** Readers are usually sequential, so this many further reads of the same size are loaded too. */
   private static final int READS_AHEAD = 3;
 
   private static final int MAX_AHEAD_BYTES = 4 << 20;
@@ -39,12 +37,12 @@ public final class Prefetch {
   private int bytesLeft;
   private int running;
 
-  /** For reads that return {@code maxBytes} together, or the first batch if that is larger. */
+  /** For reads that return {@code maxBytes} in total, or the first batch if that is larger. */
   public Prefetch(int maxBytes) {
     this.bytesLeft = Math.max(1, maxBytes);
   }
 
-  /** Runs {@code action} once a read of {@code log} would not wait for the disk; often at once. */
+  /** Runs {@code action} once a read of {@code log} would not wait for the disk, often immediately. */
   public static void before(
       PartitionLog log, long startOffset, int maxBytes, Background background, Runnable action) {
     before(log, startOffset, maxBytes, background, action, MAX_ROUNDS);
@@ -72,7 +70,7 @@ public final class Prefetch {
   /** When a read can run without waiting for the disk. */
   public enum Ready {
     NOW,
-    /** When this prefetch is done; then it is to be added to another, for the next round. */
+    /** After this prefetch. The read must then be added to another prefetch, for the next round. */
     WHEN_LOADED,
     /** Unknown, because earlier reads have used up this prefetch's bytes. */
     LATER
@@ -193,7 +191,7 @@ public final class Prefetch {
     return byLogDir.isEmpty();
   }
 
-  /** Loads what was added, which is not nothing; {@code done} is a later event of the shard. */
+  /** Loads the added slices, of which there must be at least one. {@code done} runs in a later event of the shard. */
   public void start(Background background, Runnable done) {
     Probe.COLD_READ.reached();
     running = byLogDir.size();

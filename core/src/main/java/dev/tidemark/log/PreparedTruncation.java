@@ -4,10 +4,7 @@ import dev.tidemark.env.Probe;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The reads that a truncation needs, done beforehand on a background thread. Rebuilding producer
- * state can scan a whole segment; finding the position brings its pages into the page cache.
- */
+/** Does the reads of a truncation in advance, on a background thread. Rebuilding the producer state can scan a whole segment, and finding the position loads its pages into the page cache. */
 public final class PreparedTruncation {
   private final LogView view;
   private final long offset;
@@ -15,13 +12,13 @@ public final class PreparedTruncation {
 
   private record Replayed(long endOffset, ProducerState producers) {}
 
-  /** On the log's shard. */
+  /** Call on the log's shard. */
   public PreparedTruncation(PartitionLog log, long offset) {
     this.view = log.view();
     this.offset = offset;
   }
 
-  /** Blocks; runs on any thread, and must have ended before the truncation begins. */
+  /** Blocks. Runs on any thread, and must finish before the truncation starts. */
   public void run() {
     replayed = view.read(this::replay);
   }
@@ -33,12 +30,12 @@ public final class PreparedTruncation {
     return new Replayed(endOffset, state.producers);
   }
 
-  /** Whether the result may be used; to be asked before the log is truncated. */
+  /** Whether the result is still valid. Call before truncating the log. */
   boolean isCurrent() {
     return view.isCurrent();
   }
 
-  /** The producers of the log that ends at {@code endOffset}, or null if they were not replayed. */
+  /** The producer state at {@code endOffset}, or null if it was not replayed to that offset. */
   @Nullable ProducerState producersAt(long endOffset) {
     if (replayed == null || replayed.endOffset != endOffset) {
       return null;

@@ -1,14 +1,13 @@
 package dev.tidemark.log;
 
 /**
- * What the log knows of one idempotent producer.
+ * A log's state for one idempotent producer.
  *
- * @param producerId its id
- * @param epoch its latest epoch
- * @param lastSequence sequence of its last record, -1 when unknown
- * @param lastTimestampMs the newest timestamp of its last batch
- * @param coordinatorEpoch epoch of the coordinator that wrote its last marker, -1 without one
- * @param currentTxnFirstOffset first offset of its open transaction, -1 without one
+ * @param epoch the latest producer epoch
+ * @param lastSequence the sequence of its last record, or -1
+ * @param lastTimestampMs the max timestamp of its last batch
+ * @param coordinatorEpoch the coordinator epoch of its last marker, or -1
+ * @param currentTxnFirstOffset the first offset of its open transaction, or -1
  */
 public record ProducerEntry(
     long producerId,

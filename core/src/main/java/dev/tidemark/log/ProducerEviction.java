@@ -12,10 +12,7 @@ final class ProducerEviction {
 
   private ProducerEviction() {}
 
-  /**
-   * Evicts down to three quarters of {@code maxProducers}, so that it is not due again at once, but
-   * none that wrote after {@code idleSinceMs}. Returns how many were evicted.
-   */
+  /** Evicts down to three quarters of {@code maxProducers}, so that the next eviction is not due immediately. Spares producers that wrote after {@code idleSinceMs}. Returns the number evicted. */
   static long run(List<PartitionLog> logs, long maxProducers, long idleSinceMs) {
     int keep = largestShare(logs, maxProducers - maxProducers / 4);
     long evicted = 0;

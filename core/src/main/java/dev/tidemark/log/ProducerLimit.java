@@ -15,10 +15,10 @@ import org.slf4j.LoggerFactory;
 public final class ProducerLimit {
   private static final Logger LOG = LoggerFactory.getLogger(ProducerLimit.class);
 
-  /** Clients stop retrying by then: librdkafka after 5 minutes, the Java client after 2. */
+  /** Clients stop retrying within this time: librdkafka after 5 minutes, the Java client after 2. */
   static final long IDLE_MS = 300_000;
 
-  /** An eviction visits every producer, so one that found too few is not repeated at once. */
+  /** An eviction visits every producer, so one that found too few is not repeated immediately. */
   private static final long EVICTION_BACKOFF_MS = 10_000;
 
   private long maxProducers = Long.MAX_VALUE;
@@ -60,11 +60,10 @@ public final class ProducerLimit {
   }
 
   /**
-   * Called before a client's batch is appended. A log with few producers always takes more, so that
-   * short-lived producers of one topic do not lock out those of another.
-   *
-   * @throws RefusedAppend if the producer is new to the log and there is no room for it
-   */
+ * Called before a client's batch is appended. A log with few producers always accepts more, so that short-lived producers of one topic do not lock out those of another.
+ *
+ * @throws RefusedAppend if the producer is new to the log and the limit is reached
+ */
   public void admit(PartitionLog log, long producerId) throws RefusedAppend {
     if (log.producers().contains(producerId)) {
       return;
@@ -82,6 +81,6 @@ public final class ProducerLimit {
     }
     throw new RefusedAppend(
         Errors.THROTTLING_QUOTA_EXCEEDED,
-        "%s takes no new producers: %s".formatted(log.id(), reason));
+        "%s rejects new producers: %s".formatted(log.id(), reason));
   }
 }

@@ -17,9 +17,10 @@ final class ProducerReplay {
   private long nextOffset;
 
   /**
-   * @param fillsTxnIndexes true at opening: the transaction indexes of segments that were rebuilt
-   *     are empty and get their entries again
-   */
+ * Prepares a replay.
+ *
+ * @param fillsTxnIndexes true during recovery, which has emptied the transaction indexes of rebuilt segments
+ */
   ProducerReplay(LogState state, boolean fillsTxnIndexes) {
     this.state = state;
     this.fillsTxnIndexes = fillsTxnIndexes;
@@ -34,7 +35,7 @@ final class ProducerReplay {
     return this;
   }
 
-  /** Where the first segment begins whose transaction index must be filled. */
+  /** The base offset of the first segment whose transaction index must be refilled. */
   private long firstNeeded() {
     for (int i = 0; fillsTxnIndexes && i < state.segments.count(); i++) {
       if (state.segments.get(i).isRebuilt()) {
@@ -60,7 +61,7 @@ final class ProducerReplay {
     state.producers.expire(state.clock.wallMs(), state.settings.producerIdExpirationMs());
   }
 
-  /** Returns the offset up to which the state is known then. */
+  /** Returns the offset from which batches must be replayed. */
   private long loadSnapshot(long atMost) throws IOException {
     long offset = state.snapshots.newestAtOrBelow(atMost);
     while (offset >= 0) {
@@ -72,7 +73,7 @@ final class ProducerReplay {
         return offset;
       }
       LOG.warn(
-          "{}/{} is damaged and was deleted; producer state is rebuilt from the log",
+          "Deleting the damaged snapshot {}/{}; producer state is rebuilt from the log",
           state.folder.path(),
           ProducerSnapshots.name(offset));
       state.snapshots.delete(offset);

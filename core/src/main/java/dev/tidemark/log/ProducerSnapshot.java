@@ -7,12 +7,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file of producer state at an offset, Kafka's format 1: version, CRC-32C of all that follows,
- * the number of entries, and 46 bytes for each. A producer has an entry for each batch of its
- * window, the last one last: Kafka, which knows one for each producer, takes the last one that it
- * reads, and a producer with several batches under way can repeat them all after a restart. A full
- * window is preceded by an entry for all older records, so that their retries are still known as
- * duplicates.
+ * The producer snapshot file, in Kafka's format 1: the version, the CRC-32C of the rest, the number of entries, and 46 bytes per entry.
+ *
+ * <p>Kafka writes one entry per producer, and keeps the last if it reads several. Tidemark writes one per cached batch, oldest first, so that a producer can retry all its in-flight batches after a restart. A full window is preceded by one entry for all older records, so that their retries are still recognized as duplicates.
  */
 final class ProducerSnapshot {
   private static final short VERSION = 1;
@@ -70,7 +67,7 @@ final class ProducerSnapshot {
     return (int) crc.getValue();
   }
 
-  /** The producers in a file, or null when it is torn or of another format. */
+  /** Returns the producers, or null if the file is torn or has another format. */
   static @Nullable List<ProducerWindow> parse(byte[] bytes) {
     if (bytes.length < HEADER_BYTES) {
       return null;

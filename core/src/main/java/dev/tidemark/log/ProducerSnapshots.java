@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The snapshot files of producer state in a log's folder, by the offset each was taken at. */
+/** The producer snapshot files in a partition directory, by offset. */
 final class ProducerSnapshots {
   private static final long[] NONE = {};
 
@@ -21,7 +21,7 @@ final class ProducerSnapshots {
     this.unsynced = unsynced;
   }
 
-  /** Notes a file that was found in the folder. */
+  /** Registers a snapshot file that exists in the directory. */
   void found(long offset) {
     int at = Arrays.binarySearch(offsets, offset);
     if (at < 0) {
@@ -46,12 +46,12 @@ final class ProducerSnapshots {
     return Arrays.binarySearch(offsets, offset) >= 0;
   }
 
-  /** The offsets of all, ascending; not to be changed. */
+  /** The snapshot offsets, ascending. The array must not be modified. */
   long[] offsets() {
     return offsets;
   }
 
-  /** Writes the state as it is at {@code offset}; durable with the next flush. */
+  /** Writes a snapshot at {@code offset}, which is durable after the next flush. */
   void take(long offset, ProducerState state) throws IOException {
     unsynced.replace(name(offset), ProducerSnapshot.toFile(state));
     found(offset);
@@ -64,7 +64,7 @@ final class ProducerSnapshots {
     return floor < 0 ? -1 : offsets[floor];
   }
 
-  /** Reads a snapshot; null when it is damaged. */
+  /** Reads a snapshot. Returns null if it is damaged. */
   @Nullable List<ProducerWindow> load(long offset) throws IOException {
     return ProducerSnapshot.parse(folder.readAll(name(offset)));
   }
@@ -87,7 +87,7 @@ final class ProducerSnapshots {
     deleteAbove(-1);
   }
 
-  /** Deletes all but those at segment bounds and the newest one. */
+  /** Deletes all snapshots except the newest and those at a segment's base offset. */
   void deleteStray(Segments segments) throws IOException {
     long[] all = offsets;
     for (long offset : all) {

@@ -12,40 +12,34 @@ import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The idempotent and transactional producers of a log (KIP-98): what their next batches must look
- * like, and which transactions are open. It follows from the batches alone, so it can be rebuilt.
- */
+/** The idempotent and transactional producers of a log (KIP-98): their epochs, sequences and open transactions. The state is derived from the batches alone, so it can be rebuilt. */
 public final class ProducerState {
   private static final Comparator<ProducerWindow> BY_ID =
       Comparator.comparingLong(ProducerWindow::producerId);
 
-  /** Shared by all logs without producers or transactions; never written to. */
+  /** Shared by all logs without producers or transactions; never modified. */
   private static final Map<Long, ProducerWindow> NO_PRODUCERS = new HashMap<>(0);
 
   private static final NavigableMap<Long, Long> NO_TRANSACTIONS = new TreeMap<>();
 
-  /**
-   * Beyond so many, the oldest ended transactions count as stable early. That is safe, because the
-   * coordinator has committed their outcome, and it bounds the replay of a large segment.
-   */
+  /** Beyond this number, the oldest completed transactions count as stable early. That is safe, because the coordinator has committed their outcome, and it bounds the memory for replaying a large segment. */
   private static final int MAX_ENDED = 10_000;
 
   private final LogId log;
   private @Nullable Object generation;
   private Map<Long, ProducerWindow> producers = NO_PRODUCERS;
 
-  /** Open transactions: first offset to producer. */
+  /** Open transactions: first offset to producer id. */
   private NavigableMap<Long, Long> open = NO_TRANSACTIONS;
 
-  /** Ended ones whose marker may not be replicated yet: first offset to the marker's offset. */
+  /** Completed transactions whose marker may not be replicated yet: first offset to marker offset. */
   private NavigableMap<Long, Long> ended = NO_TRANSACTIONS;
 
   ProducerState(LogId log) {
     this.log = log;
   }
 
-  /** All known producers, by id. */
+  /** All producers, sorted by id. */
   public List<ProducerEntry> entries() {
     List<ProducerEntry> entries = new ArrayList<>();
     for (ProducerWindow window : sorted()) {
@@ -54,7 +48,6 @@ public final class ProducerState {
     return entries;
   }
 
-  /** Whether the log knows this producer. */
   public boolean contains(long producerId) {
     return producers.containsKey(producerId);
   }
@@ -69,7 +62,7 @@ public final class ProducerState {
     return producers.get(producerId);
   }
 
-  /** The same object until a producer is forgotten; see {@link TransactionGuard}. */
+  /** Returns the same object until a producer is removed; see {@link TransactionGuard}. */
   Object generation() {
     if (generation == null) {
       generation = new Object();
@@ -83,13 +76,13 @@ public final class ProducerState {
     return windows;
   }
 
-  /** The appended batch of which this one is a repetition, or null. */
+  /** The cached batch that this one duplicates, or null. */
   ProducerWindow.@Nullable Batch duplicateOf(BatchHeader batch) {
     ProducerWindow window = producers.get(batch.producerId());
     return window == null ? null : window.duplicateOf(batch);
   }
 
-  /** Refuses a batch of a client that is not the next one of its producer. */
+  /** Rejects a client's batch with a stale epoch, an unexpected sequence or the wrong transaction state. */
   void checkClientBatch(BatchHeader batch) throws RefusedAppend {
     ProducerWindow window = producers.get(batch.producerId());
     if (window == null) {
@@ -106,7 +99,7 @@ public final class ProducerState {
       if (window.isOlderThanKept(batch)) {
         throw new RefusedAppend(
             Errors.DUPLICATE_SEQUENCE_NUMBER,
-            text(batch) + " was appended before and is older than the batches that are kept.");
+            text(batch) + " was already appended, and is older than the cached batches.");
       }
       throw outOfOrder(window, batch);
     }
@@ -117,7 +110,7 @@ public final class ProducerState {
     }
   }
 
-  /** Refuses a batch of an older epoch of its producer. */
+  /** Rejects a batch with a stale producer epoch. */
   void checkEpoch(BatchHeader batch) throws RefusedAppend {
     ProducerWindow window = producers.get(batch.producerId());
     if (window != null) {
@@ -132,13 +125,13 @@ public final class ProducerState {
           text(batch)
               + " has the producer epoch "
               + batch.producerEpoch()
-              + ", the latest one is "
+              + ", but the current epoch is "
               + window.epoch()
               + ".");
     }
   }
 
-  /** Refuses a transaction marker of a coordinator that was replaced. */
+  /** Rejects a transaction marker with a stale coordinator epoch. */
   void checkMarker(BatchHeader batch, EndMarker marker) throws RefusedAppend {
     ProducerWindow window = producers.get(batch.producerId());
     if (window != null && marker.coordinatorEpoch() < window.coordinatorEpoch()) {
@@ -147,7 +140,7 @@ public final class ProducerState {
           text(batch)
               + " is a marker of coordinator epoch "
               + marker.coordinatorEpoch()
-              + ", the latest one is "
+              + ", but the current coordinator epoch is "
               + window.coordinatorEpoch()
               + ".");
     }
@@ -157,11 +150,11 @@ public final class ProducerState {
     return new RefusedAppend(
         Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
         text(batch)
-            + " begins with sequence "
+            + " starts with sequence "
             + batch.baseSequence()
             + " of epoch "
             + batch.producerEpoch()
-            + ", the last one is "
+            + ", but the last sequence is "
             + window.lastSequence()
             + " of epoch "
             + window.epoch()
@@ -186,7 +179,7 @@ public final class ProducerState {
     open.put(window.txnFirstOffset(), window.producerId());
   }
 
-  /** Takes in a data batch that stands in the log; nothing is refused (KAFKA-6003). */
+  /** Applies a data batch that is already in the log, without validation (KAFKA-6003). */
   void added(BatchHeader batch) {
     ProducerWindow window = window(batch.producerId());
     long openBefore = window.txnFirstOffset();
@@ -196,7 +189,7 @@ public final class ProducerState {
     }
   }
 
-  /** Takes in a marker; returns the transaction if it is an aborted one. */
+  /** Applies a marker. Returns the transaction if the marker aborts one. */
   @Nullable AbortedTxn ended(BatchHeader batch, EndMarker marker) {
     ProducerWindow window = window(batch.producerId());
     long firstOffset = window.txnFirstOffset();
@@ -225,10 +218,7 @@ public final class ProducerState {
     ended.put(txn.firstOffset(), Long.MAX_VALUE);
   }
 
-  /**
-   * The first offset that a read of committed data must not reach: that of the oldest transaction
-   * that is open, or whose end is not below the high watermark.
-   */
+  /** The first offset of the oldest transaction that is open or whose marker is not below the high watermark; at most the high watermark. */
   long lastStableOffset(long highWatermark) {
     forgetEndedBelow(highWatermark);
     return Math.min(highWatermark, Math.min(firstKey(open), firstKey(ended)));
@@ -244,7 +234,7 @@ public final class ProducerState {
     return transactions.isEmpty() ? Long.MAX_VALUE : transactions.firstKey();
   }
 
-  /** Forgets producers that wrote nothing for that long and have no open transaction. */
+  /** Removes the producers that have been idle for {@code expirationMs} and have no open transaction. */
   int expire(long nowMs, long expirationMs) {
     int before = producers.size();
     if (before == 0) {
@@ -265,11 +255,7 @@ public final class ProducerState {
     return expired;
   }
 
-  /**
-   * Forgets producers in the order of their last offsets, until {@code keep} are left or the next
-   * has a timestamp after {@code idleSinceMs}. Returns the last offset that a forgotten one wrote,
-   * or -1. Open transactions stay.
-   */
+  /** Removes producers in the order of their last offsets, until {@code keep} remain or the next has a timestamp after {@code idleSinceMs}. Producers with an open transaction stay. Returns the last offset that a removed producer wrote, or -1. */
   long evictOldest(int keep, long idleSinceMs) {
     long firstActive =
         producers.values().stream()
@@ -331,7 +317,7 @@ public final class ProducerState {
     ended = other.ended;
   }
 
-  /** Puts in a producer from a snapshot. */
+  /** Adds a producer from a snapshot. */
   void restore(ProducerWindow window) {
     if (producers == NO_PRODUCERS) {
       producers = new HashMap<>(2);
@@ -342,7 +328,7 @@ public final class ProducerState {
     }
   }
 
-  /** When the first producer without a transaction expires, wall clock; {@code MAX} if none. */
+  /** The wall-clock time at which the first producer without an open transaction expires, or {@code MAX_VALUE}. */
   long firstExpiryMs(long expirationMs) {
     long oldestMs = Long.MAX_VALUE;
     for (ProducerWindow window : producers.values()) {
@@ -353,7 +339,6 @@ public final class ProducerState {
     return oldestMs > Long.MAX_VALUE - expirationMs ? Long.MAX_VALUE : oldestMs + expirationMs;
   }
 
-  /** How many producers the log knows. */
   public int count() {
     return producers.size();
   }

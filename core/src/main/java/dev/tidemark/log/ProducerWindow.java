@@ -3,10 +3,7 @@ package dev.tidemark.log;
 import dev.tidemark.protocol.BatchHeader;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One producer: its epoch, its last five batches, and its open transaction (KIP-98). Sequences
- * count modulo 2^31.
- */
+/** The state of one producer: its epoch, its last five batches, and its open transaction (KIP-98). Sequences wrap at 2^31. */
 final class ProducerWindow {
   static final int KEPT_BATCHES = 5;
   static final int NO_SEQUENCE = -1;
@@ -22,7 +19,7 @@ final class ProducerWindow {
   private final Batch[] batches = new Batch[KEPT_BATCHES];
   private int batchCount;
 
-  /** Records that came one after the other, as far as this state saw it; for old duplicates. */
+  /** The number of records seen with consecutive sequences, for recognizing old duplicates. */
   private long unbrokenRecords;
 
   ProducerWindow(long producerId) {
@@ -56,7 +53,7 @@ final class ProducerWindow {
     return lastTimestampMs;
   }
 
-  /** First offset of the open transaction, -1 without one. */
+  /** The first offset of the open transaction, or -1. */
   long txnFirstOffset() {
     return txnFirstOffset;
   }
@@ -65,9 +62,7 @@ final class ProducerWindow {
     return txnFirstOffset >= 0 && epoch == producerEpoch;
   }
 
-  /**
-   * The last marker that may have ended a transaction of the current epoch; -1 if none is known.
-   */
+  /** The offset of the last marker that may have ended a transaction of the current epoch, or -1. */
   long lastMarkerOffset() {
     return lastMarkerOffset;
   }
@@ -81,7 +76,7 @@ final class ProducerWindow {
     return last == null ? NO_SEQUENCE : last.lastSequence();
   }
 
-  /** The same batch among the kept ones, or null. */
+  /** The cached batch that this one duplicates, or null. */
   @Nullable Batch duplicateOf(BatchHeader batch) {
     if (batch.producerEpoch() != epoch) {
       return null;
@@ -95,7 +90,7 @@ final class ProducerWindow {
     return null;
   }
 
-  /** True when the batch was surely appended once but is older than the kept ones. */
+  /** Whether the batch was certainly appended, but is older than the cached batches. */
   boolean isOlderThanKept(BatchHeader batch) {
     if (batch.producerEpoch() != epoch || batchCount == 0) {
       return false;
@@ -109,10 +104,7 @@ final class ProducerWindow {
     return ((lastSequence() - batches[0].firstSequence()) & Integer.MAX_VALUE) + 1;
   }
 
-  /**
-   * One batch that stands for the consecutive records before the kept ones, or null. Restoring the
-   * kept batches after it pushes it out of the window, and leaves only its record count.
-   */
+  /** A synthetic batch for the consecutive records before the cached batches, or null. Restoring the cached batches after it pushes it out of the window, and leaves only its record count. */
   @Nullable Batch olderRecords() {
     if (batchCount < KEPT_BATCHES || unbrokenRecords <= keptRecords()) {
       return null;
@@ -126,7 +118,7 @@ final class ProducerWindow {
         oldest.timestampMs());
   }
 
-  /** True when the batch's first sequence follows the last one. */
+  /** Whether {@code firstSequence} is the next expected sequence. */
   boolean follows(int firstSequence) {
     int last = lastSequence();
     return firstSequence == ((last + 1) & Integer.MAX_VALUE);
@@ -163,7 +155,8 @@ final class ProducerWindow {
 
   void endTransaction(
       short markerEpoch, int markerCoordinatorEpoch, long offset, long timestampMs) {
-    // A marker that ends an earlier epoch's records is the one that the next transaction waits for.
+    // A marker that ends an earlier epoch's transaction is expected, and must not invalidate the
+    // verification of the next transaction.
     if (txnFirstOffset < 0 || markerEpoch == epoch) {
       lastMarkerOffset = offset;
     }
@@ -175,20 +168,17 @@ final class ProducerWindow {
     txnFirstOffset = -1;
   }
 
-  /** How many batches are kept, 0 to {@link #KEPT_BATCHES}. */
+  /** The number of cached batches, 0 to {@link #KEPT_BATCHES}. */
   int batchCount() {
     return batchCount;
   }
 
-  /** A kept batch; 0 is the oldest. */
+  /** A cached batch; 0 is the oldest. */
   Batch batch(int index) {
     return batches[index];
   }
 
-  /**
-   * Takes in an entry of a snapshot, which follows those taken in before; {@code next} is null when
-   * no batch is kept.
-   */
+  /** Applies the producer's next snapshot entry. {@code next} is null if the entry has no batch. */
   void restore(
       short newEpoch, @Nullable Batch next, long timestampMs, int newCoordinatorEpoch, long txn) {
     if (newEpoch != epoch) {

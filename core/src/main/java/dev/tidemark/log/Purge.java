@@ -3,7 +3,7 @@ package dev.tidemark.log;
 import dev.tidemark.env.Directory;
 import java.io.IOException;
 
-/** The removal of tombstones and markers in one pass of the cleaner. Used by one step at a time. */
+/** Tracks the removal of tombstones and transaction markers in one cleaner pass. Used by one step at a time. */
 public final class Purge {
   private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
@@ -12,15 +12,17 @@ public final class Purge {
   private long removedEndOffset;
 
   /**
-   * @param mark the log's, before this pass
-   * @param limit tombstones and markers at or above this offset stay
-   */
+ * Starts tracking.
+ *
+ * @param mark the log's purge mark before this pass
+ * @param limit tombstones and markers at or above this offset are kept
+ */
   public Purge(PurgeMark mark, long limit) {
     this.mark = mark;
     this.limit = limit;
   }
 
-  /** The log's mark once the segments that are ready have been adopted. */
+  /** The log's purge mark once the finished segments have been swapped in. */
   public PurgeMark mark() {
     return mark;
   }
@@ -33,7 +35,7 @@ public final class Purge {
     removedEndOffset = Math.max(removedEndOffset, offset + 1);
   }
 
-  /** Makes the mark durable before a segment without what was removed can be adopted. Blocks. */
+  /** Makes the mark durable, which must precede the swap of the segment that was purged. Blocks. */
   void persist(Directory partition, long nowMs) throws IOException {
     if (removedEndOffset > 0) {
       long stamp = (mark.stamp() + removedEndOffset) * GOLDEN + nowMs;

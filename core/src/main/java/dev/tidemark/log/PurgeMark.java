@@ -6,9 +6,7 @@ import dev.tidemark.env.Directory;
 import java.io.IOException;
 
 /**
- * How far compaction has removed tombstones and transaction markers from a log, or from the log
- * that it was copied from. A replica that ends below {@code endOffset} may hold records that they
- * deleted or aborted, unless it has the same mark. See docs/decisions/0039-missed-tombstones.md.
+ * How far compaction has removed tombstones and transaction markers from a log, or from the log that it was copied from. A replica that ends below {@code endOffset} may still have records that those deleted or aborted, unless it has the same mark. See docs/decisions/0039-missed-tombstones.md.
  *
  * @param endOffset the offset after the highest one that was removed
  * @param stamp changes with every removal, since markers are not removed in offset order
@@ -16,10 +14,10 @@ import java.io.IOException;
 public record PurgeMark(long endOffset, long stamp) {
   public static final PurgeMark NONE = new PurgeMark(0, 0);
 
-  /** In the partition's directory: both numbers on one line. */
+  /** A file in the partition directory, with both numbers on one line. */
   public static final String FILE = FileNames.TIDEMARKS + "purged";
 
-  /** Blocks. For a damaged file, anything below {@code logEndOffset} may have been removed. */
+  /** Blocks. If the file is damaged, assumes that anything below {@code logEndOffset} may have been removed. */
   public static PurgeMark read(Directory partition, long logEndOffset) throws IOException {
     if (!partition.exists(FILE)) {
       return NONE;

@@ -6,13 +6,10 @@ import java.util.List;
  * The result of a {@link DigestQuery}.
  *
  * @param sums one for each part of the range; empty unless the status is {@code OK}
- * @param firstOffset the base offset of the first batch that reaches into the range, or the range's
- *     end; with {@code DAMAGED}, where the scan failed
+ * @param firstOffset the base offset of the first batch that overlaps the range, or the range's end; with {@code DAMAGED}, where the scan failed
  * @param isCompacted whether compaction may have removed records from the range
- * @param isRewritten whether a batch shows that a cleaner has run, which a gap alone does not
- * @param isInconsistent whether the log contradicts itself: a segment ends before the next begins,
- *     or the transaction index disagrees with a marker. The latter is checked for a range of one
- *     offset only
+ * @param isRewritten whether a batch proves that a cleaner has run, which a gap alone does not
+ * @param isInconsistent whether the log contradicts itself: a segment ends before the next starts, or the transaction index disagrees with a marker. The latter is checked only for a range of one offset
  */
 public record RangeDigest(
     Status status,
@@ -28,13 +25,13 @@ public record RangeDigest(
     OK,
     /** The replica does not have the range now, or changed during the scan. */
     UNAVAILABLE,
-    /** The range begins below the log start offset. */
+    /** The range starts below the log start offset. */
     DELETED,
     /** A batch or index cannot be read. */
     DAMAGED,
     /** The keys do not fit into the scan's memory; a query with more key bits may. */
     TOO_MANY_KEYS,
-    /** The broker is of a release without digests. */
+    /** The broker runs a release without digests. */
     UNSUPPORTED
   }
 

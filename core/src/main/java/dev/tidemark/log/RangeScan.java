@@ -9,13 +9,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Checks committed batches of one segment, up to {@link #STEP_BYTES} or the first damage. It runs
- * once, off the shard, while the log goes on changing; {@link Scrubbing#isCurrent} tells afterwards
- * whether the result counts.
- */
+/** Validates the committed batches of one segment, up to {@link #STEP_BYTES} or the first damage. It runs once, in the background, while the log keeps changing. The result is valid only if {@link Scrubbing#isCurrent} is true afterwards. */
 public final class RangeScan {
-  /** Bounds a scan, and with it a patch. */
+  /** The maximum size of a scan, and therefore of a patch. */
   public static final int STEP_BYTES = 4 << 20;
 
   /** Bounds the work for damaged index entries, and for values that look like batch headers. */
@@ -23,7 +19,7 @@ public final class RangeScan {
 
   private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
-  /** The log when the scan was planned. The segment is for comparing identity on the shard. */
+  /** The log's state when the scan was planned. The segment is only compared by identity, on the shard. */
   record Origin(LogId id, Segment segment, int truncations, long highWatermark) {}
 
   final Origin origin;
@@ -83,7 +79,7 @@ public final class RangeScan {
     }
   }
 
-  /** Returns null after skipping damage that lies below the range. */
+  /** Returns null after skipping damage below the range. */
   private @Nullable RangeCheck scan(LogFile file, int end, boolean withBatches) throws IOException {
     BatchScanner scanner = new BatchScanner(file, position, end, BatchScanner.FAR_BYTES);
     while (expectedOffset < to && bytesInRange < STEP_BYTES) {
@@ -167,7 +163,7 @@ public final class RangeScan {
     return result(Math.max(from, Math.min(to, segment.endOffset())), null);
   }
 
-  /** Finds where the damage ends: at the first valid batch that begins above {@code after}. */
+  /** Finds the end of the damage: the first valid batch that starts after the position {@code after}. */
   private @Nullable RangeCheck onDamage(LogFile file, int end, int after, String cause)
       throws IOException {
     ByteBuffer window =

@@ -70,7 +70,7 @@ record ReadEnd(int position, long nextOffset, boolean isBatchStart) {
         position, nextOffset, scanner.next() && scanner.header().baseOffset() == nextOffset);
   }
 
-  /** Tells a gap left by compaction from a damaged base offset, by the neighbouring batches. */
+  /** Uses the adjacent batches to distinguish a compaction gap from a damaged base offset. */
   private static void confirm(Segment segment, long offset, int position) throws IOException {
     if (segment.checkedPositionOf(offset) != position) {
       throw OffsetSearch.outOfOrder(segment, position);

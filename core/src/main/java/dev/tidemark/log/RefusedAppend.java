@@ -3,7 +3,7 @@ package dev.tidemark.log;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Records that were not appended, and why. Nothing was written. Carries no stack trace. */
+/** The log rejected an append and wrote nothing. Carries no stack trace. */
 public final class RefusedAppend extends Exception {
   private static final long serialVersionUID = 1L;
 
@@ -20,20 +20,20 @@ public final class RefusedAppend extends Exception {
     this(error, message, List.of());
   }
 
-  /** The error code for the answer. */
+  /** The error code for the response. */
   public Errors error() {
     return error;
   }
 
-  /** Which records of the batch were at fault (KIP-467); empty when the whole batch was. */
+  /** The invalid records (KIP-467); empty if the batch was rejected as a whole. */
   public List<RecordError> recordErrors() {
     return recordErrors;
   }
 
   /**
-   * A record at fault.
-   *
-   * @param batchIndex its place in the batch, from 0
-   */
+ * An invalid record.
+ *
+ * @param batchIndex its index in the batch, from 0
+ */
   public record RecordError(int batchIndex, String message) {}
 }

@@ -1,16 +1,15 @@
 package dev.tidemark.log;
 
 /**
- * What a truncation takes out of a log: whole batches.
+ * Describes the batches that a truncation removes.
  *
- * @param firstOffset of the first record
- * @param lastOffset of the last record, inclusive
- * @param firstEpoch leader epoch of the first batch
- * @param lastEpoch leader epoch of the last batch
- * @param records how many records
+ * @param lastOffset inclusive
+ * @param firstEpoch the leader epoch of the first batch
+ * @param lastEpoch the leader epoch of the last batch
+ * @param records the number of records
  * @param recordsBelowHighWatermark how many of them were once below the high watermark
- * @param bytes of all batches
- * @param keptBytes of the batches that were copied, from the first on
+ * @param bytes the size of all batches
+ * @param keptBytes the size of the leading batches that were saved as a lost tail
  */
 public record RemovedTail(
     long firstOffset,

@@ -2,10 +2,7 @@ package dev.tidemark.log;
 
 import java.io.IOException;
 
-/**
- * Deletes the oldest segments by age, by size, or because the log start offset has passed them.
- * Only what lies wholly below the high watermark is deleted (KAFKA-5634).
- */
+/** Deletes the oldest segments by age, by size, or because they are below the log start offset. Only segments entirely below the high watermark are deleted (KAFKA-5634). */
 final class Retention {
   private final LogState state;
   private boolean interrupted;
@@ -19,7 +16,7 @@ final class Retention {
     return interrupted;
   }
 
-  /** With {@code diskFull} nothing is written that recovery can rebuild. */
+  /** With {@code diskFull}, skips the writes that recovery can rebuild. */
   int deleteOld(long highWatermark, boolean diskFull) throws IOException {
     int deleted = 0;
     long bytes = state.segments.sizeInBytes();
@@ -69,14 +66,12 @@ final class Retention {
     return state.segments.count() == 1 && oldest.size() == 0;
   }
 
-  /** True when nobody can read the oldest segment any more, as after DeleteRecords. */
+  /** Whether the oldest segment is entirely below the log start offset, as after DeleteRecords. */
   private boolean isBelowLogStart() {
     return state.segments.endOffset(0, state.logEndOffset) <= state.logStartOffset;
   }
 
-  /**
-   * When the oldest segment is to go, wall clock; {@code MIN} now or unknown, {@code MAX} never.
-   */
+  /** The wall-clock time at which the oldest segment expires: {@code MIN_VALUE} for now or unknown, {@code MAX_VALUE} for never. */
   long dueMs(boolean maySeek) throws IOException {
     LogSettings settings = state.settings;
     Segment oldest = state.segments.first();

@@ -6,10 +6,7 @@ import dev.tidemark.env.LogFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/**
- * What scrubbing does to a log on its shard. Nothing here reads a file or makes an idle log active.
- * See docs/decisions/0036-the-scrubber-patches-in-place.md.
- */
+/** The part of scrubbing that runs on the log's shard. It reads no file and does not activate an idle log. See docs/decisions/0036-the-scrubber-patches-in-place.md. */
 public final class Scrubbing {
   private final LogState state;
   private final LogStatus status;
@@ -19,7 +16,7 @@ public final class Scrubbing {
     this.status = status;
   }
 
-  /** Plans a scan of what the log has of the range, below the high watermark. */
+  /** Plans a scan of the part of the range that is in the log and below the high watermark. */
   public RangeScan plan(long startOffset, long endOffset, long highWatermark) {
     long from = Math.max(startOffset, state.logStartOffset);
     long committed = Math.min(highWatermark, state.logEndOffset);
@@ -62,7 +59,8 @@ public final class Scrubbing {
     }
     String name = scan.segment.name();
     try {
-      // A new file would not be the one to which an open segment appends.
+      // Opening a missing file would create a new one, while the open segment still appends to the
+      // old.
       if (!state.folder.exists(name)) {
         return false;
       }
@@ -110,7 +108,7 @@ public final class Scrubbing {
     }
   }
 
-  /** Throws if the log was condemned. May run wherever the log is closed. */
+  /** Throws if the log was condemned. May run on the thread that closes the log. */
   public void requireNotCondemned() throws CorruptLog {
     if (status.isCondemned()) {
       throw new CorruptLog(String.valueOf(status.failure()));

@@ -11,10 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A piece of the log: a file of batches, the indexes over it, and the aborted transactions whose
- * markers stand in it. Files are opened when they are needed and closed when they idle.
- */
+/** A log segment: a file of batches with its offset, time and transaction indexes. Files are opened on demand and closed when idle. */
 final class Segment {
   static final long UNKNOWN = Long.MIN_VALUE;
   private static final long GOLDEN = 0x9E3779B97F4A7C15L;
@@ -48,7 +45,7 @@ final class Segment {
     this.createdMs = createdMs;
   }
 
-  /** A segment as it was left; its files are looked at when they are needed. */
+  /** Restores a segment from its summary. The file is checked on first use. */
   static Segment resumed(Directory folder, SegmentSummary left, long createdMs) {
     Segment segment = new Segment(folder, left.baseOffset(), left.size(), createdMs);
     segment.maxTimestampMs = left.maxTimestampMs();
@@ -58,14 +55,14 @@ final class Segment {
     return segment;
   }
 
-  /** The segment as it is now, with files and indexes of its own, for a {@link LogView}. */
+  /** A snapshot of the segment with its own file handles and indexes, for a {@link LogView}. */
   Segment copyIn(Directory readOnly) {
     Segment copy = resumed(readOnly, summary(), createdMs);
     copy.unseen = unseen;
     return copy;
   }
 
-  /** What {@link #resumed} needs. */
+  /** The input for {@link #resumed}. */
   SegmentSummary summary() {
     return new SegmentSummary(baseOffset, size, maxTimestampMs, offsetOfMaxTimestamp);
   }
@@ -82,7 +79,7 @@ final class Segment {
     return folder.path() + "/" + name();
   }
 
-  /** Bytes of whole batches. */
+  /** The size of the complete batches, in bytes. */
   int size() {
     return size;
   }
@@ -127,12 +124,12 @@ final class Segment {
     return opened;
   }
 
-  /** Opening a file that is gone would create an empty one in its place. */
+  /** Opening a missing file would create an empty one in its place. */
   private void checkUnchanged() throws IOException {
     long bytes = folder.exists(name()) ? folder.size(name()) : 0;
     if (unseen && bytes != size) {
       String message =
-          "%s has %d bytes, %d were there when the broker last ran: it was changed or lost meanwhile; if no other replica has the records, restore it from a copy"
+          "%s has %d bytes, but had %d when the broker last ran: it was changed or lost meanwhile; if no other replica has the records, restore it from a backup"
               .formatted(path(), bytes, size);
       throw bytes < size ? CorruptLog.ofLoss(message) : new CorruptLog(message);
     }
@@ -148,7 +145,7 @@ final class Segment {
     }
   }
 
-  /** False until the file of a new log's first segment is made, with its first records. */
+  /** False for a new log's first segment until the first append creates its file. */
   boolean exists() {
     return exists || size > 0;
   }
@@ -161,15 +158,15 @@ final class Segment {
     dirty = true;
   }
 
-  // --- growing ---
+  // --- appending ---
 
-  /** Writes batches behind the last one; they count only once {@link #added} was told of each. */
+  /** Writes batches at the end. Each becomes part of the segment only with a call to {@link #added}. */
   void write(ByteBuffer batches) throws IOException {
     dirty = true;
     file().write(batches, size);
   }
 
-  /** Takes in a batch that stands at the end of what counts. */
+  /** Extends the segment over the next batch in its file, and updates the indexes. */
   void added(BatchHeader batch, int indexIntervalBytes) throws IOException {
     long lastOffset = batch.lastOffset();
     noteTimestamp(batch);
@@ -194,7 +191,7 @@ final class Segment {
     }
   }
 
-  /** True when the next batches belong into a new segment (KAFKA-6264: offsets stay relative). */
+  /** Whether the next batches need a new segment. Relative offsets must fit an int (KAFKA-6264). */
   boolean mustRoll(
       int bytes, long lastOffset, long newestTimestampMs, LogSettings settings, long nowMs)
       throws IOException {
@@ -208,7 +205,7 @@ final class Segment {
         || age(newestTimestampMs, nowMs) > settings.rollMs() - jitterMs(settings);
   }
 
-  /** Spreads the rolls of logs that began together; the same for a segment every time. */
+  /** Spreads the rolls of logs that were created together. Constant for a given segment. */
   private long jitterMs(LogSettings settings) {
     long bound = Math.min(settings.segmentJitterMs(), settings.rollMs());
     return bound <= 0 ? 0 : Math.floorMod(path().hashCode() * GOLDEN, bound);
@@ -237,12 +234,12 @@ final class Segment {
     return firstTimestampMs;
   }
 
-  /** The time of its first batch, or of the segment itself without timestamps. */
+  /** The timestamp of the first batch, or the segment's creation time if there is none. */
   long firstMs() throws IOException {
     return firstTimestampMs() >= 0 ? firstTimestampMs() : createdMs;
   }
 
-  /** Ends the growth: the indexes are complete from now on. */
+  /** Completes the indexes after the last append. */
   void seal() throws IOException {
     timeIndex().append(maxTimestampMs(), offsetOfMaxTimestamp());
     offsetIndex().entries.complete();
@@ -261,14 +258,14 @@ final class Segment {
     }
   }
 
-  // --- finding ---
+  // --- searching ---
 
-  /** Where the first batch begins that ends at or after {@code offset}; the size without one. */
+  /** The position of the first batch that ends at or after {@code offset}, or the segment's size. */
   int positionOf(long offset) throws IOException {
     return new OffsetSearch(this, offset, false).run(offsetIndex());
   }
 
-  /** The same for a reader, who must not go by a damaged base offset. */
+  /** Like {@link #positionOf}, but throws at a damaged base offset, which would mislead a reader. */
   int checkedPositionOf(long offset) throws IOException {
     return new OffsetSearch(this, offset, true).run(offsetIndex());
   }
@@ -281,7 +278,7 @@ final class Segment {
     return new BatchScanner(file(), position, size, BatchScanner.FAR_BYTES);
   }
 
-  /** That a walk ended where the segment does; returns its size. */
+  /** Throws unless the scan reached the end of the segment. Returns the segment's size. */
   int requireWhole(BatchScanner scanner) throws IOException {
     if (scanner.position() != size) {
       throw new CorruptLog(
@@ -300,12 +297,12 @@ final class Segment {
     return scanner.fault() == null ? "" : " " + scanner.fault();
   }
 
-  /** Where to begin a search for the first batch as new as {@code timestampMs}. */
+  /** The position from which to scan for the first batch with at least this timestamp. */
   int positionBeforeTime(long timestampMs) throws IOException {
     return offsetIndex().positionBefore(timeIndex().offsetBefore(timestampMs));
   }
 
-  /** The largest timestamp of its records, -1 when they have none. */
+  /** The largest timestamp of the records, or -1 if they have none. */
   long maxTimestampMs() throws IOException {
     if (maxTimestampMs == UNKNOWN) {
       maxTimestampMs = timeIndex().lastTimestampMs();
@@ -320,29 +317,26 @@ final class Segment {
     return offsetOfMaxTimestamp;
   }
 
-  /** True when {@link #newestMs} needs no look at a file. */
+  /** Whether {@link #newestMs} needs no I/O. */
   boolean knowsNewest() {
     return maxTimestampMs >= 0;
   }
 
-  /** What retention by time goes by: the newest record, or the file's age without timestamps. */
+  /** The time that retention.ms applies to: the largest timestamp, or else the file's modification time. */
   long newestMs() throws IOException {
     return maxTimestampMs() >= 0 ? maxTimestampMs() : folder.lastModifiedMs(name());
   }
 
   // --- opening ---
 
-  /** True when its indexes are there and could be right. */
+  /** Whether the indexes exist and pass a sanity check. */
   boolean indexesLookWhole() throws IOException {
     return offsetIndex().entries.looksWhole()
         && timeIndex().entries.looksWhole()
         && !TxnIndexChecksum.contradicts(folder, baseOffset);
   }
 
-  /**
-   * Walks from the last index entry to the end, to learn where the log ends. Returns the offset
-   * after the last batch, or -1 when the file does not end with a whole batch or an index is wrong.
-   */
+  /** Scans from the last index entry to the end. Returns the offset after the last batch, or -1 if the file ends with a partial batch or the index is wrong. */
   long findEnd(int indexIntervalBytes) throws IOException {
     int start = offsetIndex().lastPosition();
     if (start < 0 || start > size) {
@@ -363,7 +357,7 @@ final class Segment {
     return scanner.fault() == null ? end : -1;
   }
 
-  /** Whether its last batch ends before {@code offset}, which only a gap in the offsets causes. */
+  /** Whether the last batch ends before {@code offset}, which indicates a gap in the offsets. */
   boolean endsBelow(long offset) throws IOException {
     long end = baseOffset;
     BatchScanner scanner = near(Math.max(0, offsetIndex().lastPosition()));
@@ -373,7 +367,7 @@ final class Segment {
     return end < offset;
   }
 
-  /** Forgets the indexes and all that was learned by them, before the file is walked again. */
+  /** Clears the indexes and the state derived from them, before recovery rescans the file. */
   void startRebuild() throws IOException {
     clearIndexes();
     txnIndex().reset();
@@ -382,7 +376,7 @@ final class Segment {
     dirty = true;
   }
 
-  /** True when its transaction index was emptied at opening and is to be filled by the replay. */
+  /** Whether recovery has emptied the transaction index, which the producer replay must refill. */
   boolean isRebuilt() {
     return rebuilt;
   }
@@ -397,12 +391,9 @@ final class Segment {
     firstTimestampMs = UNKNOWN;
   }
 
-  // --- shrinking ---
+  // --- truncating ---
 
-  /**
-   * Ends at a position where a batch begins; {@code offset} is that batch's base. The caller
-   * truncates the file and the transaction index.
-   */
+  /** Removes the batch at {@code position}, whose base offset is {@code offset}, and all later ones. The caller truncates the file and the transaction index. */
   void truncate(int position, long offset) throws IOException {
     indexesDirty = true;
     offsetIndex().truncate(offset);
@@ -425,10 +416,10 @@ final class Segment {
     dirty = true;
   }
 
-  /** Renames its files so that they count no more; returns the new names. */
+  /** Renames the files to {@code .deleted}, and returns the new names. */
   List<String> markDeleted() throws IOException {
     close();
-    if (!folder.exists(name() + FileNames.SWAP)) { // else a compacted segment takes its name
+    if (!folder.exists(name() + FileNames.SWAP)) { // otherwise a cleaned segment inherits the marker
       SegmentMarkers.delete(folder, baseOffset);
     }
     TxnIndexChecksum.delete(folder, baseOffset);
@@ -450,7 +441,7 @@ final class Segment {
     return dirty;
   }
 
-  /** True when anything of it may be unsynced, also of indexes that a recovery would rebuild. */
+  /** Whether any file may be unsynced, including the indexes that recovery would rebuild. */
   boolean isAnythingDirty() {
     return dirty || indexesDirty;
   }
@@ -459,13 +450,13 @@ final class Segment {
     dirty = true;
   }
 
-  /** Something else synced all its files. */
+  /** Records that the caller has synced all of the segment's files by other means. */
   void markSynced() {
     dirty = false;
     indexesDirty = false;
   }
 
-  /** The files to sync; of the active segment the log alone, its indexes can be rebuilt. */
+  /** Returns the files to sync, and keeps them open until {@link #unpin}. Omits the active segment's offset and time indexes, which can be rebuilt. */
   List<LogFile> takeUnsynced() throws IOException {
     List<LogFile> files = new ArrayList<>(4);
     files.add(file());
@@ -490,7 +481,7 @@ final class Segment {
     }
   }
 
-  /** Closes the files if nothing used them since the last call. */
+  /** Closes the files if they were not used since the previous call. */
   void closeIfIdle() throws IOException {
     if (!used && hasOpenFiles()) {
       writeIndexes();
@@ -499,7 +490,7 @@ final class Segment {
     used = false;
   }
 
-  /** True when it holds files open, or what goes with open files. */
+  /** Whether the log file is open or an index is loaded. */
   boolean hasOpenFiles() {
     return file != null || offsetIndex != null || timeIndex != null || txnIndex != null;
   }
@@ -512,7 +503,7 @@ final class Segment {
     closeNow();
   }
 
-  /** Closes the files though a sync may be under way, whose end nobody waits for. */
+  /** Closes the files even if a flush is in progress. */
   void closeNow() throws IOException {
     closeWhenUnpinned = false;
     if (offsetIndex != null) {

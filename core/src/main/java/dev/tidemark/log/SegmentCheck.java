@@ -6,11 +6,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
-/**
- * Looks for missing and shortened segments before recovery changes anything. Each segment that has
- * a {@linkplain SegmentMarkers marker} must exist, and each must end where the next begins. That
- * holds after compaction too, which keeps the header of a segment's last batch.
- */
+/** Detects missing and shortened segments before recovery changes anything. Each segment that has a {@linkplain SegmentMarkers marker} must exist, and each must end where the next starts. That holds after compaction too, which keeps the header of a segment's last batch. */
 final class SegmentCheck {
   private final Directory folder;
   private final LogOpening opening;
@@ -53,7 +49,7 @@ final class SegmentCheck {
     }
   }
 
-  /** A segment may be gone if it lay below the log start, or was merged into its predecessor. */
+  /** A segment may be missing if it was below the log start offset, or was merged into its predecessor. */
   private void requireObsolete(long baseOffset) throws IOException {
     Long previous = segments.lower(baseOffset);
     Long next = segments.higher(baseOffset);

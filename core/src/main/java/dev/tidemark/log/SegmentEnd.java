@@ -7,11 +7,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * How far the batches in a segment file reach.
+ * The end of the batches in a segment file.
  *
- * @param offset exclusive; {@link Long#MAX_VALUE} if damaged bytes hide it, which is a matter for
- *     recovery or the scrubber
- * @param isTorn the file ends inside a batch
+ * @param offset exclusive; {@link Long#MAX_VALUE} if damage makes it unknown, which is left to recovery or the scrubber
+ * @param isTorn whether the file ends inside a batch
  */
 record SegmentEnd(long offset, boolean isTorn) {
   private static final SegmentEnd UNKNOWN = new SegmentEnd(Long.MAX_VALUE, false);
@@ -45,7 +44,7 @@ record SegmentEnd(long offset, boolean isTorn) {
     BatchScanner scanner = new BatchScanner(file, position, file.size(), BatchScanner.NEAR_BYTES);
     long offset = baseOffset;
     while (scanner.next()) {
-      // No CRC covers a base offset, and a power loss can leave just that one as zeros.
+      // No CRC covers a base offset, and a power loss can zero that field alone.
       if (scanner.header().baseOffset() >= offset) {
         offset = scanner.header().lastOffset() + 1;
       }

@@ -8,26 +8,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Empty files that say which segments a log must have, so that a lost one does not pass for
- * retention or compaction. A marker is created after its segment and deleted before it. Names in a
- * directory become durable in order, so no crash leaves a marker alone, and none needs a sync. A
- * log that has never rolled has none. See docs/decisions/0020-a-damaged-replica-is-copied-anew.md.
+ * Empty marker files that list the segments a log must have, so that a lost segment is not mistaken for retention or compaction. A marker's name is a prefix and a base offset.
+ *
+ * <p>A marker is created after its segment and deleted before it. Directory entries become durable in order, so a crash never leaves a marker without its segment, and markers need no sync. A log that has never rolled has none. See docs/decisions/0020-a-damaged-replica-is-copied-anew.md.
  */
 final class SegmentMarkers {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentMarkers.class);
 
-  /** Before a base offset: this segment exists, and its predecessor reaches it. */
+  /** The segment exists, and its predecessor ends at its base offset. */
   static final String SEGMENT = FileNames.TIDEMARKS + "segment-";
 
-  /** Before a base offset: the predecessor ends earlier, as after a truncation into a gap. */
+  /** The predecessor ends before this segment starts, as after a truncation into a gap. */
   static final String GAP = FileNames.TIDEMARKS + "gap-";
 
-  /** Before a base offset: found too short after a kill. A later start might blame a power loss. */
+  /** The segment was found too short after a kill. A later startup might otherwise blame a power loss. */
   static final String SHORT = FileNames.TIDEMARKS + "short-";
 
-  /**
-   * Before a base offset: the offsets in this segment may have gaps, also before its last batch.
-   */
+  /** The segment may have offset gaps, even before its last batch. */
   private static final String SPARSE = FileNames.TIDEMARKS + "sparse-";
 
   private SegmentMarkers() {}
@@ -46,7 +43,7 @@ final class SegmentMarkers {
     folder.delete(name(SPARSE, baseOffset));
   }
 
-  /** Before the active segment gets a gap, which recovery would otherwise take for damage. */
+  /** Call before the active segment gets a gap, which recovery would otherwise treat as damage. */
   static void markSparse(LogState state, long baseOffset) throws IOException {
     if (!isSparse(state.folder, baseOffset)) {
       create(state.folder, SPARSE, baseOffset);
@@ -83,9 +80,7 @@ final class SegmentMarkers {
     create(state.folder, SEGMENT, baseOffset);
   }
 
-  /**
-   * Marks the segments of a log that was found whole, which an earlier release may have written.
-   */
+  /** Writes the missing markers of an intact log, which an earlier release may have written. */
   static void complete(LogState state) {
     if (state.segments.count() == 1) {
       return;
@@ -109,7 +104,7 @@ final class SegmentMarkers {
     }
   }
 
-  /** Marks all that an open log has, so that reopening it finds the loss that a read has found. */
+  /** Marks all segments of an open log, so that recovery detects the loss that a read has found. */
   static void onLoss(LogState state) {
     try {
       for (int i = 0; i < state.segments.count(); i++) {
@@ -122,10 +117,10 @@ final class SegmentMarkers {
     }
   }
 
-  /** The log goes on: on a full disk, retention must still be able to free space. */
+  /** Does not fail the log: on a full disk, retention must still be able to free space. */
   private static void warn(LogState state, IOException e) {
     LOG.warn(
-        "The loss of a segment of {} may go unnoticed until the next start: {}",
+        "Cannot write the segment markers of {}, so a lost segment may go unnoticed until the next start: {}",
         state.id,
         e.getMessage());
   }

@@ -14,13 +14,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes what stays of some segments into one, under names that do not count yet. The header of the
- * last batch always stays, so that the new segment ends where the old ones end; so does that of a
- * producer's last batch, for its sequence.
+ * Writes the retained records of a group of segments into one {@code .cleaned} segment. The header of the last batch is always kept, so that the new segment ends where the old ones did. So is the header of each producer's last batch, for its sequence.
  *
- * <p>Batches whose keys were not read stay byte for byte: what their tombstones delete may still be
- * there. A delete horizon set now would let a later pass, which again may not read that far, remove
- * the tombstones and leave the values.
+ * <p>Batches that the offset map does not cover are copied unchanged, because the records that their tombstones delete may still exist. Setting a delete horizon on them would let a later pass, whose map may again stop short, remove the tombstones and keep the values.
  */
 final class SegmentRewrite implements BatchFilter.Rules {
   private final CleaningPlan plan;
@@ -39,7 +35,7 @@ final class SegmentRewrite implements BatchFilter.Rules {
   private boolean recordsGo;
   private boolean horizonPassed;
 
-  /** {@code map} knows the keys of all batches below {@code keysReadTo}. */
+  /** {@code map} covers all batches below {@code mapEndOffset}. */
   SegmentRewrite(
       CleaningPlan plan,
       List<CleaningPlan.Source> sources,
@@ -65,13 +61,13 @@ final class SegmentRewrite implements BatchFilter.Rules {
     return sources;
   }
 
-  /** Makes the files, in place of what an attempt before has left. */
+  /** Creates the files, replacing those of an earlier attempt. */
   void start() throws IOException {
     target.create();
     target.txnIndex().reset();
   }
 
-  /** Copies up to {@code maxBytes}; false when all is copied. */
+  /** Copies about {@code maxBytes}. Returns false when everything is copied. */
   boolean step(int maxBytes) throws IOException {
     int left = maxBytes;
     while (left > 0 && source < sources.size()) {
@@ -107,7 +103,7 @@ final class SegmentRewrite implements BatchFilter.Rules {
     return header.lastOffset();
   }
 
-  /** Where the batches end of which the keys were read. */
+  /** The position after the batches that the offset map covers. */
   private int endOfKnown(ByteBuffer batches) {
     int at = 0;
     while (at < batches.limit()) {
@@ -144,7 +140,7 @@ final class SegmentRewrite implements BatchFilter.Rules {
     }
   }
 
-  /** Syncs the new segment; it is whole afterwards. */
+  /** Completes and syncs the new segment. */
   CleanedSegment finish() throws IOException {
     target.seal();
     List<LogFile> files = target.takeUnsynced();
@@ -161,7 +157,7 @@ final class SegmentRewrite implements BatchFilter.Rules {
     return new CleanedSegment(sources, summary, plan.truncations(), txnIndexSum);
   }
 
-  /** Removes what was written. */
+  /** Deletes the new segment's files. */
   void abandon() throws IOException {
     target.closeNow();
     for (String suffix : FileNames.OF_SEGMENT) {
@@ -169,7 +165,7 @@ final class SegmentRewrite implements BatchFilter.Rules {
     }
   }
 
-  // --- what stays ---
+  // --- filter rules ---
 
   @Override
   public Fate fateOf(Batch batch) {
@@ -193,7 +189,7 @@ final class SegmentRewrite implements BatchFilter.Rules {
     return emptyMarker ? Fate.STAYS_AS_EMPTY_MARKER : Fate.GOES_IF_EMPTY;
   }
 
-  /** Readers are told of an aborted transaction as long as its marker is there to end it. */
+  /** An aborted transaction stays in the index as long as its marker stays in the log. */
   private void keepAborted(Batch marker) {
     AbortedTxn txn = transactions.endedBy(marker);
     if (txn == null) {

@@ -1,12 +1,10 @@
 package dev.tidemark.log;
 
 /**
- * A segment as it was when it was last looked at.
+ * A segment's entry in a {@link LogSummary}.
  *
- * @param baseOffset its name
- * @param size bytes of whole batches
- * @param maxTimestampMs the largest timestamp of its records; {@link Segment#UNKNOWN} when only the
- *     time index says it, -1 when they have none
- * @param offsetOfMaxTimestamp the last offset of the batch that brought it
+ * @param size the size of the complete batches, in bytes
+ * @param maxTimestampMs {@link Segment#UNKNOWN} if it must be read from the time index, or -1 if the records have no timestamps
+ * @param offsetOfMaxTimestamp the last offset of the batch with that timestamp
  */
 record SegmentSummary(long baseOffset, int size, long maxTimestampMs, long offsetOfMaxTimestamp) {}

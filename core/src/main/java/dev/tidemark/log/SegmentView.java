@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A segment as it was at one moment, for another thread that opens its files read-only.
+ * A snapshot of a segment, for another thread that opens its files read-only.
  *
  * @param indexTail the offset index entries that were only in memory
  */

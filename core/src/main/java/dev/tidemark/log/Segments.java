@@ -3,7 +3,7 @@ package dev.tidemark.log;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The segments of a log by base offset; the last one is the active one. Never empty when open. */
+/** The segments of a log, sorted by base offset. The last is the active segment. Never empty in an open log. */
 final class Segments {
   private final List<Segment> list = new ArrayList<>(1);
   private int removals;
@@ -42,7 +42,7 @@ final class Segments {
     removals++;
   }
 
-  /** Puts one segment in the place of {@code count} from {@code first} on. */
+  /** Replaces {@code count} segments, starting at index {@code first}, with one. */
   void replace(int first, int count, Segment segment) {
     list.subList(first, first + count).clear();
     list.add(first, segment);
@@ -54,7 +54,7 @@ final class Segments {
     return removals;
   }
 
-  /** The index of the last segment that begins at or before {@code offset}; -1 without one. */
+  /** The index of the last segment whose base offset is at most {@code offset}, or -1. */
   int floor(long offset) {
     int low = 0;
     int high = list.size() - 1;
@@ -69,7 +69,7 @@ final class Segments {
     return high;
   }
 
-  /** Where the segment ends: the next one's base, or the log end offset. */
+  /** The next segment's base offset, or the log end offset for the active segment. */
   long endOffset(int index, long logEndOffset) {
     return index + 1 < list.size() ? list.get(index + 1).baseOffset() : logEndOffset;
   }

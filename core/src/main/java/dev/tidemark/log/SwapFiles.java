@@ -8,16 +8,13 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Completes a replacement of segments that was interrupted: a segment under the suffix .swap is
- * whole and stands for all segments in its range of offsets, which go before it takes its name.
- */
+/** Completes a segment replacement that a crash interrupted. A {@code .swap} segment is complete, so the segments in its offset range are deleted and it is renamed. */
 final class SwapFiles {
   private static final Logger LOG = LoggerFactory.getLogger(SwapFiles.class);
 
   private SwapFiles() {}
 
-  /** Returns the names in the folder afterwards. */
+  /** Returns the directory's file names afterwards. */
   static List<String> complete(Directory folder) throws IOException {
     List<String> names = folder.list();
     if (names.stream().noneMatch(name -> name.endsWith(FileNames.SWAP))) {
@@ -30,7 +27,7 @@ final class SwapFiles {
       String target = name.substring(0, name.length() - FileNames.SWAP.length());
       long base = FileNames.offsetIn(target, FileNames.LOG);
       if (base >= 0) {
-        LOG.warn("{}/{} replaces the segments that it was made of", folder.path(), name);
+        LOG.warn("Completing an interrupted compaction: {}/{} replaces its source segments", folder.path(), name);
         removeRange(folder, base, lastOffset(folder, name, base));
         takeTransactionIndex(folder, base);
         folder.rename(name, target);
@@ -40,10 +37,7 @@ final class SwapFiles {
     return withoutOtherIndexes(folder);
   }
 
-  /**
-   * The index of aborted transactions is not built anew: what is synced is not read again. It gets
-   * its suffix before the segment does, so where it is missing it has its name, or there is none.
-   */
+  /** The transaction index is kept, because recovery does not rescan synced segments. It is renamed before the log file, so if it has no .swap file, it has its final name or does not exist. */
   private static void takeTransactionIndex(Directory folder, long base) throws IOException {
     String index = FileNames.of(base, FileNames.TXN_INDEX);
     if (folder.exists(index + FileNames.SWAP)) {
@@ -51,7 +45,7 @@ final class SwapFiles {
     }
   }
 
-  /** The others are built anew. */
+  /** Deletes the remaining .swap indexes, which recovery rebuilds. */
   private static List<String> withoutOtherIndexes(Directory folder) throws IOException {
     for (String name : folder.list()) {
       if (name.endsWith(FileNames.SWAP)) {
@@ -77,8 +71,8 @@ final class SwapFiles {
       long base = FileNames.offsetIn(name, FileNames.LOG);
       if (base >= first && base <= last) {
         for (String suffix : FileNames.OF_SEGMENT) {
-          // One beside the segment's own name may be its new one; an old one that stays tells of
-          // transactions of which nothing is left, which hides nothing.
+          // The transaction index with the first base offset may already be the new one. If it is
+          // the old one, its extra entries name transactions without records, which is harmless.
           if (base > first || !suffix.equals(FileNames.TXN_INDEX)) {
             folder.delete(FileNames.of(base, suffix));
           }

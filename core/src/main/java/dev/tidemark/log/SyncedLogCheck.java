@@ -10,12 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Looks for damage in a log whose every append was synced before the next one began. There an
- * interrupted write can only have torn the last batch: whatever has a whole batch or a segment
- * behind it was committed once, and a recovery that cuts it away would lose all that follows. Only
- * reads.
- */
+/** A read-only check for damage in a log that syncs each append before the next. In such a log, an interrupted write can tear only the last batch. Damage that is followed by a valid batch or another segment is in committed data, and truncating there would lose everything after it. */
 final class SyncedLogCheck {
   private final Directory folder;
   private final String path;
@@ -24,7 +19,7 @@ final class SyncedLogCheck {
   private long nextOffset;
   private LastBatch last;
 
-  /** Where the last whole batch begins, at which position of its segment, and where it ends. */
+  /** The last valid batch: its base offset, its position in its segment, and its end offset. */
   record LastBatch(long baseOffset, long position, long endOffset) {}
 
   private SyncedLogCheck(Directory folder, LogFile file, long nextOffset, LastBatch last)
@@ -38,11 +33,10 @@ final class SyncedLogCheck {
   }
 
   /**
-   * Returns if recovery may cut what it finds faulty: the last whole batch, before which all is
-   * durable.
-   *
-   * @throws CorruptLog if that would cut more than the last batch
-   */
+ * Returns the last valid batch, before which everything is durable. Recovery may truncate after it.
+ *
+ * @throws CorruptLog if recovery would truncate more than a torn last batch
+ */
   static LastBatch run(Directory folder) throws IOException {
     List<Long> bases = new ArrayList<>();
     for (String name : folder.list()) {
@@ -70,7 +64,7 @@ final class SyncedLogCheck {
   private void checkBegin(long baseOffset) throws CorruptLog {
     if (baseOffset != nextOffset) {
       throw damaged(
-          0, "begins at offset " + baseOffset + " where " + nextOffset + " is due", "its name");
+          0, "starts at offset " + baseOffset + " where " + nextOffset + " is expected", "a crash cannot change its file name");
     }
   }
 
@@ -94,15 +88,15 @@ final class SyncedLogCheck {
   private @Nullable String faultOf(BatchScanner scanner) throws IOException {
     BatchHeader batch = scanner.header();
     if (batch.baseOffset() != nextOffset || batch.lastOffsetDelta() < 0) {
-      return "holds the offsets "
+      return "has the offsets "
           + batch.baseOffset()
           + " to "
           + batch.lastOffset()
           + " where "
           + nextOffset
-          + " is due";
+          + " is expected";
     }
-    return scanner.crcMatches() ? null : "holds a batch whose CRC does not match";
+    return scanner.crcMatches() ? null : "has a batch whose CRC does not match";
   }
 
   private void requireTorn(long position, String fault, @Nullable String follower)
@@ -112,11 +106,11 @@ final class SyncedLogCheck {
     }
     long whole = wholeBatchFrom(position);
     if (whole >= 0) {
-      throw damaged(position, fault, "a whole batch follows at position " + whole);
+      throw damaged(position, fault, "a valid batch follows at position " + whole);
     }
   }
 
-  /** Where a valid batch begins at or behind a fault, though not where it should; -1 without. */
+  /** The position of the first valid batch at or after {@code from}, or -1. */
   private long wholeBatchFrom(long from) throws IOException {
     ByteBuffer window =
         ByteBuffer.allocate((int) Math.min(BatchScanner.FAR_BYTES, Math.max(size - from, 0)));
@@ -140,7 +134,7 @@ final class SyncedLogCheck {
     return -1;
   }
 
-  /** Spares most places the CRC; a record takes more than a byte, which bounds the offsets. */
+  /** A cheap filter before the CRC check. A record takes more than a byte, so the file size bounds the offsets. */
   private boolean couldFollow(BatchHeader header, long position) {
     long ahead = header.baseOffset() - nextOffset;
     return ahead >= 0
@@ -164,13 +158,12 @@ final class SyncedLogCheck {
             + fault
             + ", but "
             + proof
-            + ". Each append to this log was synced before the next one began, so this is not an"
-            + " interrupted write. Nothing was changed. Restore "
+            + ". Each append to this log was synced before the next one, so this is not an interrupted write. Nothing was changed. Restore "
             + folder.path()
-            + " from a copy; only if you want to give up all that was written from offset "
+            + " from a backup. Or, to give up everything from offset "
             + nextOffset
-            + " on, cut the file to "
+            + " on, truncate the file to "
             + position
-            + " bytes and move the segments behind it away.");
+            + " bytes and move the later segments away.");
   }
 }

@@ -11,13 +11,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Looks through what a truncation is about to remove, and copies the first of it into a file beside
- * the log: raw batches, as in a segment. It goes part by part, so that nobody waits for the whole:
- * the shard that owns the log finds a part, the background takes it in.
- */
+/** Scans the batches that a truncation is about to remove, and saves the first of them as a lost tail: a file of raw batches in the partition directory. It works in parts, so that it blocks no thread for long: the log's shard finds each part, and a background thread copies it. */
 public final class TailCopy {
-  /** The name of the list of such files. */
+  /** The name of the file that lists the lost tails. */
   public static final String LIST = FileNames.LOST_TAILS;
 
   private static final int PART_BYTES = 1 << 20;
@@ -41,13 +37,13 @@ public final class TailCopy {
   private boolean hasData;
 
   /**
-   * A copy that has not begun, of what {@link PartitionLog#truncateTo} would remove.
-   *
-   * @param offset where the log is about to be cut
-   * @param leaderEpoch of the leader that has it cut
-   * @param highWatermark what is below it is counted apart
-   * @param maxBytes so much is copied, in whole batches
-   */
+ * Prepares a copy of the batches that {@link PartitionLog#truncateTo} would remove.
+ *
+ * @param offset the truncation offset
+ * @param leaderEpoch the epoch of the leader that causes the truncation
+ * @param highWatermark records below it are counted separately
+ * @param maxBytes the limit for the saved batches
+ */
   public TailCopy(
       PartitionLog log, long offset, int leaderEpoch, long highWatermark, long maxBytes) {
     this.log = log;
@@ -58,12 +54,12 @@ public final class TailCopy {
     this.maxBytes = maxBytes;
   }
 
-  /** True for the list and the files of removed batches. */
+  /** Whether the file is a lost tail or the list of them. */
   public static boolean isKept(String fileName) {
     return fileName.equals(LIST) || fileName.endsWith(FileNames.LOST_TAIL);
   }
 
-  /** The file that {@link #finish} leaves, if anything is kept. */
+  /** The file that {@link #finish} creates, if any batch is saved. */
   public String fileName() {
     return name;
   }
@@ -77,7 +73,7 @@ public final class TailCopy {
     Prefetch.before(log, nextOffset, PART_BYTES, background, action);
   }
 
-  /** The next part, for {@link #take}; null at the end. On the shard that owns the log. */
+  /** The next part for {@link #take}, or null at the end. Call on the log's shard. */
   public @Nullable FileSlice nextPart() throws IOException {
     if (nextOffset >= log.logEndOffset()) {
       return null;
@@ -91,7 +87,7 @@ public final class TailCopy {
     }
   }
 
-  /** Takes a part in and releases it. Blocks. */
+  /** Copies a part and releases it. Blocks. */
   public void take(FileSlice part) throws IOException {
     ByteBuffer batches = ByteBuffer.allocate(part.length());
     try {
@@ -109,7 +105,7 @@ public final class TailCopy {
     }
   }
 
-  /** Counts batches; returns how many bytes of them are to be kept. */
+  /** Counts the batches, and returns how many of their bytes to save. */
   private int note(ByteBuffer batches) throws CorruptLog {
     int keep = 0;
     int at = 0;
@@ -146,10 +142,10 @@ public final class TailCopy {
   }
 
   /**
-   * Makes what was taken in durable. Blocks.
-   *
-   * @return null when there is nothing to remove but epoch markers; there is no file then
-   */
+ * Makes the copy durable. Blocks.
+ *
+ * @return null if the tail has only epoch markers, in which case no file is created
+ */
   public @Nullable RemovedTail finish() throws IOException {
     if (!hasData) {
       abandon();
@@ -164,7 +160,7 @@ public final class TailCopy {
         firstOffset, lastOffset, firstEpoch, lastEpoch, records, recordsBelow, bytes, keptBytes);
   }
 
-  /** Whether an earlier copy has kept all records that were taken in here. */
+  /** Whether an earlier copy has saved all records of this one. */
   public boolean isContainedIn(RemovedTail earlier) {
     return earlier.keptBytes() == earlier.bytes()
         && firstOffset == earlier.firstOffset()
@@ -173,7 +169,7 @@ public final class TailCopy {
         && lastEpoch <= earlier.lastEpoch();
   }
 
-  /** Deletes what was copied so far: the log is not cut. Blocks. */
+  /** Deletes the partial copy. Blocks. */
   public void abandon() throws IOException {
     folder.delete(unfinishedName());
   }

@@ -15,12 +15,11 @@ public final class TimestampSearch {
   private TimestampSearch() {}
 
   /**
-   * Searches as {@link PartitionLog#offsetForTimestamp} does, or for {@code MAX_TIMESTAMP} as
-   * {@link PartitionLog#maxTimestamp}. One callback runs, in a later event of the log's shard.
-   *
-   * @param onOutdated runs if the read failed or the log lost records meanwhile
-   * @param onFailure receives what the other two throw
-   */
+ * Searches as {@link PartitionLog#offsetForTimestamp} does, or for {@code MAX_TIMESTAMP} as {@link PartitionLog#maxTimestamp}. One callback runs, in a later event of the log's shard.
+ *
+ * @param onOutdated runs if the read failed or records were removed meanwhile
+ * @param onFailure receives any exception from the other two callbacks
+ */
   public static void start(
       PartitionLog log,
       long timestampMs,
@@ -32,7 +31,7 @@ public final class TimestampSearch {
     LogView view = log.view();
     LogView.Read<Result> search =
         state -> search(new LogReader(state), timestampMs, endOffsetExclusive);
-    // One at a time in each log directory bounds the memory for decompression.
+    // One search at a time per log directory bounds the memory for decompression.
     background.run(
         "search in " + Prefetch.logDirOf(log.folder()),
         () -> Optional.ofNullable(view.read(search)),

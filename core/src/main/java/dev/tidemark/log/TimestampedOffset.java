@@ -1,10 +1,8 @@
 package dev.tidemark.log;
 
 /**
- * A record found by time.
+ * The result of a search by timestamp.
  *
- * @param timestampMs its timestamp
- * @param offset its offset
- * @param leaderEpoch the epoch of its batch, or -1
+ * @param leaderEpoch the leader epoch of the record's batch, or -1
  */
 public record TimestampedOffset(long timestampMs, long offset, int leaderEpoch) {}

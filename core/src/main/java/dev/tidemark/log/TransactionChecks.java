@@ -5,14 +5,11 @@ import dev.tidemark.protocol.BatchHeader;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps a leader from appending records that no marker would end, or a marker that is too late. */
+/** Prevents a leader from appending transactional records that no marker would end, or a late marker. */
 public final class TransactionChecks {
   private TransactionChecks() {}
 
-  /**
-   * Starts a verification. Returns null if the log alone decides on the producer's batch: its
-   * transaction is open here, or its epoch is outdated.
-   */
+  /** Starts a verification. Returns null if none is needed, because the producer's transaction is already open in this log or its epoch is stale. */
   public static @Nullable TransactionGuard guard(PartitionLog log, long producerId, short epoch) {
     ProducerWindow window = log.producers().find(producerId);
     return window != null && (epoch < window.epoch() || window.isOpenIn(epoch))
@@ -21,11 +18,11 @@ public final class TransactionChecks {
   }
 
   /**
-   * Checks a transactional batch, right before its append.
-   *
-   * @param guard of the verification that succeeded, if there was one
-   * @param startsAtZero whether sequences restart with each transaction, as in version 2
-   */
+ * Checks a transactional batch, right before its append.
+ *
+ * @param guard from the successful verification, if there was one
+ * @param startsAtZero whether sequences restart with each transaction, as in transaction version 2
+ */
   public static void checkBatch(
       PartitionLog log, BatchHeader batch, @Nullable TransactionGuard guard, boolean startsAtZero)
       throws RefusedAppend {
@@ -52,10 +49,7 @@ public final class TransactionChecks {
     }
   }
 
-  /**
-   * A marker of version 2 has a later epoch than its records. One in the epoch of an open
-   * transaction is therefore a late copy of the previous transaction's marker (KIP-1228).
-   */
+  /** With transaction version 2, a marker has a higher epoch than its records. A marker in the epoch of an open transaction is therefore a late copy of the previous transaction's marker (KIP-1228). */
   public static void checkVersion2Marker(PartitionLog log, long producerId, short epoch)
       throws RefusedAppend {
     ProducerWindow window = log.producers().find(producerId);

@@ -1,9 +1,8 @@
 package dev.tidemark.log;
 
 /**
- * The moment at which a leader asked the coordinator whether a partition is in a transaction. The
- * coordinator's "yes" holds only if no marker of that producer was appended since (KIP-890).
+ * The log's state when a leader started to verify a transaction with the coordinator. The verification is valid only if no marker of that producer was appended since (KIP-890).
  *
- * @param generation changes whenever the log forgets a producer, and with it its last marker
+ * @param generation changes whenever the log removes a producer, and with it the offset of its last marker
  */
 public record TransactionGuard(Object generation, long logEndOffset) {}

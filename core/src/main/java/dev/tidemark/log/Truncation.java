@@ -9,12 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Truncates a log without waiting for the disk. The log is shorter at once, and that is durable
- * with the next flush, before which nothing may be appended over removed records.
+ * Truncates a log without waiting for the disk. The log is shorter immediately, but the truncation is durable only after the next flush, and nothing may be appended before that.
  *
- * <p>A crash at any point leaves a whole prefix of the old log: segments lose their names from the
- * end on, and the flush truncates the remaining file only after it has synced those names. Indexes
- * and epochs may be shorter than that prefix; recovery rebuilds them from the recovery point on.
+ * <p>A crash at any point leaves a prefix of the old log: segments are renamed from last to first, and the flush truncates the remaining file only after it has synced those renames. The indexes and epochs may be shorter than that prefix; recovery rebuilds them from the recovery point on.
  */
 final class Truncation {
   private static final Logger LOG = LoggerFactory.getLogger(Truncation.class);
@@ -31,7 +28,8 @@ final class Truncation {
       if (!state.epochs.startsBelow(offset).equals(state.epochs.starts())) {
         Probe.TRUNCATION_OF_EPOCHS_ALONE.reached();
       }
-      // Also without a record to cut a conflicting epoch must go, or a follower asks for ever.
+      // A conflicting epoch must be removed even if no record is, or the follower would diverge
+      // forever.
       state.epochs.truncateFromEnd(offset);
       state.writeEpochs();
       return;
@@ -66,7 +64,7 @@ final class Truncation {
     restoreProducers(end, current);
   }
 
-  /** Even if none is known now: an expired producer is back once its marker is removed. */
+  /** Replays even if the log has no producers: removing its marker brings an expired producer back. */
   private void restoreProducers(long endOffset, @Nullable PreparedTruncation prepared)
       throws IOException {
     ProducerState replayed = prepared == null ? null : prepared.producersAt(endOffset);
@@ -91,7 +89,7 @@ final class Truncation {
     }
     BatchScanner scanner = segment.near(position);
     if (!scanner.next()) {
-      throw new CorruptLog(segment.path() + " holds no batch at position " + position);
+      throw new CorruptLog(segment.path() + " has no batch at position " + position);
     }
     return new Boundary(position, scanner.header().baseOffset());
   }
@@ -103,7 +101,7 @@ final class Truncation {
       TxnIndexChecksum.onTruncated(state.folder, active.baseOffset());
     }
     LogFile file =
-        active.file(); // its first use checks it against the size that is about to change
+        active.file(); // first, because opening checks the file against the segment's size
     active.truncate(position, offset);
     Directory folder = state.folder;
     state.flushes.beginNextWith(
@@ -121,7 +119,7 @@ final class Truncation {
     state.drop(last);
   }
 
-  /** An empty log that begins and ends at {@code offset}. */
+  /** Empties the log and restarts it at {@code offset}. */
   void truncateFullyAndStartAt(long offset) throws IOException {
     LOG.info(
         "[Log partition={}, dir={}] Truncate and start at offset {}",

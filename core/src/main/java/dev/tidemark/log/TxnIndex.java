@@ -9,10 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The aborted transactions whose markers stand in one segment, in the order of the markers. No file
- * without any. Entries are not kept on the heap: a segment can have millions.
- */
+/** The index of the aborted transactions whose markers are in one segment, in marker order. The file is created with the first entry. Entries are not kept on the heap, since a segment can have millions. */
 final class TxnIndex {
   private static final int ENTRY_BYTES = 34;
   private static final int READ_ENTRIES = 120;
@@ -20,7 +17,7 @@ final class TxnIndex {
 
   private final Directory folder;
   private final String name;
-  private long count = -1; // until the file is looked at
+  private long count = -1; // until the file size is read
   private @Nullable LogFile file;
   private boolean growing;
 
@@ -33,7 +30,7 @@ final class TxnIndex {
     return name;
   }
 
-  /** True once after the file was opened or its segment was sealed. */
+  /** Returns true on the first call after the index was loaded or its segment was sealed. */
   boolean startsGrowing() {
     boolean starts = !growing;
     growing = true;
@@ -52,10 +49,10 @@ final class TxnIndex {
   }
 
   /**
-   * Adds the transactions that touch the range to {@code found}.
-   *
-   * @return true if no later segment has any
-   */
+ * Adds the transactions that overlap the range to {@code found}.
+ *
+ * @return true if no later segment can have any
+ */
   boolean collect(long startOffset, long endOffsetExclusive, List<AbortedTxn> found)
       throws IOException {
     for (long next = firstEndingAtOrAfter(startOffset); next < count(); next += READ_ENTRIES) {
@@ -122,11 +119,7 @@ final class TxnIndex {
     count++;
   }
 
-  /**
-   * Forgets transactions whose marker stands at or above {@code offset}. Returns true if there were
-   * any: the file must then be synced before the next append, since an entry that came back would
-   * make readers drop good records.
-   */
+  /** Removes the transactions whose marker is at or above {@code offset}. Returns true if there were any. The file must then be synced before the next append, since an entry that reappeared would make consumers drop valid records. */
   boolean truncate(long offset) throws IOException {
     long kept = firstEndingAtOrAfter(offset);
     if (kept == count()) {
@@ -137,7 +130,7 @@ final class TxnIndex {
     return true;
   }
 
-  /** Empties it before its entries are found again in the log. */
+  /** Empties the index before it is rebuilt from the log. */
   void reset() throws IOException {
     if (folder.exists(name) && folder.size(name) > 0) {
       open().truncate(0);
@@ -153,7 +146,7 @@ final class TxnIndex {
     return file;
   }
 
-  /** The file to sync, or null when there is none. */
+  /** The file to sync, or null if the index is empty. */
   @Nullable LogFile fileIfAny() throws IOException {
     return count() == 0 ? null : open();
   }

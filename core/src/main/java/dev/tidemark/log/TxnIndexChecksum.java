@@ -13,13 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file beside a transaction index with its size and CRC. The index has neither, and one that
- * lacks an entry would pass aborted records as committed.
+ * A file with the size and CRC of a transaction index. The index has no checksum of its own, and a missing entry would expose aborted records as committed.
  *
- * <p>While the index grows, the file is empty or has one more byte, so that it confirms nothing,
- * and covers all but the newest entries. Sealing the segment thus reads only those. The file is
- * never synced: if it is stale or torn, opening the log rebuilds the index from the segment, which
- * only costs time.
+ * <p>While the index grows, this file is empty or has one extra byte, so that it validates nothing. It then covers all but the newest entries, and sealing the segment reads only those. The file is never synced: if it is stale or torn, recovery rebuilds the index from the segment, which only costs time.
  */
 final class TxnIndexChecksum {
   private static final Logger LOG = LoggerFactory.getLogger(TxnIndexChecksum.class);
@@ -27,10 +23,10 @@ final class TxnIndexChecksum {
   private static final int READ_BYTES = 64 << 10;
   private static final int SEALED_BYTES = Long.BYTES + Integer.BYTES;
 
-  /** The entries that the file may lag behind. They fit {@link #READ_BYTES}. */
+  /** The number of entries by which the file may lag behind the index. They fit {@link #READ_BYTES}. */
   static final int MAX_LAG_ENTRIES = 1_024;
 
-  /** Castagnoli's, with its bits reversed. */
+  /** The CRC-32C polynomial, bit-reversed. */
   private static final int POLYNOMIAL = 0x82f63b78;
 
   /** The CRC-32C of an index's first bytes. */
@@ -63,7 +59,7 @@ final class TxnIndexChecksum {
     return SegmentMarkers.name(PREFIX, baseOffset);
   }
 
-  /** The index grows. An earlier checksum would confirm it if it lost the new entries. */
+  /** Call before the index grows. The old checksum would otherwise validate an index that lost its new entries. */
   static void begin(Directory folder, long baseOffset) throws IOException {
     try (LogFile file = folder.open(name(baseOffset), Directory.OpenMode.READ_WRITE)) {
       if (file.size() == SEALED_BYTES) {
@@ -72,10 +68,7 @@ final class TxnIndexChecksum {
     }
   }
 
-  /**
-   * Before recovery empties the index of a synced segment. With no checksum or a stale one, the
-   * next start could trust what an interrupted recovery has left. Blocks.
-   */
+  /** Call before recovery empties the index of a synced segment. With a missing or stale checksum, the next startup could trust the partial index of an interrupted recovery. Blocks. */
   static void beginRebuild(Directory folder, long baseOffset) throws IOException {
     try (LogFile file = folder.open(name(baseOffset), Directory.OpenMode.READ_WRITE)) {
       file.truncate(0);
@@ -84,12 +77,12 @@ final class TxnIndexChecksum {
     folder.sync();
   }
 
-  /** Covers the entries that a growing index has gained. */
+  /** Extends the checksum over the new entries of a growing index. */
   static void catchUp(Directory folder, long baseOffset) {
     record(folder, baseOffset, null, true);
   }
 
-  /** The index has lost entries, and may grow to its old size with others. */
+  /** Call after the index was truncated, since it may grow back to its old size with other entries. */
   static void onTruncated(Directory folder, long baseOffset) {
     try {
       if (folder.exists(name(baseOffset))) {
@@ -108,12 +101,12 @@ final class TxnIndexChecksum {
     folder.delete(name(baseOffset));
   }
 
-  /** Records the index as it is now, if the segment has one. The log goes on if that fails. */
+  /** Writes the final checksum, if the segment has an index. A failure is only logged. */
   static void update(Directory folder, long baseOffset) {
     record(folder, baseOffset, null, false);
   }
 
-  /** The same with a sum that was computed in the background. */
+  /** Writes a final checksum that was computed in the background. */
   static void update(Directory folder, long baseOffset, Sum sum) {
     record(folder, baseOffset, sum, false);
   }
@@ -142,7 +135,7 @@ final class TxnIndexChecksum {
         : new Sum(bytes.getLong(0), bytes.getInt(Long.BYTES));
   }
 
-  /** Reads the whole index only if {@code earlier} is of no use. */
+  /** Extends {@code earlier} to the end of the index, or reads the whole index if that is not possible. */
   private static Sum resume(Directory folder, long baseOffset, Sum earlier) throws IOException {
     String index = FileNames.of(baseOffset, FileNames.TXN_INDEX);
     long lag = folder.size(index) - earlier.bytes();
@@ -156,14 +149,14 @@ final class TxnIndexChecksum {
     }
   }
 
-  /** False for an index without a checksum, which an earlier release has written. */
+  /** Whether the stored checksum does not match the index. False if there is none, as in logs of earlier releases. */
   static boolean contradicts(Directory folder, long baseOffset) throws IOException {
     return folder.exists(name(baseOffset))
         && !ByteBuffer.wrap(folder.readAll(name(baseOffset)))
             .equals(compute(folder, baseOffset).encode(false));
   }
 
-  /** The segments among these files whose index has no checksum, or another one. */
+  /** The base offsets of the segments whose index has a missing or mismatched checksum. */
   static List<Long> unconfirmed(Directory folder, List<String> names) throws IOException {
     NavigableSet<Long> recorded = SegmentMarkers.among(names, PREFIX);
     List<Long> found = new ArrayList<>();
@@ -181,7 +174,7 @@ final class TxnIndexChecksum {
     return found;
   }
 
-  /** Once recovery has filled the indexes. A full disk must not keep the log from opening. */
+  /** Call after recovery has filled the indexes. Failures are only logged, so that the log opens on a full disk. */
   static void updateAll(LogState state) {
     try {
       for (long baseOffset : unconfirmed(state.folder, state.folder.list())) {

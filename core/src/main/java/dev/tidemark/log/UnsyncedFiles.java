@@ -8,12 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Small files that are replaced without waiting for the disk: written beside, renamed, and synced
- * with the next flush. A power loss may leave the old file, the new one or a torn one; whoever
- * reads such a file at opening can tell and do without it. They are remembered by name, so that a
- * log that waits for its flush holds no file open.
- */
+/** Replaces small files without waiting for the disk: writes a temporary file, renames it, and syncs it with the next flush. A power loss may leave the old file, the new one or a torn one, which recovery can detect and do without. Files are tracked by name, so that a log holds none open while it waits for its flush. */
 final class UnsyncedFiles {
   private final Directory folder;
   private List<String> written = List.of();
@@ -31,10 +26,7 @@ final class UnsyncedFiles {
     namesChanged = true;
   }
 
-  /**
-   * Writes a file of a log that is new and holds no record. It becomes durable with the first
-   * record; a new log that is lost with all its files is made again.
-   */
+  /** Writes a file of a new, empty log. It becomes durable with the first record. If all files of a new log are lost, the log is created again. */
   void create(String name, byte[] content) throws IOException {
     write(name, content);
     noteWritten(name);
@@ -47,7 +39,7 @@ final class UnsyncedFiles {
     }
   }
 
-  /** A file that was written before is to be synced. */
+  /** Schedules an existing file for the next flush. */
   void noteWritten(String name) {
     if (!written.contains(name)) {
       if (written.isEmpty()) {
@@ -61,7 +53,7 @@ final class UnsyncedFiles {
     namesChanged = true;
   }
 
-  /** True once after names in the folder changed. */
+  /** Returns whether the directory needs a sync, and clears that flag. */
   boolean takeNamesChanged() {
     boolean was = namesChanged;
     namesChanged = false;
@@ -72,13 +64,12 @@ final class UnsyncedFiles {
     return namesChanged;
   }
 
-  /** All was synced. */
   void clear() {
     written = List.of();
     namesChanged = false;
   }
 
-  /** The names of the files to sync; some may be gone by then. */
+  /** Returns and clears the names of the files to sync. Some may be deleted before the sync. */
   List<String> take() {
     List<String> names = written;
     written = List.of();

@@ -8,22 +8,17 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Writes the unsynced end of a log again, in place, after a sync failed. The kernel tells of a page
- * it could not write once, then takes it for clean: the next sync succeeds without it (the "fsync
- * gate" of 2018), also that of the next process, which sees the page still. Only a new write makes
- * it dirty again. Indexes are not concerned, recovery builds them anew.
- */
+/** Rewrites the unsynced end of a log in place after a failed sync. The kernel reports a failed page write once and then marks the page clean ("fsyncgate", 2018). Later syncs succeed without writing the page, even in the next process, which can still read it. Only a new write makes the page dirty again. Indexes need no rewrite, because recovery rebuilds them. */
 final class UnsyncedRewrite {
   private static final int CHUNK_BYTES = 1 << 20;
 
   private UnsyncedRewrite() {}
 
   /**
-   * Rewrites and syncs every segment that holds something at or above the recovery point.
-   *
-   * @param from the position in the first of them before which all is synced
-   */
+ * Rewrites and syncs every segment with data at or above the recovery point.
+ *
+ * @param from the position in the first such segment below which everything is synced
+ */
   static void run(Directory folder, long recoveryPoint, long from) throws IOException {
     List<String> unsynced = new ArrayList<>();
     for (String name : folder.list()) {
@@ -46,7 +41,7 @@ final class UnsyncedRewrite {
     }
   }
 
-  /** Rewrites what a log that is open has not synced; the next flush syncs it. */
+  /** Rewrites the unsynced data of an open log. The next flush syncs it. */
   static void run(LogState state) throws IOException {
     long synced = state.flushes.syncedEndOffset();
     ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);

@@ -6,23 +6,18 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Copies what a read has found, for a broker that acts on it or decodes it for a client. Such a
- * client cannot check a CRC as a Kafka consumer does.
- */
+/** Copies and validates the result of a read, for cases in which the broker uses or decodes the records itself, so that no Kafka consumer checks their CRC. */
 public final class VerifiedReads {
   private VerifiedReads() {}
 
-  /**
-   * All batches of {@code read}, which is released. Throws {@link CorruptLog} if one is damaged.
-   */
+  /** Returns all batches of {@code read} and releases it. Throws {@link CorruptLog} if one is damaged. */
   public static ByteBuffer batches(PartitionLog log, LogRead read) throws IOException {
     ByteBuffer batches = read.copyAndRelease(Integer.MAX_VALUE);
     require(log, read, rulesOf(log).faultIn(batches, 0, endOffset(read)));
     return batches;
   }
 
-  /** The same for the first header of a read that is not empty; it cannot check the CRC. */
+  /** Returns the first header of a non-empty read and releases it. Validates the header, but not the CRC. */
   public static BatchHeader firstHeader(PartitionLog log, LogRead read) throws IOException {
     BatchHeader header = new BatchHeader().wrap(read.copyAndRelease(BatchHeader.SIZE), 0);
     require(log, read, rulesOf(log).violation(header, 0, endOffset(read)));

@@ -1,4 +1,4 @@
-/** The log of one partition: segments, indexes, epochs, producers, recovery, retention. */
+/** The log of one partition: segments, indexes, leader epochs, producer state, recovery, retention and compaction. */
 @NullMarked
 package dev.tidemark.log;
 

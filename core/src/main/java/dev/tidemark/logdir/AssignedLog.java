@@ -13,12 +13,12 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.Replicas;
 
 /**
- * A log that cluster metadata says is to be here.
+ * A log that the cluster metadata assigns to this broker.
  *
- * @param directoryId the data folder that it is assigned to (KIP-858)
+ * @param directoryId the log directory that it is assigned to (KIP-858)
  */
 public record AssignedLog(LogId id, Uuid directoryId, LogSettings settings) {
-  /** The replicas that {@code image} assigns to a broker within a share, by topic and partition. */
+  /** The replicas in {@code share} that {@code image} assigns to a broker, sorted by topic and partition. */
   public static List<AssignedLog> allOf(
       MetadataImage image, int nodeId, Share share, Function<String, LogSettings> settings) {
     List<AssignedLog> assigned = new ArrayList<>();

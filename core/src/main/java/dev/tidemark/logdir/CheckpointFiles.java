@@ -15,17 +15,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The checkpoint files of one log directory, into which each data shard writes its share. All
- * methods but {@link #hasAllOf} block, and run in the directory's {@linkplain
- * LogDirWork#CHECKPOINTS checkpoint queue} or before any log is opened.
+ * The checkpoint files of one log directory, into which each data shard writes its share. All methods except {@link #hasAllOf} block, and run in the directory's {@linkplain LogDirWork#CHECKPOINTS checkpoint queue} or before any log is opened.
  *
- * <p>The boot id vouches for every entry. So the file keeps the previous one until all shards have
- * replaced their entries, and until then a kill passes for a power loss.
+ * <p>The boot id applies to every entry. The file therefore keeps the previous boot id until all shards have replaced their entries, and until then a kill is treated as a power loss.
  */
 final class CheckpointFiles {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointFiles.class);
 
-  /** The end offset of a log that leaves the directory. */
+  /** In place of an end offset: the log is leaving this directory. */
   static final long GONE = -1;
 
   private final Directory directory;
@@ -33,7 +30,7 @@ final class CheckpointFiles {
   private final Set<Share> completeShares = ConcurrentHashMap.newKeySet();
   private @Nullable String writtenBootId;
 
-  // A change of leaders truncates many logs, so what was read is kept until the next checkpoint.
+  // A leader change truncates many logs, so the files' content is cached until the next checkpoint.
   private @Nullable LogDirCheckpoint lastRead;
   private @Nullable Map<LogId, Long> lastReadCleaned;
 
@@ -42,7 +39,7 @@ final class CheckpointFiles {
     this.bootId = bootId;
   }
 
-  /** Whether the file holds what this process knows of a share; callable from any thread. */
+  /** Whether this process has written all entries of the share. Callable from any thread. */
   boolean hasAllOf(Share share) {
     return completeShares.contains(share);
   }
@@ -66,7 +63,7 @@ final class CheckpointFiles {
     completeShares.add(share);
   }
 
-  /** Changes some entries of a share that was written in full before. */
+  /** Updates some entries of a share that has been written in full. */
   void writeChanges(List<LogId> gone, List<LogDirCheckpoint.Entry> entries, Map<LogId, Long> limits)
       throws IOException {
     lastRead = null;
@@ -87,7 +84,7 @@ final class CheckpointFiles {
     }
   }
 
-  /** Adds one entry, also before any share was written in full. */
+  /** Adds one entry, even if no share has been written in full. */
   void add(LogDirCheckpoint.Entry entry) throws IOException {
     lastRead = null;
     LogDirCheckpoint known = readOrEmpty();
@@ -118,10 +115,10 @@ final class CheckpointFiles {
     }
   }
 
-  /** Returns once nothing on the disk claims more of these logs than their new end offsets. */
+  /** Durably lowers the checkpointed offsets of these logs to their new end offsets. */
   void lower(Map<LogId, Long> endOffsets) throws IOException {
     LogDirCheckpoint known = lastRead == null ? readOrEmpty() : lastRead;
-    lastRead = null; // until it is written, it is not what the disk has
+    lastRead = null; // the cache is invalid until the write succeeds
     boolean changes = false;
     for (Map.Entry<LogId, Long> one : endOffsets.entrySet()) {
       LogDirCheckpoint.Entry entry = known.of(one.getKey());
@@ -143,7 +140,7 @@ final class CheckpointFiles {
     lastReadCleaned = cleaned;
   }
 
-  /** A summary describes the files as they are, and they are about to change. */
+  /** An entry with a summary always needs an update, since the files are about to change. */
   private static boolean claimsMore(LogDirCheckpoint.Entry entry, long endOffset) {
     return entry.summary() != null
         || entry.recoveryPoint() > endOffset
@@ -167,7 +164,7 @@ final class CheckpointFiles {
     try {
       return lastReadCleaned == null ? CleanerCheckpoint.read(directory) : lastReadCleaned;
     } catch (CorruptLog e) {
-      return new LinkedHashMap<>(); // it claims nothing
+      return new LinkedHashMap<>(); // a damaged file has no offsets to lower
     }
   }
 
@@ -175,7 +172,7 @@ final class CheckpointFiles {
     try {
       return LogDirCheckpoint.read(directory);
     } catch (CorruptLog e) {
-      LOG.warn("{}; the next checkpoint writes it anew", e.getMessage());
+      LOG.warn("{}; the next checkpoint rewrites it", e.getMessage());
       completeShares.clear();
       return new LogDirCheckpoint("");
     }

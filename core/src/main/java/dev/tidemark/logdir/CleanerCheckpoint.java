@@ -14,14 +14,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Up to where the logs of a data folder were compacted, in a file of our own. Kafka's file names
- * topics by name alone; it would call the first records of a topic clean that was deleted and
- * created again, and then tombstones in them go and the values they delete stay. It is written for
- * Kafka's tools.
+ * The cleaner offsets of a log directory, keyed by topic id. Kafka's cleaner-offset-checkpoint has only topic names, so it would mark the first records of a recreated topic as clean; their tombstones would then be removed and the deleted values kept. That file is written only for Kafka's tools.
  *
- * <p>The file is a text like Kafka's: a version (0), the number of entries, then a line with topic
- * id, topic, partition and offset for each, and at last the CRC-32C of all that. Reading and
- * writing block.
+ * <p>The format is text, like Kafka's: a version (0), the number of entries, one line per partition with topic id, topic, partition and offset, and the CRC-32C of all that. All methods block.
  */
 public final class CleanerCheckpoint {
   public static final String FILE = "tidemark-cleaner-checkpoint";
@@ -30,7 +25,7 @@ public final class CleanerCheckpoint {
 
   private CleanerCheckpoint() {}
 
-  /** Nothing when there is no file; throws {@link CorruptLog} when it is damaged. */
+  /** Returns an empty map if there is no file. Throws {@link CorruptLog} if it is damaged. */
   public static Map<LogId, Long> read(Directory folder) throws IOException {
     Map<LogId, Long> offsets = new LinkedHashMap<>();
     if (!folder.exists(FILE)) {
@@ -44,7 +39,7 @@ public final class CleanerCheckpoint {
       }
       List<String> lines = text.substring(0, end).lines().toList();
       if (!lines.get(0).equals(VERSION)) {
-        throw new IllegalArgumentException("it has version " + lines.get(0));
+        throw new IllegalArgumentException("unsupported version " + lines.get(0));
       }
       int count = Integer.parseInt(lines.get(1));
       for (String line : lines.subList(2, 2 + count)) {
@@ -64,7 +59,7 @@ public final class CleanerCheckpoint {
     return "%08x\n".formatted(crc.getValue());
   }
 
-  /** Replaces both files, ours first; after a power loss the old or the new one is there. */
+  /** Replaces this file and then Kafka's, each atomically and durably. */
   public static void write(Directory folder, Map<LogId, Long> offsets) throws IOException {
     StringBuilder text = new StringBuilder(16 + 64 * offsets.size());
     text.append(VERSION).append('\n').append(offsets.size()).append('\n');

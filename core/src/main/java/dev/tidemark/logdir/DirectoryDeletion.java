@@ -19,10 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Deletes the directories of one shard's partitions in one log directory, in the background. Each
- * is renamed soon, which frees its name, and removed after a delay. Owned by the data shard.
- */
+/** Deletes the directories of one shard's partitions in one log directory, in the background. Each is first renamed, which frees its name, and is removed after a delay. Owned by the data shard. */
 public final class DirectoryDeletion {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryDeletion.class);
 
@@ -41,12 +38,12 @@ public final class DirectoryDeletion {
   private @Nullable Runnable whenIdle;
 
   /**
-   * A partition to delete.
-   *
-   * @param isLeft other brokers have the partition now, so its lost tails stay
-   * @param isSyncing a sync or truncation may still use the directory's name
-   * @param delayMs from the rename until the files are removed
-   */
+ * A partition to delete.
+ *
+ * @param isLeft whether it was reassigned to other brokers, in which case its lost tails are kept
+ * @param isSyncing whether a sync or truncation may still use the directory's name
+ * @param delayMs the time from the rename until the files are removed
+ */
   public record Deletion(LogId id, boolean isLeft, boolean isSyncing, long delayMs) {}
 
   public DirectoryDeletion(
@@ -62,7 +59,7 @@ public final class DirectoryDeletion {
     this.onNamesFreed = onNamesFreed;
   }
 
-  /** True while a deleted partition still has the name that {@code id} needs. */
+  /** Whether a deleted partition's directory still has the name that {@code id} needs. */
   public boolean occupies(LogId id) {
     return !occupied.isEmpty() && occupied.contains(id.folderName());
   }
@@ -91,7 +88,7 @@ public final class DirectoryDeletion {
       return;
     }
     leaving.add(one.id());
-    // It may be assigned here again, and must not count as missing then.
+    // The partition may be assigned here again, and must not count as missing then.
     folder.forget(one.id());
     checkpoint.forget(
         one.id(),
@@ -130,7 +127,7 @@ public final class DirectoryDeletion {
         () -> rename(batch),
         (namesByDelay, failure) -> {
           if (namesByDelay == null) {
-            LOG.error("Deleted logs stay in {}", folder.directory().path(), failure);
+            LOG.error("Cannot rename the directories of deleted partitions in {}", folder.directory().path(), failure);
           } else {
             namesByDelay.forEach((ms, names) -> timers.schedule(ms, () -> remove(names)));
           }
@@ -138,7 +135,7 @@ public final class DirectoryDeletion {
         });
   }
 
-  /** In the background. */
+  /** Runs in the background. */
   private Map<Long, List<String>> rename(List<Deletion> batch) {
     Map<Long, List<String>> namesByDelay = new TreeMap<>();
     for (Deletion one : batch) {
@@ -147,10 +144,10 @@ public final class DirectoryDeletion {
         if (folder.holds(id) && folder.confirmOwner(id)) {
           String name = one.isLeft() ? folder.renameForLeaving(id) : folder.renameForDeletion(id);
           namesByDelay.computeIfAbsent(one.delayMs(), ms -> new ArrayList<>()).add(name);
-          LOG.info("Deleted the log of {}; its files go in a moment", id);
+          LOG.info("Deleted the log of {}; its files are scheduled for removal", id);
         }
       } catch (IOException e) {
-        LOG.error("The log of {} cannot be deleted; its folder stays", id, e);
+        LOG.error("Cannot delete the log of {}; its directory remains", id, e);
       }
     }
     return namesByDelay;
@@ -169,7 +166,7 @@ public final class DirectoryDeletion {
     }
   }
 
-  /** Deletes a folder that has no partition's name any more. */
+  /** Schedules the removal of a directory that has already been renamed. */
   public void deleteLater(String name, long delayMs) {
     timers.schedule(delayMs, () -> remove(List.of(name)));
   }
@@ -183,7 +180,7 @@ public final class DirectoryDeletion {
         },
         (done, failure) -> {
           if (failure != null) {
-            LOG.error("Deleted logs stay in {}", folder.directory().path(), failure);
+            LOG.error("Cannot remove the directories of deleted partitions in {}", folder.directory().path(), failure);
           }
         });
   }
@@ -196,10 +193,11 @@ public final class DirectoryDeletion {
     }
   }
 
-  /** Deletes the lost tails that partitions of deleted topics have left. */
+  /** Deletes the lost tails that reassigned partitions of these deleted topics have left behind. */
   public void deleteLostTails(List<Uuid> topicIds) {
     Directory directory = folder.directory();
-    // Behind the renames that leave such directories; shared, as every shard finds them all.
+    // Runs after the pending renames, which create such directories, and in a shared queue, since
+    // every shard finds them all.
     work.afterQueued(
         LogDirWork.NAMES,
         () ->

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads whose folder a partition folder is, from Kafka's {@code partition.metadata}. */
+/** Reads the topic id from a partition directory's {@code partition.metadata}. */
 final class FoundTopicId {
   private static final Logger LOG = LoggerFactory.getLogger(FoundTopicId.class);
   static final String FILE = "partition.metadata";
@@ -16,7 +16,7 @@ final class FoundTopicId {
 
   private FoundTopicId() {}
 
-  /** Null when there is no such file, or nothing in it that can be read. */
+  /** Returns null if the file is missing or unreadable. */
   static @Nullable Uuid read(Directory partitionFolder) {
     try {
       if (!partitionFolder.exists(FILE)) {

@@ -14,7 +14,7 @@ import dev.tidemark.log.TailCopy;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** The copy of a log that grows in another data folder. All of it blocks. */
+/** The copy of a log that is being built in another log directory. Its operations block. */
 public final class FutureLog {
   private static final int STEP_BYTES = 1 << 20;
 
@@ -29,7 +29,7 @@ public final class FutureLog {
     this.log = log;
   }
 
-  /** Begins an empty copy in {@code folder}; what an attempt before has left goes. */
+  /** Creates an empty copy in {@code logDir}, replacing that of an earlier attempt. */
   public static FutureLog begin(
       LogId id, Directory folder, LogSettings settings, long logStartOffset, Clock clock)
       throws IOException {
@@ -49,7 +49,7 @@ public final class FutureLog {
     return log.sizeInBytes();
   }
 
-  /** Drops what was copied so far, and starts where {@code source} does. */
+  /** Discards the copied records, and restarts at the log start offset of {@code source}. */
   public void startOver(CopySource source) throws IOException {
     source.start(log);
   }
@@ -62,7 +62,7 @@ public final class FutureLog {
     log.flushAndWait();
   }
 
-  /** Copies the rest of a source that nobody writes to any more, and syncs all. */
+  /** Copies the rest of a source that is no longer written to, and closes the copy cleanly. */
   public void complete(PartitionLog source, CopySource attempt) throws IOException {
     while (log.logEndOffset() < source.logEndOffset()) {
       CopySource.Step step = attempt.read(log.logEndOffset(), STEP_BYTES);
@@ -76,7 +76,7 @@ public final class FutureLog {
     log.close(true);
   }
 
-  /** The lost tails and the purge mark go along. */
+  /** Copies the lost tails and the purge mark. */
   private void copyOwnFiles(Directory from) throws IOException {
     for (String file : from.list()) {
       if (TailCopy.isKept(file) || file.equals(PurgeMark.FILE)) {
@@ -100,14 +100,14 @@ public final class FutureLog {
     }
   }
 
-  /** Gives the completed copy the partition's name. */
+  /** Renames the completed copy to the partition's directory name. */
   public void takeName() throws IOException {
     folder.rename(name, log.id().folderName());
     named = true;
     folder.sync();
   }
 
-  /** True once it has the partition's name: it is whole, and from now on the one that counts. */
+  /** True once the copy has been renamed, which makes it the current log. */
   public boolean isNamed() {
     return named;
   }

@@ -8,25 +8,25 @@ import java.util.Map;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/** What a format writes of who votes in the metadata log of a new cluster (KIP-853). */
+/** The initial voters of the metadata log, as written when a node is formatted (KIP-853). */
 public sealed interface InitialVoters {
   /**
-   * This node is the whole cluster, and nobody calls its controller.
-   *
-   * @param properties its server.properties, since the format writes the first records
-   */
+ * A standalone node: it is the whole cluster, and no other node connects to its controller.
+ *
+ * @param properties its server.properties, since formatting writes the first metadata records
+ */
   record Alone(Map<String, String> properties) implements InitialVoters {}
 
-  /** This node votes alone at first; others may join. */
+  /** This node is the only initial voter; others may join. */
   record Itself(String listenerName, QuorumAddress address) implements InitialVoters {}
 
-  /** The same list on each of the first controllers. */
+  /** An explicit list, which must be the same on all initial controllers. */
   record Listed(String listenerName, List<QuorumVoter> voters) implements InitialVoters {
     public Listed {
       voters = List.copyOf(voters);
     }
 
-    /** Null when the node is not in the list. */
+    /** Returns null if the node is not in the list. */
     @Nullable Uuid directoryId(int nodeId) {
       return voters.stream()
           .filter(voter -> voter.nodeId() == nodeId)
@@ -36,20 +36,17 @@ public sealed interface InitialVoters {
     }
   }
 
-  /** The node hears it from others: a broker, or a controller that joins later. */
+  /** The node learns the voters from the quorum: it is a broker, or a controller that joins later. */
   record Unknown() implements InitialVoters {}
 
-  /**
-   * Reads Kafka's form of a list: {@code ID@HOST:PORT:DIRECTORY_ID}, separated by commas. Throws
-   * {@link IllegalArgumentException} with one line that says what is wrong.
-   */
+  /** Parses Kafka's list format: {@code ID@HOST:PORT:DIRECTORY_ID}, separated by commas. Throws {@link IllegalArgumentException} with a one-line message if it is invalid. */
   static Listed parse(String listenerName, String text) {
     List<QuorumVoter> voters = new ArrayList<>();
     for (String element : text.split(",", -1)) {
       QuorumVoter voter = parseOne(element.trim());
       if (voters.stream().anyMatch(other -> clash(other, voter))) {
         throw new IllegalArgumentException(
-            "'" + element.trim() + "' has the id or the directory id of another controller");
+            "'" + element.trim() + "' has the same node id or directory id as another controller");
       }
       voters.add(voter);
     }
@@ -78,7 +75,7 @@ public sealed interface InitialVoters {
       return new QuorumVoter(nodeId, directoryId, new QuorumAddress(host, portNumber));
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
       throw new IllegalArgumentException(
-          "'%s' is no controller; each is ID@HOST:PORT:DIRECTORY_ID, with a directory id of 'tidemark random-uuid'"
+          "'%s' is not a valid controller; expected ID@HOST:PORT:DIRECTORY_ID, with a directory id from 'tidemark random-uuid'"
               .formatted(text),
           e);
     }

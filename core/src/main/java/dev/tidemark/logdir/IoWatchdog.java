@@ -3,24 +3,21 @@ package dev.tidemark.logdir;
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Timers;
 
-/**
- * Notices when works that run one after the other do not come back: a kernel may wait for a disk
- * for ever, and no error ends that. Owned by one shard; costs a timer while something is under way.
- */
+/** Detects a hung task in a sequential background queue. The kernel may wait for a disk forever without returning an error. Owned by one shard; holds one timer while tasks are pending. */
 final class IoWatchdog {
   private final Clock clock;
   private final Timers timers;
   private final long limitMs;
   private final Runnable onHang;
   private int underWay;
-  private long sinceMs; // when the one that runs began, which is when the one before it ended
+  private long sinceMs; // the running task's start, which is its predecessor's end
   private boolean looking;
-  private boolean told; // of the one that runs
+  private boolean told; // for the running task
 
-  /** A stalled shard hears late of what has ended: it gets a moment to do so before it judges. */
+  /** A stalled shard receives completions late, so a hang is confirmed by a second check after this delay. */
   private static final long SECOND_LOOK_MS = 1_000;
 
-  /** {@code onHang} is called once for each work that takes longer than {@code limitMs}. */
+  /** {@code onHang} is called once for each task that takes longer than {@code limitMs}. */
   IoWatchdog(Clock clock, Timers timers, long limitMs, Runnable onHang) {
     this.clock = clock;
     this.timers = timers;
@@ -28,7 +25,6 @@ final class IoWatchdog {
     this.onHang = onHang;
   }
 
-  /** A work was queued. */
   void begun() {
     if (underWay++ == 0) {
       sinceMs = clock.monotonicMs();
@@ -36,7 +32,7 @@ final class IoWatchdog {
     lookLater();
   }
 
-  /** The oldest work has ended, one way or the other. */
+  /** The oldest task has succeeded or failed. */
   void ended() {
     underWay--;
     told = false;

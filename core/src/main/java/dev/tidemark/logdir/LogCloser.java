@@ -11,16 +11,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Closes the logs of a stopping broker cleanly, in the background on several threads. Where many
- * wait for a sync, one sync of each data folder stands for all.
- */
+/** Closes logs cleanly at shutdown, on several background threads. If many logs need a sync, one file system sync per log directory replaces their individual syncs. */
 public final class LogCloser {
   private static final Logger LOG = LoggerFactory.getLogger(LogCloser.class);
   private static final int QUEUES = 4;
   private static final int CHUNK = 128;
 
-  /** Up to so many logs are synced one by one. */
+  /** Up to this number of logs are synced individually. */
   private static final int FEW = 64;
 
   private final Shard shard;
@@ -29,7 +26,7 @@ public final class LogCloser {
   private final List<PartitionLog> unsynced = new ArrayList<>();
   private @Nullable Throwable failure;
 
-  /** {@code done} hears on the shard, after all were closed, what failed first, or null. */
+  /** {@code done} runs on the shard after all logs are closed, with the first failure or null. */
   public LogCloser(Shard shard, List<Directory> folders, Consumer<@Nullable Throwable> done) {
     this.shard = shard;
     this.folders = List.copyOf(folders);
@@ -37,23 +34,23 @@ public final class LogCloser {
   }
 
   private interface Step {
-    /** Returns true for a log that needs more. */
+    /** Returns true if the log still needs a sync. */
     boolean run(PartitionLog log) throws IOException;
   }
 
-  /** What became of some logs. */
+  /** The result of a step on one chunk of logs. */
   private record Outcome(List<PartitionLog> needMore, @Nullable IOException failure) {}
 
-  /** Closes one that is not needed any more, for whatever it is worth. */
+  /** Closes a log without syncing it. A failure is only logged. */
   public static void closeUnneeded(PartitionLog log) {
     try {
       log.close(false);
     } catch (IOException e) {
-      LOG.warn("The log of {} was not closed in order: {}", log.id(), e.getMessage());
+      LOG.warn("Cannot close the log of {}: {}", log.id(), e.getMessage());
     }
   }
 
-  /** {@code failed} are logs that cannot be closed cleanly. */
+  /** Closes {@code logs} cleanly, and {@code failed} without a sync. */
   public void close(List<PartitionLog> logs, List<PartitionLog> failed) {
     inChunks(
         failed,

@@ -20,14 +20,9 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a data folder knew of its partitions when it was last written down, in one file of our own.
- * Kafka's three checkpoint files hold offsets for its tools, but name topics by name alone: after a
- * topic was deleted and created again they would speak of the old one. Here an entry counts only
- * for the topic id it was written for, and all entries are of one moment.
+ * The checkpoint of a log directory: the offsets and summary of each partition, in one file. Kafka's three checkpoint files are written only for its tools, because they have only topic names and would apply a deleted topic's offsets to a recreated one. Here each entry has a topic id, and all its offsets are written atomically.
  *
- * <p>The file: a version, the boot id of the kernel, the number of entries, the entries, their
- * verified and difference offsets (which 0.1.0 neither writes nor reads), and the CRC-32C of all
- * that. Numbers are big-endian; texts have a length of 2 bytes and are UTF-8.
+ * <p>The format: a version, the kernel's boot id, the number of entries, the entries, their verified and difference offsets (which 0.1.0 neither writes nor reads), and the CRC-32C of all that. Numbers are big-endian; strings are UTF-8 with a 2-byte length.
  */
 public final class LogDirCheckpoint {
   public static final String FILE = "tidemark-checkpoint";
@@ -38,9 +33,7 @@ public final class LogDirCheckpoint {
   private final String bootId;
   private final Map<String, Entry> entries;
 
-  /**
-   * {@code bootId}: the run of the kernel under which this was known; empty if it cannot be told.
-   */
+  /** Creates an empty checkpoint. {@code bootId} is the kernel's boot id, or empty if it is unknown. */
   public LogDirCheckpoint(String bootId) {
     this(bootId, new LinkedHashMap<>());
   }
@@ -50,28 +43,24 @@ public final class LogDirCheckpoint {
     this.entries = entries;
   }
 
-  /** The same entries, not a copy of them, under another boot id. */
+  /** A view of the same entries with another boot id. */
   LogDirCheckpoint withBootId(String other) {
     return new LogDirCheckpoint(other, entries);
   }
 
-  /** A copy without order, of which each thread may change its own partitions. */
+  /** An unordered copy, in which each thread may change the entries of its own partitions. */
   LogDirCheckpoint concurrentCopy() {
     return new LogDirCheckpoint(bootId, new ConcurrentHashMap<>(entries));
   }
 
   /**
-   * One partition.
-   *
-   * @param recoveryPoint every offset below it was synced
-   * @param logStartOffset the lowest offset that may be read
-   * @param highWatermark exclusive
-   * @param summary what spares a look at the files, if they are as they were
-   * @param verifiedOffset the log has matched another replica below it; below the log start offset
-   *     if its first segments are lost
-   * @param differenceOffset where it differs from another replica; {@link Long#MAX_VALUE} if
-   *     nowhere
-   */
+ * The checkpoint of one partition.
+ *
+ * @param recoveryPoint every offset below it was synced
+ * @param summary lets the log be opened without reading its files, if they are unchanged
+ * @param verifiedOffset the log has matched another replica below it; lower than the log start offset if its first segments are lost
+ * @param differenceOffset where the log differs from another replica, or {@link Long#MAX_VALUE}
+ */
   public record Entry(
       LogId id,
       long recoveryPoint,
@@ -80,7 +69,7 @@ public final class LogDirCheckpoint {
       @Nullable LogSummary summary,
       long verifiedOffset,
       long differenceOffset) {
-    /** One of a log that has not been compared with another replica. */
+    /** An entry for a log that has not been compared with another replica. */
     public Entry(
         LogId id,
         long recoveryPoint,
@@ -97,12 +86,12 @@ public final class LogDirCheckpoint {
           Long.MAX_VALUE);
     }
 
-    /** One whose next opening has to look at the files. */
+    /** An entry without a summary, so that the log is loaded from its files. */
     public Entry(LogId id, long recoveryPoint, long logStartOffset, long highWatermark) {
       this(id, recoveryPoint, logStartOffset, highWatermark, null);
     }
 
-    /** What is known of a replica now; without {@code summary} its next opening reads the files. */
+    /** The current state of a replica. Without {@code summary}, the log is loaded from its files. */
     public static Entry of(HostedReplica replica, @Nullable LogSummary summary) {
       PartitionLog log = replica.log();
       return new Entry(
@@ -115,21 +104,22 @@ public final class LogDirCheckpoint {
           replica.marks().differenceOffset());
     }
 
-    /** The same, but the next opening has to look at the files. */
+    /** A copy that makes the log load from its files. */
     public Entry withoutSummary() {
       return new Entry(
           id, recoveryPoint, logStartOffset, highWatermark, null, verifiedOffset, differenceOffset);
     }
 
-    /** The same for a copy of the log, which no comparison has read. */
+    /** The entry for a copy of the log, which has not been compared with any replica. */
     public Entry unverified() {
-      // A verified offset below the log start offset would say that the first segments are missing.
+      // A verified offset below the log start offset would mean that the first segments are
+      // missing.
       long none = Math.min(verifiedOffset, logStartOffset);
       return new Entry(
           id, recoveryPoint, logStartOffset, highWatermark, summary, none, differenceOffset);
     }
 
-    /** What still holds of it once the log ends at {@code endOffset}. */
+    /** The entry that is valid after a truncation to {@code endOffset}. */
     Entry limitedTo(long endOffset) {
       return new Entry(
           id,
@@ -151,7 +141,7 @@ public final class LogDirCheckpoint {
     return bootId;
   }
 
-  /** Nothing when there is no file; throws {@link CorruptLog} when it is damaged. */
+  /** Returns an empty checkpoint if there is no file. Throws {@link CorruptLog} if it is damaged. */
   public static LogDirCheckpoint read(Directory folder) throws IOException {
     if (!folder.exists(FILE)) {
       return new LogDirCheckpoint("");
@@ -159,7 +149,7 @@ public final class LogDirCheckpoint {
     ByteBuffer file = ByteBuffer.wrap(folder.readAll(FILE));
     try {
       if (file.getInt() != VERSION) {
-        throw new IllegalArgumentException("it is of another version");
+        throw new IllegalArgumentException("unsupported version");
       }
       int end = file.limit() - Integer.BYTES;
       if (file.getInt(end) != crc(file, end)) {
@@ -167,7 +157,7 @@ public final class LogDirCheckpoint {
       }
       return parse(file.limit(end));
     } catch (IndexOutOfBoundsException | BufferUnderflowException e) {
-      throw new CorruptLog("%s/%s is damaged: it is cut off".formatted(folder.path(), FILE));
+      throw new CorruptLog("%s/%s is damaged: it is truncated".formatted(folder.path(), FILE));
     } catch (IllegalArgumentException e) {
       throw new CorruptLog("%s/%s is damaged: %s".formatted(folder.path(), FILE, e.getMessage()));
     }
@@ -179,7 +169,7 @@ public final class LogDirCheckpoint {
     String topic = "";
     for (int i = 0; i < count; i++) {
       String next = text(file);
-      topic = next.equals(topic) ? topic : next; // one object for all partitions of a topic
+      topic = next.equals(topic) ? topic : next; // one string for all partitions of a topic
       LogId id = new LogId(topic, file.getInt(), new Uuid(file.getLong(), file.getLong()));
       long recoveryPoint = file.getLong();
       long logStartOffset = file.getLong();
@@ -206,7 +196,7 @@ public final class LogDirCheckpoint {
     return (int) crc.getValue();
   }
 
-  /** Replaces the file; after a power loss the old or the new one is there. Blocks. */
+  /** Replaces the file atomically and durably. Blocks. */
   void write(Directory folder) throws IOException {
     int bytes = 2 * MAX_TEXT_BYTES;
     List<Entry> all = List.copyOf(entries.values());
@@ -249,30 +239,29 @@ public final class LogDirCheckpoint {
     entries.put(entry.id().folderName(), entry);
   }
 
-  /** Forgets a partition; of another topic with its name nothing is forgotten. */
+  /** Removes a partition's entry, unless it belongs to another topic id. */
   void remove(LogId id) {
     if (of(id) != null) {
       entries.remove(id.folderName());
     }
   }
 
-  /** What is known of exactly this partition of exactly this topic, or null. */
+  /** The entry of this partition and topic id, or null. */
   @Nullable Entry of(LogId id) {
     Entry entry = entries.get(id.folderName());
     return entry != null && entry.id().topicId().equals(id.topicId()) ? entry : null;
   }
 
-  /** Whether a folder of this name was one of a partition. */
+  /** Whether there is an entry for a partition directory of this name. */
   public boolean hasFolder(String name) {
     return entries.containsKey(name);
   }
 
-  /** Forgets what is not needed any more. */
   void keepOnly(Predicate<LogId> needed) {
     entries.values().removeIf(entry -> !needed.test(entry.id()));
   }
 
-  /** In the order in which they came. */
+  /** The entries, in insertion order. */
   public Iterable<Entry> all() {
     return entries.values();
   }

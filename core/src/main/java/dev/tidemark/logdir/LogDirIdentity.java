@@ -10,55 +10,44 @@ import java.util.Properties;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Whose a data folder is: the content of its {@code meta.properties}, which is Kafka's, version 1,
- * plus {@code tidemark.format.version}.
+ * The content of a log directory's {@code meta.properties}: Kafka's version 1, plus {@code tidemark.format.version}.
  *
- * @param clusterId the cluster, a base64 UUID by custom
- * @param nodeId the node
- * @param directoryId this folder, among all of the cluster
- * @param formatVersion the version of the layout of what is in it
+ * @param clusterId by convention a base64 UUID
+ * @param directoryId unique within the cluster
+ * @param formatVersion the version of the directory's layout
  */
 public record LogDirIdentity(String clusterId, int nodeId, Uuid directoryId, int formatVersion) {
-  /** The newest layout this version reads and the one it writes. */
+  /** The layout that this release writes, and the newest that it reads. */
   public static final int CURRENT_FORMAT = 1;
 
-  /** The file. */
   public static final String FILE = "meta.properties";
 
   private static final String WRITER = "Written by Tidemark";
   private static final String FORMAT_KEY = "tidemark.format.version";
 
-  /**
-   * Names that a folder may hold and still count as empty. The launcher creates {@code .cache} if
-   * the folder is its user's home, and an interrupted format leaves the last.
-   */
+  /** Entries that a directory may contain and still count as empty. The launcher creates {@code .cache} if the directory is its user's home, and an interrupted format leaves the {@code .tmp} file. */
   private static final List<String> NOT_DATA =
       List.of("lost+found", ".snapshot", ".snapshots", ".zfs", ".cache", ".lock", FILE + ".tmp");
 
-  /**
-   * Reads the identity of a folder; empty when it is not formatted. Throws {@link
-   * LogDirRejectedException} for folders of others, newer ones and damaged ones.
-   */
+  /** Returns empty if the directory is not formatted. Throws {@link LogDirRejectedException} if the file is Apache Kafka's, is damaged, or has a newer format. */
   public static Optional<LogDirIdentity> read(Directory folder) throws IOException {
     return folder.exists(FILE)
         ? Optional.of(parse(folder.path(), folder.readAll(FILE)))
         : Optional.empty();
   }
 
-  /**
-   * Throws {@link LogDirRejectedException} when a folder that is to be formatted holds something.
-   */
+  /** Throws {@link LogDirRejectedException} if a directory that is to be formatted is not empty. */
   static void refuseContent(Directory folder) throws IOException {
     for (String name : folder.list()) {
       if (!NOT_DATA.contains(name)) {
         throw new LogDirRejectedException(
-            "%s has no %s but is not empty (it holds %s): it is left as it is; choose an empty folder."
+            "%s has no %s but is not empty (it contains %s). Nothing was changed; choose an empty directory."
                 .formatted(folder.path(), FILE, name));
       }
     }
   }
 
-  /** Writes the file; the folder must exist. */
+  /** Writes the file. The directory must exist. */
   public void write(Directory folder) throws IOException {
     String text =
         ("# " + WRITER + ". It says whose this folder is; do not edit it.\n")
@@ -83,13 +72,13 @@ public record LogDirIdentity(String clusterId, int nodeId, Uuid directoryId, int
     }
     if (format == null) {
       throw new LogDirRejectedException(
-          "%s holds data of Apache Kafka (its %s has no %s): it is left as it is; choose another folder."
+          "%s contains data of Apache Kafka (its %s has no %s). Nothing was changed; choose another directory."
               .formatted(path, FILE, FORMAT_KEY));
     }
     int formatVersion = number(path, properties, FORMAT_KEY);
     if (formatVersion > CURRENT_FORMAT) {
       throw new LogDirRejectedException(
-          "%s was written by a newer Tidemark (format %d, this version reads up to %d): it is left as it is; start the newer version."
+          "%s was written by a newer Tidemark (format %d, this version reads up to %d). Nothing was changed; start the newer version."
               .formatted(path, formatVersion, CURRENT_FORMAT));
     }
     return new LogDirIdentity(
@@ -99,7 +88,7 @@ public record LogDirIdentity(String clusterId, int nodeId, Uuid directoryId, int
         formatVersion);
   }
 
-  /** Apache Kafka's file is whole but for our own key; a damaged one of ours is not Kafka's. */
+  /** Distinguishes Apache Kafka's file, which lacks only the format key, from a damaged file of Tidemark. */
   private static boolean isKafkas(Properties properties, byte[] content) {
     return !new String(content, StandardCharsets.UTF_8).contains(WRITER)
         && properties.containsKey("version")
@@ -134,7 +123,7 @@ public record LogDirIdentity(String clusterId, int nodeId, Uuid directoryId, int
 
   private static LogDirRejectedException damaged(String path, String key, String what) {
     return new LogDirRejectedException(
-        "%s/%s is damaged (%s %s): restore the file from a backup, or choose another folder."
+        "%s/%s is damaged (%s %s): restore the file from a backup, or choose another directory."
             .formatted(path, FILE, key, what));
   }
 }

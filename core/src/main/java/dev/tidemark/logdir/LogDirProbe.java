@@ -9,12 +9,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.apache.kafka.common.Uuid;
 
-/**
- * Tries whether a data folder is still the one it was, answers, takes writes and has room: what
- * tells a failed folder from a single partition that failed. Blocks.
- */
+/** Checks that a log directory still has its identity, accepts writes and has free space. This distinguishes a failed log directory from a single failed partition. Blocks. */
 public final class LogDirProbe {
-  /** A folder with less is as good as full: the next append of a client may not fit. */
+  /** With less free space a directory counts as full, since the next append may not fit. */
   static final long MIN_ROOM_BYTES = 2 << 20;
 
   private static final String FILE = ".tidemark-probe";
@@ -22,7 +19,7 @@ public final class LogDirProbe {
 
   private LogDirProbe() {}
 
-  /** The folder is healthy, but disk space or file descriptors are short. */
+  /** The log directory is healthy, but is short of disk space or file descriptors. */
   public static final class FolderFull extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -31,7 +28,7 @@ public final class LogDirProbe {
     }
   }
 
-  /** Writes, syncs and deletes a small file; throws what the disk says, or {@link FolderFull}. */
+  /** Writes, syncs and deletes a small file. Throws the I/O error, or {@link FolderFull}. */
   public static void run(Directory folder, Uuid directoryId) throws IOException {
     try {
       requireIdentity(folder, directoryId);
@@ -50,7 +47,7 @@ public final class LogDirProbe {
     return Arrays.stream(Shortage.values()).anyMatch(one -> one.explains(failure.getMessage()));
   }
 
-  /** A disk that was unmounted leaves a folder that takes writes, but is another one. */
+  /** An unmounted disk leaves a mount point that is writable, but is not the log directory. */
   private static void requireIdentity(Directory folder, Uuid directoryId) throws IOException {
     try {
       boolean same =
@@ -59,7 +56,7 @@ public final class LogDirProbe {
               .orElse(false);
       if (!same) {
         throw new IOException(
-            "%s is not the folder with directory.id %s any more: its disk was unmounted or replaced"
+            "%s is no longer the log directory with directory.id %s: its disk was unmounted or replaced"
                 .formatted(folder.path(), directoryId));
       }
     } catch (LogDirRejectedException e) {
@@ -67,7 +64,7 @@ public final class LogDirProbe {
     }
   }
 
-  /** Throws {@link FolderFull} when the folder's volume is full. */
+  /** Throws {@link FolderFull} if the directory's volume is full. */
   public static void requireRoom(Directory folder) throws IOException {
     long usableBytes = folder.usableBytes();
     if (usableBytes < MIN_ROOM_BYTES) {

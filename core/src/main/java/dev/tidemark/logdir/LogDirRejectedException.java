@@ -1,9 +1,6 @@
 package dev.tidemark.logdir;
 
-/**
- * A data folder that this broker must not use. Nothing in it was changed. The message is one line
- * that names the folder, the reason and what to do.
- */
+/** This broker must not use a log directory, and has changed nothing in it. The message is one line with the directory, the reason and the remedy. */
 public final class LogDirRejectedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -6,11 +6,11 @@ import dev.tidemark.log.LogId;
 import java.util.function.Predicate;
 
 /**
- * A data folder as clients may ask for it.
+ * A log directory's state, for DescribeLogDirs.
  *
- * @param online false when the folder failed
- * @param holds which partitions lie in it
- * @param work where slow work on it goes, so that it holds up no other folder
+ * @param online false if the directory has failed
+ * @param holds whether a partition is in the directory
+ * @param work the directory's own queues, so that slow I/O delays no other directory
  */
 public record LogDirStatus(
     Directory directory, boolean online, Predicate<LogId> holds, Background work) {}

@@ -5,25 +5,17 @@ import dev.tidemark.env.Directory;
 import dev.tidemark.env.Shard;
 import dev.tidemark.replica.PartitionLeader;
 
-/**
- * The slow work on one data folder. Each kind of it has a queue for each folder, so that a disk
- * that hangs holds up no other. Of syncs and probes it notices when they do not come back. Owned by
- * the data shard.
- */
+/** The background queues of one log directory. Each directory has its own, so that a hung disk delays no other. Syncs and probes are watched for hangs. Owned by the data shard. */
 public final class LogDirWork implements Background {
-  /** The queue of probes. */
   public static final String PROBES = "probe";
 
   /** The {@linkplain #shared shared} queue of checkpoints, broker epoch files and markers. */
   public static final String CHECKPOINTS = "checkpoint";
 
-  /** The queue that creates and renames the directories of partitions. */
+  /** The queue that creates and renames partition directories. */
   public static final String NAMES = "names";
 
-  /**
-   * So long one sync or one probe may take. Syncing a whole segment to a slow and busy disk stays
-   * below; it is also when Linux begins to complain of a task that hangs.
-   */
+  /** The timeout for one sync or probe. Syncing a whole segment to a slow, busy disk takes less, and Linux reports a hung task after the same time. */
   public static final long MAX_MS = 120_000;
 
   private final Background background;
@@ -33,9 +25,11 @@ public final class LogDirWork implements Background {
   private final IoWatchdog probes;
 
   /**
-   * @param first data shard 0
-   * @param onHang called on the shard when a sync or a probe took longer than it may
-   */
+ * Creates the queues.
+ *
+ * @param first data shard 0
+ * @param onHang called on the shard when a sync or probe times out
+ */
   public LogDirWork(Shard shard, Shard first, Directory folder, Runnable onHang) {
     this.shared = new SharedQueues(first, shard, folder);
     this.background = shard.background();
@@ -44,7 +38,7 @@ public final class LogDirWork implements Background {
     this.probes = new IoWatchdog(shard.clock(), shard.timers(), MAX_MS, onHang);
   }
 
-  /** Runs {@code action} on the shard after the completions of all that is in a queue now. */
+  /** Runs {@code action} on the shard after all tasks that are currently in the queue have completed. */
   public void afterQueued(String queue, Runnable action) {
     run(queue, () -> queue, (done, none) -> action.run());
   }

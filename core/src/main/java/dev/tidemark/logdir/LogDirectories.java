@@ -16,11 +16,11 @@ import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
-/** Formats the data folders of a node and checks at the start that they belong to it. */
+/** Formats a node's log directories, and checks at startup that they belong to it. */
 public final class LogDirectories {
   private LogDirectories() {}
 
-  /** True when none of the folders is formatted; throws {@link LogDirRejectedException}. */
+  /** Whether none of the directories is formatted. Throws {@link LogDirRejectedException}. */
   public static boolean areUnformatted(List<Directory> folders) throws IOException {
     for (Directory folder : folders) {
       if (LogDirIdentity.read(folder).isPresent()) {
@@ -30,16 +30,11 @@ public final class LogDirectories {
     return true;
   }
 
-  /** A new cluster's id. */
   public static String newClusterId(Randomness randomness) {
     return RandomIds.next(randomness).toString();
   }
 
-  /**
-   * Makes empty folders the ones of a node of a cluster, and writes what the metadata log begins
-   * with into the first folder. Folders that are this node's already are left as they are, so that
-   * an interrupted format can be run again. Throws {@link LogDirRejectedException}.
-   */
+  /** Formats empty directories for a node, and bootstraps the metadata log in the first. Directories that already belong to the node are kept, so that an interrupted format can be run again. Throws {@link LogDirRejectedException}. */
   public static List<LogDirIdentity> format(
       List<Directory> folders,
       String clusterId,
@@ -51,7 +46,7 @@ public final class LogDirectories {
     return format(folders, clusterId, nodeId, voters, List.of(), randomness, clock);
   }
 
-  /** The same, with records that a new cluster's metadata log is to begin with. */
+  /** Formats the directories, with additional bootstrap records for a new cluster's metadata log. */
   public static List<LogDirIdentity> format(
       List<Directory> folders,
       String clusterId,
@@ -104,7 +99,7 @@ public final class LogDirectories {
         && found.isPresent()
         && !found.get().directoryId().equals(directoryId)) {
       throw new LogDirRejectedException(
-          "%s is formatted with the directory id %s, not with %s: it is left as it is; name that id, or choose another folder."
+          "%s is formatted with the directory id %s, not with %s. Nothing was changed; use that id, or choose another directory."
               .formatted(folder.path(), found.get().directoryId(), directoryId));
     }
   }
@@ -127,7 +122,7 @@ public final class LogDirectories {
     }
   }
 
-  /** What they have decided since counts more than who votes first. */
+  /** An existing metadata log takes precedence over the initial voters. */
   private static void writeVoters(
       Directory folder, List<QuorumVoter> voters, String listenerName, Clock clock)
       throws IOException {
@@ -136,10 +131,7 @@ public final class LogDirectories {
     }
   }
 
-  /**
-   * The identities of a node's folders, in their order. Throws {@link LogDirRejectedException} when
-   * one is not formatted, of another node, or when they are of different clusters.
-   */
+  /** Reads the identities of a node's log directories, in order. Throws {@link LogDirRejectedException} if one is unformatted or belongs to another node or cluster. */
   public static List<LogDirIdentity> load(List<Directory> folders, int nodeId) throws IOException {
     List<LogDirIdentity> identities = new ArrayList<>();
     for (Directory folder : folders) {
@@ -147,7 +139,7 @@ public final class LogDirectories {
       if (identity == null) {
         throw new LogDirRejectedException(
             holdsPartitions(folder)
-                ? "%s holds partitions, but %s is missing: restore that file from a copy."
+                ? "%s contains partitions, but %s is missing: restore that file from a backup."
                     .formatted(folder.path(), LogDirIdentity.FILE)
                 : "%s is not formatted: run 'tidemark format' with the same configuration first%s."
                     .formatted(folder.path(), mountHint(folders, folder)));
@@ -158,7 +150,7 @@ public final class LogDirectories {
       for (LogDirIdentity other : identities) {
         if (other.directoryId().equals(identity.directoryId())) {
           throw new LogDirRejectedException(
-              "%s has the same directory id as another folder of log.dirs: it is a copy; remove it from log.dirs."
+              "%s has the same directory id as another entry of log.dirs: it is a copy; remove it from log.dirs."
                   .formatted(folder.path()));
         }
       }
@@ -181,27 +173,25 @@ public final class LogDirectories {
       }
       return false;
     } catch (IOException e) {
-      return false; // most likely there is no such folder
+      return false; // most likely the directory does not exist
     }
   }
 
-  /** An empty folder beside others that are not is rather a disk that is missing. */
+  /** An empty directory next to formatted ones is probably an unmounted disk. */
   private static String mountHint(List<Directory> folders, Directory empty) throws IOException {
     for (Directory folder : folders) {
       if (!folder.path().equals(empty.path()) && folder.exists(LogDirIdentity.FILE)) {
-        return "; but if there were data in it, its disk is not mounted: mount it instead";
+        return "; but if it had data, its disk is not mounted: mount it instead";
       }
     }
     return "; for a controller of an existing cluster, " + QuorumBootstrap.SEE_RUNBOOK;
   }
 
   /**
-   * Refuses a node whose folders hold partitions but whose first folder has no metadata log: it
-   * would start as an empty cluster and take its own data for strays; and one whose metadata log is
-   * that of another node or cluster than its folders. Throws {@link LogDirRejectedException}.
-   *
-   * @param canFetch the node gets a missing metadata log from the quorum, so it may lack one
-   */
+ * Throws {@link LogDirRejectedException} if the metadata log belongs to another node or cluster, is not in the first directory, or is missing although there are partitions. The node would otherwise start as an empty cluster and treat its own data as stray.
+ *
+ * @param canFetch whether the node can fetch a missing metadata log from the quorum
+ */
   public static void requireMetadataLog(List<Directory> folders, boolean canFetch)
       throws IOException {
     String log = SingleVoterLog.LOG_ID.folderName();
@@ -213,7 +203,7 @@ public final class LogDirectories {
     for (Directory folder : folders) {
       if (holdsMetadata(folder, log)) {
         throw new LogDirRejectedException(
-            "The metadata log is in %s, but log.dirs begins with %s, and metadata.log.dir has no effect: put %s first in log.dirs."
+            "The metadata log is in %s, but log.dirs starts with %s, and metadata.log.dir has no effect: put %s first in log.dirs."
                 .formatted(folder.path(), folders.get(0).path(), folder.path()));
       }
     }
@@ -224,7 +214,7 @@ public final class LogDirectories {
       for (String name : folder.list()) {
         if (name.matches(".+-\\d+") && !name.equals(log) && folder.isDirectory(name)) {
           throw new LogDirRejectedException(
-              "%s/%s is missing or empty, though %s holds %s: without it nothing says which topics there are; restore it from a copy, or start with empty folders."
+              "%s/%s is missing or empty, though %s contains %s. The topics are unknown without the metadata log; restore it from a backup, or start with empty directories."
                   .formatted(folders.get(0).path(), log, folder.path(), name));
         }
       }
@@ -241,12 +231,12 @@ public final class LogDirectories {
       Directory folder, LogDirIdentity identity, String clusterId, int nodeId) {
     if (!identity.clusterId().equals(clusterId)) {
       throw new LogDirRejectedException(
-          "%s belongs to cluster %s, not to %s: it is left as it is; choose another folder."
+          "%s belongs to cluster %s, not to %s. Nothing was changed; choose another directory."
               .formatted(folder.path(), identity.clusterId(), clusterId));
     }
     if (identity.nodeId() != nodeId) {
       throw new LogDirRejectedException(
-          "%s belongs to node %d, but node.id is %d: it is left as it is; set node.id=%d or choose another folder."
+          "%s belongs to node %d, but node.id is %d. Nothing was changed; set node.id=%d or choose another directory."
               .formatted(folder.path(), identity.nodeId(), nodeId, identity.nodeId()));
     }
   }

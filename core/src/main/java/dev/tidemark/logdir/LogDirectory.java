@@ -24,11 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * One of the folders under {@code log.dirs}: which partitions it holds, and what was known of them
- * when the broker last ran. All data shards share it, and each changes only the entries of its own
- * partitions. Methods that throw {@link IOException} block.
- */
+/** One entry of {@code log.dirs}: its partitions, and the checkpoint that was read at startup. All data shards share it, and each changes only the entries of its own partitions. Methods that throw {@link IOException} block. */
 public final class LogDirectory {
   private static final Logger LOG = LoggerFactory.getLogger(LogDirectory.class);
 
@@ -47,7 +43,7 @@ public final class LogDirectory {
   private final LogDirCheckpoint known;
   private final boolean sameBoot;
 
-  /** What was set aside before, and what of it was taken back. */
+  /** The stray and damaged directories found at startup. {@code restored} lists those that were given back to their partitions. */
   private final Set<String> strays = new TreeSet<>();
 
   private final Set<String> takenBack = ConcurrentHashMap.newKeySet();
@@ -74,10 +70,10 @@ public final class LogDirectory {
   }
 
   /**
-   * Reads what stands in the folder and takes the clean marker away before anything is written.
-   *
-   * @param bootId the run of the kernel, empty when it cannot be told
-   */
+ * Loads a log directory, and deletes the clean shutdown marker before any log is written.
+ *
+ * @param bootId the kernel's boot id; empty if unknown
+ */
   public static LogDirectory load(Directory directory, Uuid directoryId, String bootId)
       throws IOException {
     LogDirCheckpoint known = readOrNothing(directory);
@@ -124,13 +120,13 @@ public final class LogDirectory {
     return folder;
   }
 
-  /** Told before it is done, since it may take long and cannot be taken back. */
+  /** Logs first, since the deletion may take long and cannot be undone. */
   private static void finishDeletions(Directory directory, List<String> names) throws IOException {
     if (names.isEmpty()) {
       return;
     }
     LOG.info(
-        "Deleting in {} what is left of {} deleted partitions: {}",
+        "Deleting in {} the remaining files of {} deleted partitions: {}",
         directory.path(),
         names.size(),
         String.join(", ", names.subList(0, Math.min(names.size(), MAX_NAMES_TOLD)))
@@ -140,12 +136,12 @@ public final class LogDirectory {
     }
   }
 
-  /** Without it every log is checked from its start, and nothing is known to have been synced. */
+  /** Without a checkpoint, every log is recovered from its start and nothing counts as synced. */
   private static LogDirCheckpoint readOrNothing(Directory directory) {
     try {
       return LogDirCheckpoint.read(directory);
     } catch (IOException e) {
-      LOG.warn("{}; the partitions of this folder are checked from their start", e.getMessage());
+      LOG.warn("{}; the partitions of this log directory are recovered from their start", e.getMessage());
       return new LogDirCheckpoint("");
     }
   }
@@ -154,22 +150,21 @@ public final class LogDirectory {
     return directory;
   }
 
-  /** Its files that tell how far its logs can be trusted. */
   CheckpointFiles checkpoint() {
     return checkpoint;
   }
 
-  /** Its identity wherever it is mounted. */
+  /** The id from {@code meta.properties}, which does not depend on the mount point. */
   public Uuid directoryId() {
     return directoryId;
   }
 
-  /** Whether this is the first start since it was formatted. */
+  /** Whether this is the first startup since the directory was formatted. */
   boolean isNew() {
     return isNew;
   }
 
-  /** The incarnation of the broker that last used it. */
+  /** The incarnation of the broker that last used the directory. */
   public BrokerEpochFiles.Stored storedEpoch() {
     return storedEpoch;
   }
@@ -178,31 +173,28 @@ public final class LogDirectory {
     return cleanStop;
   }
 
-  /**
-   * True when all that was written since the last checkpoint is still there, if perhaps only in the
-   * kernel's memory: a process that is killed takes nothing with it.
-   */
+  /** Whether the checkpoint was written since the machine last booted. All later writes then still exist, at least in the page cache, because killing a process loses none. */
   public boolean isSameBoot() {
     return sameBoot;
   }
 
-  /** True when a folder is known to be that of this topic id, without a look into it. */
+  /** Whether the checkpoint has this partition with this topic id. Does no I/O. */
   public boolean isKnownAs(LogId id) {
     return known.of(id) != null;
   }
 
-  /** What was known of a partition at the start, or null. */
+  /** A partition's checkpoint entry, as read at startup or passed to {@link #remember}; or null. */
   public LogDirCheckpoint.@Nullable Entry known(LogId id) {
     return known.of(id);
   }
 
-  /** The high watermark that was known of a partition, 0 without one. */
+  /** A partition's checkpointed high watermark, or 0. */
   public long knownHighWatermark(LogId id) {
     LogDirCheckpoint.Entry entry = known.of(id);
     return entry == null ? 0 : entry.highWatermark();
   }
 
-  /** Forgets what was known of partitions at the start, unless it is still needed. */
+  /** Drops the checkpoint entries in memory that are no longer needed. */
   public void forgetKnown(Predicate<LogId> needed) {
     known.keepOnly(needed);
   }
@@ -211,7 +203,7 @@ public final class LogDirectory {
     return partitionFolders.contains(id.folderName());
   }
 
-  /** True when a move of the partition to this folder had begun when the broker last ran. */
+  /** Whether an interrupted move of the partition to this directory has left a future log. */
   boolean hasCopyOf(LogId id) {
     return !copies.isEmpty() && copies.contains(futureName(id));
   }
@@ -234,17 +226,17 @@ public final class LogDirectory {
     return partitionFolders.stream().sorted().toList();
   }
 
-  /** Throws when the partition was in this folder before and no power loss can have taken it. */
+  /** Throws if the directory of a checkpointed partition is missing, and no power loss can explain that. */
   public void requireNotMissing(LogId id) throws CorruptLog {
     LogDirCheckpoint.Entry entry = known.of(id);
     if (!holds(id) && entry != null && (cleanStop || sameBoot || entry.recoveryPoint() > 0)) {
       throw new CorruptLog(
-          "%s/%s is missing, though it was there before. Unless another replica leads, from which it is copied anew: restore it from a copy and restart"
+          "%s/%s is missing, though it was there before. Unless it is copied again from a leader on another broker, restore it from a backup and restart"
               .formatted(directory.path(), id.folderName()));
     }
   }
 
-  /** Throws when the disk is gone: nothing new must be made in what its mount point was. */
+  /** Throws if the disk is unmounted, so that nothing is created in its mount point. */
   public void requireFormatted() throws IOException {
     if (!directory.exists(LogDirIdentity.FILE)) {
       throw new IOException(
@@ -264,7 +256,7 @@ public final class LogDirectory {
     }
   }
 
-  /** The entry that {@code name} leads to on a disk that ignores case; null if there is none. */
+  /** The existing entry that differs from {@code name} only in case, on a disk that ignores case; or null. */
   private @Nullable String spelledOtherwise(String name) throws IOException {
     List<String> names = directory.exists(name) ? directory.list() : List.of();
     return names.contains(name)
@@ -272,10 +264,7 @@ public final class LogDirectory {
         : names.stream().filter(name::equalsIgnoreCase).findFirst().orElse(null);
   }
 
-  /**
-   * Whether the directory of a partition's name is that partition's. One whose topic id cannot be
-   * read goes by its exact name.
-   */
+  /** Whether the directory with the partition's name belongs to that partition. If its topic id cannot be read, the exact name decides. */
   boolean confirmOwner(LogId id) throws IOException {
     String name = id.folderName();
     Uuid found = topicIdIn(name);
@@ -287,21 +276,21 @@ public final class LogDirectory {
     } else if (found == null) {
       return true;
     }
-    LOG.warn("{}/{} belongs to another topic than {}; it stays", directory.path(), name, id);
+    LOG.warn("{}/{} belongs to another topic than {}; it is not deleted or renamed", directory.path(), name, id);
     return false;
   }
 
-  /** The clean shutdown marker says nothing of a directory that was set aside at that time. */
+  /** The clean shutdown marker does not cover a directory that was stray at that time. */
   boolean wasClosedCleanly(LogId id) {
     return cleanStop && !takenBack.contains(id.folderName());
   }
 
-  /** Whether no power loss lies between the last use of a partition's directory and this start. */
+  /** Whether no power loss occurred between the last use of a partition's directory and this startup. */
   boolean hasAllWritesOf(LogId id) {
     return (cleanStop || sameBoot) && !takenBack.contains(id.folderName());
   }
 
-  /** What is known of a partition whose disk failed in this run; see {@link #remember}. */
+  /** The options for reopening a partition after a disk failure; see {@link #remember}. */
   public LogOpening reopening(LogId id) {
     LogDirCheckpoint.Entry entry = known.of(id);
     return entry == null
@@ -309,12 +298,12 @@ public final class LogDirectory {
         : LogOpening.afterFailure(entry.recoveryPoint(), entry.logStartOffset());
   }
 
-  /** Notes where a partition stands that is taken offline. */
+  /** Keeps the state of a partition that is taken offline. */
   public void remember(LogDirCheckpoint.Entry entry) {
     known.put(entry);
   }
 
-  /** The id in a partition folder's partition.metadata; null when there is none to read. */
+  /** The topic id in a partition directory's partition.metadata, or null if it cannot be read. */
   @Nullable Uuid topicIdIn(String partitionFolder) {
     return FoundTopicId.read(directory.directory(partitionFolder));
   }
@@ -323,7 +312,7 @@ public final class LogDirectory {
     partitionFolders.add(id.folderName());
   }
 
-  /** The name of a partition's folder while it is copied into this data folder. */
+  /** The directory name of a partition's future log. */
   public static String futureName(LogId id) {
     return suffixed(id.folderName(), id.topicId(), FUTURE_SUFFIX);
   }
@@ -333,43 +322,39 @@ public final class LogDirectory {
     known.remove(id);
   }
 
-  /**
-   * Takes its name from a folder that its partition has left; returns the new one. Synced, or a
-   * power loss could bring back under its name what is no longer written to. Blocks; again after a
-   * failure.
-   */
+  /** Renames the directory of a partition that has moved to another log directory, and returns the new name. The rename is synced, or a power loss could bring back the stale log. Blocks; may be retried after a failure. */
   public static String leave(Directory directory, LogId id) throws IOException {
     String name = suffixed(id.folderName(), id.topicId(), DELETED_SUFFIX);
     if (id.topicId().equals(FoundTopicId.read(directory.directory(id.folderName())))) {
-      directory.delete(name); // of an earlier move from here, whose time has not come yet
+      directory.delete(name); // left by an earlier move, and not yet removed
       directory.rename(id.folderName(), name);
     }
     directory.sync();
     return name;
   }
 
-  /** Renames a deleted partition's folder, so that its name is free; returns the new name. */
+  /** Renames a deleted partition's directory to free its name, and returns the new name. */
   String renameForDeletion(LogId id) throws IOException {
     return renameForDeletion(id.folderName(), id.topicId());
   }
 
-  /** The same of a partition that others have now; lost tails that are listed here stay. */
+  /** Renames the directory of a partition that was reassigned to other brokers. Its lost tails are kept. */
   String renameForLeaving(LogId id) throws IOException {
     boolean keeps = directory.directory(id.folderName()).exists(TailCopy.LIST);
     return rename(id.folderName(), id.topicId(), keeps ? LostTailDirectory.SUFFIX : DELETED_SUFFIX);
   }
 
-  /** Folders that the start found of partitions that had left, with nothing but lost tails. */
+  /** The directories found at startup that contain only the lost tails of reassigned partitions. */
   List<String> lostTailFolders() {
     return lostTailFolders;
   }
 
-  /** Forgets what was known of a partition that leaves, and may be assigned here again. */
+  /** Drops the checkpoint entry of a partition that leaves, and may be assigned here again. */
   public void forget(LogId id) {
     known.remove(id);
   }
 
-  /** The same, also in the checkpoint file. Blocks; only before any log is opened. */
+  /** Like {@link #forget}, but also updates the checkpoint file. Blocks; call only before any log is opened. */
   void forgetAtStartup(LogId id) {
     forget(id);
     try {
@@ -381,34 +366,29 @@ public final class LogDirectory {
 
   void warnNotForgotten(LogId id, Throwable e) {
     LOG.warn(
-        "{} is still noted as being in {}; if it comes back before the next checkpoint it will be"
-            + " missed",
+        "Cannot remove {} from the checkpoint of {}; if it is assigned here again before the next checkpoint, it will be reported as missing",
         id,
         directory.path(),
         e);
   }
 
-  /** The same of a folder that was found to belong to a deleted topic. */
+  /** Renames a directory that belongs to a deleted topic, and returns the new name. */
   String renameForDeletion(String name, Uuid topicId) throws IOException {
     return rename(name, topicId, DELETED_SUFFIX);
   }
 
-  /** Renames a folder that belongs to no topic any more; it stays until somebody deletes it. */
+  /** Renames a directory to {@code -stray}. It remains until an operator deletes it. */
   String setAside(String name) throws IOException {
     Uuid found = topicIdIn(name);
     return rename(name, found == null ? Uuid.ZERO_UUID : found, STRAY_SUFFIX);
   }
 
-  /**
-   * Frees the name of a replica that begins anew; what is left of it stays until somebody deletes
-   * it. Its checkpoint entry must go afterwards: without it the damage could pass for an
-   * interrupted write.
-   */
+  /** Renames a damaged replica's directory, so that the replica can be recreated. The files remain until an operator deletes them. Remove the checkpoint entry only afterwards: without it, the damage could look like an interrupted write. */
   public void setAsideDamaged(LogId id) throws IOException {
     if (holds(id) && confirmOwner(id)) {
       String renamed = rename(id.folderName(), id.topicId(), DAMAGED_SUFFIX);
       LOG.warn(
-          "The damaged files of {} are now {}/{}, and stay until you delete them",
+          "The damaged files of {} were moved to {}/{}, and stay until you delete them",
           id,
           directory.path(),
           renamed);
@@ -419,10 +399,10 @@ public final class LogDirectory {
   /** Frees the name that a new replica needs. Throws if the directory is that replica's own. */
   public void setAsideLeftover(LogId id) throws IOException {
     if (id.topicId().equals(topicIdIn(id.folderName()))) {
-      throw new IOException("its directory exists already, and is opened in a moment");
+      throw new IOException("its directory already exists, and is about to be opened");
     }
     LOG.warn(
-        "{}/{} does not have the id of the new topic; it is now {}, and stays until you delete it",
+        "{}/{} does not have the id of the new topic; it was renamed to {}, and stays until you delete it",
         directory.path(),
         id.folderName(),
         setAside(id.folderName()));
@@ -432,9 +412,7 @@ public final class LogDirectory {
     return !strays.isEmpty();
   }
 
-  /**
-   * Gives a partition back the folder that was set aside when nobody knew it; false if none was.
-   */
+  /** Renames a partition's stray directory back. Returns false if there is none. */
   boolean takeBack(LogId id) throws IOException {
     String stray = suffixed(id.folderName(), id.topicId(), STRAY_SUFFIX);
     if (!strays.remove(stray)) {
@@ -449,7 +427,7 @@ public final class LogDirectory {
   private String rename(String name, Uuid topicId, String suffix) throws IOException {
     String renamed = suffixed(name, topicId, suffix);
     for (int i = 2; directory.exists(renamed); i++) {
-      renamed = suffixed(name, topicId, "." + i + suffix); // it was here before, and was moved away
+      renamed = suffixed(name, topicId, "." + i + suffix); // an earlier directory already has that name
     }
     if (!suffix.equals(DELETED_SUFFIX)) {
       PartitionDirectoryNames.saveTopic(directory, name, renamed);
@@ -459,7 +437,7 @@ public final class LogDirectory {
     return renamed;
   }
 
-  /** Writes down what is known now: our own file, and Kafka's three for its tools. Blocks. */
+  /** Writes Tidemark's checkpoint file, and Kafka's three for its tools. Blocks. */
   static void writeDown(Directory directory, LogDirCheckpoint now) throws IOException {
     Map<TopicPartition, Long> recoveryPoints = new LinkedHashMap<>();
     Map<TopicPartition, Long> logStartOffsets = new LinkedHashMap<>();

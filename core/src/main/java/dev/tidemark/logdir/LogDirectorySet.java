@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The data folders of a broker that were there at its start, in the order of {@code log.dirs}. */
+/** The log directories that were available at startup, in the order of {@code log.dirs}. */
 public final class LogDirectorySet {
   private static final Logger LOG = LoggerFactory.getLogger(LogDirectorySet.class);
 
@@ -20,7 +20,7 @@ public final class LogDirectorySet {
 
   private final boolean isAnyLeftOut;
 
-  /** {@code isAnyLeftOut}: a configured log directory failed at the start and is not among them. */
+  /** {@code isAnyMissing} is true if a configured log directory failed at startup and is not in the list. */
   public LogDirectorySet(List<LogDirectory> folders, boolean isAnyLeftOut) {
     this.folders = List.copyOf(folders);
     this.isAnyLeftOut = isAnyLeftOut;
@@ -31,7 +31,7 @@ public final class LogDirectorySet {
     return isAnyLeftOut;
   }
 
-  /** Whether an operator has formatted a new log directory for this start. */
+  /** Whether an operator has formatted a new log directory since the last startup. */
   public boolean isAnyNew() {
     return folders.stream().anyMatch(LogDirectory::isNew);
   }
@@ -44,7 +44,7 @@ public final class LogDirectorySet {
     return folders.get(index);
   }
 
-  /** Where a partition lies, null when it lies nowhere. */
+  /** The log directory that has the partition, or null. */
   public @Nullable LogDirectory holding(LogId id) {
     for (LogDirectory folder : folders) {
       if (folder.holds(id)) {
@@ -54,7 +54,7 @@ public final class LogDirectorySet {
     return null;
   }
 
-  /** The one in which a log's files lie. */
+  /** The log directory that contains the log's files. */
   public LogDirectory containing(PartitionLog log) {
     String path = log.folder().path();
     for (LogDirectory folder : folders) {
@@ -62,7 +62,7 @@ public final class LogDirectorySet {
         return folder;
       }
     }
-    throw new IllegalArgumentException(path + " lies in no data folder");
+    throw new IllegalArgumentException(path + " is in no log directory");
   }
 
   private @Nullable LogDirectory withId(Uuid directoryId) {
@@ -75,12 +75,10 @@ public final class LogDirectorySet {
   }
 
   /**
-   * Where a partition lies, or is to be created: in the folder that cluster metadata names. One
-   * that an operator moved by hand is served where it is found. A partition whose folder is not
-   * here is never created in another.
-   *
-   * @throws IOException when its folder is not here; the message says what to do
-   */
+ * Returns the log directory in which a partition is, or must be created: the one that the cluster metadata names. A partition that an operator has moved by hand is served where it is found. A partition whose log directory is missing is never created in another.
+ *
+ * @throws IOException if the log directory is missing; the message gives the remedy
+ */
   public LogDirectory locate(LogId id, Uuid directoryId) throws IOException {
     LogDirectory assigned = withId(directoryId);
     if (assigned != null && assigned.holds(id)) {
@@ -89,8 +87,7 @@ public final class LogDirectorySet {
     for (LogDirectory folder : folders) {
       if (folder.holds(id) && isOwnDirectory(folder, id, assigned)) {
         LOG.warn(
-            "{} lies in {}, not in the folder with directory.id {} that it was assigned to; it is"
-                + " served from there",
+            "{} is in {}, not in its assigned log directory with directory.id {}; it is served from there",
             id,
             folder.directory().path(),
             directoryId);
@@ -104,12 +101,12 @@ public final class LogDirectorySet {
       List<String> paths = new ArrayList<>();
       folders.forEach(folder -> paths.add(folder.directory().path()));
       throw new MissingLogDirectoryException(
-          "it lies in the folder with directory.id %s, which is none of %s"
+          "its log directory has directory.id %s, which matches none of %s"
               .formatted(directoryId, paths));
     }
     if (assigned.hasCopyOf(id)) {
       throw new MissingLogDirectoryException(
-          "it was on its way to %s when the broker last ran, and the folder that holds it is not here"
+          "it was being moved to %s when the broker last ran, and its source log directory is missing"
               .formatted(assigned.directory().path()));
     }
     return assigned;
@@ -127,7 +124,7 @@ public final class LogDirectorySet {
         : folder.isKnownAs(id) || (assigned != null && assigned.hasCopyOf(id));
   }
 
-  /** True when the partition's own folder has it as well. */
+  /** Whether the partition is in {@code logDir} and also in its assigned log directory. */
   boolean isCopy(LogDirectory folder, LogId id, Uuid directoryId) {
     LogDirectory assigned = withId(directoryId);
     return assigned != null && !assigned.equals(folder) && assigned.holds(id) && folder.holds(id);

@@ -13,22 +13,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Opens the logs of a starting broker. After a clean stop what the folder knew of them is enough.
- * After a kill it is as well for logs to which nothing was written since, which a look at names and
- * sizes shows; the others are recovered. Such work runs in the background, on several threads.
- */
+/** Opens the logs at startup. After a clean shutdown, a log is resumed from its checkpointed summary. After a kill, so is a log whose file names and sizes show that nothing was written since. The other logs are recovered. All I/O runs on several background threads. */
 public final class LogOpener {
   private static final int QUEUES = 2;
 
-  /** Logs that are opened in one go. */
+  /** Logs per background task. */
   private static final int CHUNK = 64;
 
   private final Shard shard;
   private final Listener listener;
   private final List<Opening> inBackground = new ArrayList<>();
 
-  /** Hears on the shard how each opening ended; exactly one of the two is not null. */
+  /** Receives each result on the shard. Exactly one of the log and the failure is non-null. */
   @FunctionalInterface
   public interface Listener {
     void onOpened(AssignedLog assigned, @Nullable PartitionLog log, @Nullable Throwable failure);
@@ -50,12 +46,11 @@ public final class LogOpener {
   }
 
   /**
-   * Opens a log at once where that needs no files, else notes it.
-   *
-   * @param isReplicated other replicas may follow this one, so its files are always checked
-   * @param leaderEpoch the last that can have records, by metadata that hold this broker's
-   *     registration
-   */
+ * Opens a log immediately if that needs no I/O, and otherwise queues it for {@link #openAll}.
+ *
+ * @param isReplicated whether other replicas may follow this one, in which case its files are always checked
+ * @param leaderEpoch the last epoch that can have records, according to metadata that includes this broker's registration
+ */
   public void add(
       AssignedLog assigned, LogDirectory folder, boolean isReplicated, int leaderEpoch) {
     Directory directory = folder.directory().directory(assigned.id().folderName());
@@ -95,7 +90,7 @@ public final class LogOpener {
             : new Opening(assigned, directory, opening, summary, 0));
   }
 
-  /** After a clean stop all of it was synced; that its folder is gone must not pass for new. */
+  /** After a clean shutdown the whole log was synced, so a missing directory must not look like a new log. */
   private static long syncedEnd(@Nullable LogSummary left, LogDirectory folder) {
     return left != null && folder.cleanStop() ? left.logEndOffset() : 0;
   }
@@ -104,7 +99,7 @@ public final class LogOpener {
     listener.onOpened(opened.assigned(), opened.log(), opened.failure());
   }
 
-  /** Opens what was noted; calls {@code done} on the shard after the last one. */
+  /** Opens the queued logs, and calls {@code done} on the shard after the last one. */
   public void openAll(Runnable done) {
     int chunks = (inBackground.size() + CHUNK - 1) / CHUNK;
     int[] left = {chunks};
@@ -191,7 +186,7 @@ public final class LogOpener {
     }
   }
 
-  /** A log that ends below what was once synced has lost files: it is not served as if whole. */
+  /** Opens a log, and throws if it ends below its recovery point, which means that files were lost. */
   public static PartitionLog openChecked(
       AssignedLog assigned, Directory directory, LogOpening opening, Clock clock)
       throws IOException {
@@ -201,14 +196,14 @@ public final class LogOpener {
       long end = log.logEndOffset();
       log.close(false);
       throw new CorruptLog(
-          "%s ends at offset %d though it was synced up to %d: files are missing; if no other replica has the records, restore them from a copy"
+          "%s ends at offset %d though it was synced up to %d: files are missing; if no other replica has the records, restore them from a backup"
               .formatted(directory.path(), end, opening.recoveryPoint()));
     }
     syncIfAsked(log);
     return log;
   }
 
-  /** Where what is acknowledged is synced, that holds for what the run before left unsynced. */
+  /** If the topic syncs before acknowledging, also syncs what the previous process left unsynced. */
   private static void syncIfAsked(PartitionLog log) throws IOException {
     if (!log.settings().syncBeforeAck() || log.syncedEndOffset() == log.logEndOffset()) {
       return;

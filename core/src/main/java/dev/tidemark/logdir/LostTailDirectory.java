@@ -14,26 +14,25 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A folder that may hold lost tails of a partition: the partition's own, or one that it has left
- * behind on this broker. All but making one blocks.
+ * A directory that may contain a partition's lost tails: the partition directory, or one that the partition has left behind on this broker. Methods that throw {@link IOException} block.
  *
- * @param parent the data folder
- * @param name of the folder in it
+ * @param parent the log directory
+ * @param name the directory's name in it
  */
 public record LostTailDirectory(Directory parent, String name, String topic, int partition) {
-  /** Ends the name of a folder that a partition has left, with nothing in it but lost tails. */
+  /** The suffix of a reassigned partition's directory that contains only lost tails. */
   static final String SUFFIX = "-losttails";
 
-  /** Also one that was set aside: damaged, or moved to others while the broker was down. */
+  /** Also matches stray and damaged directories. */
   private static final Pattern LEFT =
       Pattern.compile("(.+)-(\\d+)\\.[A-Za-z0-9_]{22}(?:\\.\\d+)?-(?:losttails|stray|damaged)");
 
-  /** The folder of a partition that lies in {@code parent}. */
+  /** The directory of a partition that is hosted in {@code parent}. */
   public static LostTailDirectory of(LogId id, Directory parent) {
     return new LostTailDirectory(parent, id.folderName(), id.topic(), id.partition());
   }
 
-  /** Those that partitions have left in a data folder. */
+  /** The directories that partitions have left behind in a log directory. */
   public static List<LostTailDirectory> leftIn(Directory parent) throws IOException {
     List<LostTailDirectory> left = new ArrayList<>();
     for (String name : parent.list()) {
@@ -47,7 +46,7 @@ public record LostTailDirectory(Directory parent, String name, String topic, int
     return left;
   }
 
-  /** Deletes those that partitions of one of these topics have left. */
+  /** Deletes the lost tail directories of these topics. */
   static void deleteAllOf(List<Uuid> topicIds, Directory parent) throws IOException {
     List<String> texts = topicIds.stream().map(PartitionDirectoryNames::idText).toList();
     for (String name : parent.list()) {
@@ -57,10 +56,7 @@ public record LostTailDirectory(Directory parent, String name, String topic, int
     }
   }
 
-  /**
-   * Deletes a folder that has no partition's name any more; of one that a partition has left with
-   * lost tails, all but these and whose it is.
-   */
+  /** Deletes a renamed directory. In a lost tail directory, keeps the lost tails and the files that identify the topic. */
   static void deleteRest(Directory parent, String name) throws IOException {
     if (!name.endsWith(SUFFIX)) {
       parent.delete(name);
@@ -80,7 +76,7 @@ public record LostTailDirectory(Directory parent, String name, String topic, int
     return parent.directory(name);
   }
 
-  /** One by its name, or null. */
+  /** The lost tail with this name, or null. */
   public @Nullable LostTail find(String tailName) throws IOException {
     for (LostTail tail : LostTails.listedIn(directory())) {
       if (tail.name().equals(tailName)) {
@@ -90,7 +86,7 @@ public record LostTailDirectory(Directory parent, String name, String topic, int
     return null;
   }
 
-  /** Forgets one; a folder that was kept for it alone goes as well. */
+  /** Deletes a lost tail, and the directory too if it was kept only for that. */
   public void drop(LostTail tail) throws IOException {
     boolean unused = LostTails.drop(directory(), tail.name());
     if (name.endsWith(SUFFIX) && LostTails.listedIn(directory()).isEmpty()) {

@@ -6,11 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Properties;
 
-/**
- * Says beside the metadata log whose it is: the log's own records name neither the cluster nor the
- * node that keeps it, so without this a {@code meta.properties} that was edited, or that came from
- * another node, would go unnoticed where there is one data folder alone.
- */
+/** A file in the metadata log's directory with the cluster id and the node id. The log's records name neither, so with a single log directory, an edited or foreign {@code meta.properties} would otherwise go unnoticed. */
 final class MetadataOwner {
   static final String FILE = "tidemark-owner";
 
@@ -19,10 +15,7 @@ final class MetadataOwner {
 
   private MetadataOwner() {}
 
-  /**
-   * Throws {@link LogDirRejectedException} when the log is not that of this identity. Notes the
-   * identity where nothing does, as in folders of before there was this file.
-   */
+  /** Throws {@link LogDirRejectedException} if the log belongs to another identity. Creates the file if it is missing, as in directories of earlier releases. */
   static void require(Directory dataFolder, Directory log, LogDirIdentity identity)
       throws IOException {
     if (!log.exists(FILE)) {
@@ -46,7 +39,7 @@ final class MetadataOwner {
     String expected = owner.getProperty(key);
     if (!found.equals(expected)) {
       throw new LogDirRejectedException(
-          "%s/%s says %s=%s, but %s/%s says that the metadata log there is that of %s=%s: one of the two was edited or copied from elsewhere. The folder is left as it is; set %s=%s again, or restore the file from a copy."
+          "%s/%s has %s=%s, but %s/%s says that the metadata log belongs to %s=%s: one of the two files was edited or copied from elsewhere. Nothing was changed; set %s=%s again, or restore the file from a backup."
               .formatted(
                   dataFolder.path(),
                   LogDirIdentity.FILE,

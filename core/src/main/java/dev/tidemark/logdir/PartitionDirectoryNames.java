@@ -6,13 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
 
-/**
- * Names of partition directories: {@code TOPIC-PARTITION} in use, {@code
- * TOPIC-PARTITION.TOPICID[.N]-SUFFIX} otherwise. Any other entry of a log directory is not ours to
- * touch.
- */
+/** Names of partition directories: {@code TOPIC-PARTITION} in use, {@code TOPIC-PARTITION.TOPICID[.N]-SUFFIX} otherwise. The broker must not touch a directory with any other name. */
 final class PartitionDirectoryNames {
-  /** Holds the topic in a directory whose name may have only its beginning. */
+  /** Stores the full topic name in a directory whose name had to be shortened. */
   static final String TOPIC_FILE = "tidemark-topic";
 
   /** NAME_MAX of common file systems; topic names are ASCII. */
@@ -37,7 +33,7 @@ final class PartitionDirectoryNames {
     return plainName.substring(0, Math.min(dash, MAX_LENGTH - tail.length())) + tail;
   }
 
-  /** A topic id within a name. */
+  /** A topic id as it appears in a directory name. */
   static String idText(Uuid topicId) {
     return topicId.toString().replace('-', '_');
   }
@@ -52,7 +48,7 @@ final class PartitionDirectoryNames {
     }
   }
 
-  /** The whole topic of a suffixed directory whose name has {@code topicInName}. Blocks. */
+  /** The full topic name of a suffixed directory whose name has {@code topicInName}. Blocks. */
   static String topic(Directory parent, String name, String topicInName) throws IOException {
     Directory directory = parent.directory(name);
     return name.length() == MAX_LENGTH && directory.exists(TOPIC_FILE)

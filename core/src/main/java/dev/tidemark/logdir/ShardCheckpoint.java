@@ -13,14 +13,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One data shard's share of a log directory's checkpoint files. Writes reach the disk in the order
- * of the calls. Owned by that shard, on which every callback gets the failure, or null.
+ * One data shard's share of a log directory's checkpoint files. Writes reach the disk in the order of the calls. Owned by that shard, on which every callback runs with the failure or null.
  *
- * <p>A log is truncated only after its checkpoint has been lowered. A checkpoint that is gathered
- * in between still sees the longer log and is written later, so it is limited in the same way.
+ * <p>A log is truncated only after its checkpoint has been lowered. A checkpoint that is collected in between still sees the longer log and is written later, so the same limit is applied to it.
  */
 public final class ShardCheckpoint {
-  /** Lowerings that share a write, and whose truncations then share an event. */
+  /** The maximum number of lowerings in one write. Their truncations then run in one event. */
   private static final int MAX_BATCH = 128;
 
   private final LogDirectory folder;
@@ -36,7 +34,7 @@ public final class ShardCheckpoint {
     void run(Map<LogId, Long> limits) throws IOException;
   }
 
-  /** {@code queues} are the directory's {@linkplain LogDirWork#shared shared ones}. */
+  /** {@code queues} are the directory's {@linkplain LogDirWork#shared shared queues}. */
   public ShardCheckpoint(LogDirectory folder, Share share, Background queues) {
     this.folder = folder;
     this.files = folder.checkpoint();
@@ -44,12 +42,12 @@ public final class ShardCheckpoint {
     this.queues = queues;
   }
 
-  /** What the checkpoint said of a log that has just been opened; null if nothing. */
+  /** The checkpoint entry of a log that has just been opened, or null. */
   public LogDirCheckpoint.@Nullable Entry known(LogId id) {
     return folder.known(id);
   }
 
-  /** Whether nothing changed the logs after the checkpoint that was read at startup. */
+  /** Whether the checkpoint that was read at startup is from a clean shutdown. */
   public boolean isOfCleanShutdown() {
     return folder.cleanStop();
   }
@@ -77,13 +75,13 @@ public final class ShardCheckpoint {
     submit(limits -> files.writeCleaned(share, offsets, limits), done);
   }
 
-  /** Makes the files claim no more than {@code endOffset}. Truncate the log within {@code done}. */
+  /** Lowers the log's checkpointed offsets to {@code endOffset}. Truncate the log within {@code done}. */
   public void lower(LogId id, long endOffset, Consumer<@Nullable Throwable> done) {
     waiting.add(new Lowering(id, endOffset, done));
     lowerNext();
   }
 
-  /** Removes a log that leaves the directory, so that the next startup does not miss it. */
+  /** Removes a log that leaves the directory, so that the next startup does not report it as missing. */
   public void forget(LogId id, Consumer<@Nullable Throwable> done) {
     lower(id, CheckpointFiles.GONE, done);
   }

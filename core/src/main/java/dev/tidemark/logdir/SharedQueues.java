@@ -5,9 +5,7 @@ import dev.tidemark.env.Directory;
 import dev.tidemark.env.Shard;
 
 /**
- * Background queues for the files of a log directory that all data shards write. They are those of
- * shard 0, so each file has one writer at a time and no thread waits for a lock. The work of one
- * caller keeps its order.
+ * Background queues for the files of a log directory that all data shards write. They are shard 0's queues, so each file has one writer at a time and no thread waits for a lock. Each caller's tasks run in order.
  *
  * @param first data shard 0
  * @param caller the shard that submits the work and runs its completion

@@ -16,11 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Frees the names of folders that belong to no topic, or to a partition that has its replicas on
- * other brokers by now. One whose topic's deletion is on record goes as if the stop had not come
- * between; all others are only set aside, since metadata that lost a topic must not cost its data.
- */
+/** Renames, at startup, the partition directories that belong to no topic or to a partition that was reassigned to other brokers. A directory is deleted only if the metadata records its topic's deletion. All others are kept as strays, so that metadata that has lost a topic does not cost its data. */
 public final class StrayDirectories {
   private static final Logger LOG = LoggerFactory.getLogger(StrayDirectories.class);
 
@@ -37,18 +33,18 @@ public final class StrayDirectories {
   }
 
   /**
-   * Blocks; runs once for the node, before any log is opened.
-   *
-   * @param assigned the logs of all shards according to {@code image}
-   * @return what is to be deleted after the usual delay
-   */
+ * Blocks. Runs once per node, before any log is opened.
+ *
+ * @param assigned the logs of all shards according to {@code image}
+ * @return the directories to delete after the usual delay
+ */
   public List<Renamed> run(MetadataImage image, List<AssignedLog> assigned) {
     setAside(image, assigned);
     folders.all().forEach(folder -> deleteFutureLogs(folder, assigned));
     return toDelete;
   }
 
-  /** That of an assigned partition may show where it lies, so its shard decides on it. */
+  /** Skips the future logs of assigned partitions: they may show where the partition is, so its shard decides. */
   private static void deleteFutureLogs(LogDirectory folder, List<AssignedLog> assigned) {
     Set<String> names = new TreeSet<>(folder.copies());
     if (!names.isEmpty()) {
@@ -60,12 +56,12 @@ public final class StrayDirectories {
           folder.directory().delete(name);
         }
       } catch (IOException e) {
-        LOG.warn("A copy stays until the next start: {}", e.getMessage());
+        LOG.warn("Cannot delete a future log; it remains until the next start: {}", e.getMessage());
       }
     }
   }
 
-  /** Sets aside what neither {@code assigned} nor the topics of {@code image} account for. */
+  /** Renames the directories that neither {@code assigned} nor the topics of {@code image} account for. */
   private void setAside(MetadataImage image, List<AssignedLog> assigned) {
     Map<String, AssignedLog> wanted = new HashMap<>();
     assigned.forEach(one -> wanted.put(one.id().folderName(), one));
@@ -78,7 +74,7 @@ public final class StrayDirectories {
       deleteLostTails(folder);
     }
     if (folders.all().stream().noneMatch(LogDirectory::hasStrays)) {
-      return; // as nearly always: no look at each partition
+      return; // the common case, which needs no loop over the partitions
     }
     for (AssignedLog one : assigned) {
       if (folders.holding(one.id()) == null) {
@@ -87,7 +83,7 @@ public final class StrayDirectories {
     }
   }
 
-  /** Of topics that were deleted meanwhile. */
+  /** Deletes the lost tails of topics that were deleted while the broker was down. */
   private void deleteLostTails(LogDirectory folder) {
     List<Uuid> deleted = new ArrayList<>();
     for (String name : folder.lostTailFolders()) {
@@ -105,23 +101,23 @@ public final class StrayDirectories {
     }
   }
 
-  /** Metadata that was restored knows again what was set aside meanwhile. */
+  /** Restores a stray directory whose topic is back, as after a restore of the metadata. */
   private void takeBack(AssignedLog one) {
     LogId id = one.id();
     for (LogDirectory folder : folders.all()) {
-      // Elsewhere it is a copy that a move left; and what was here lately is missing, not aside.
+      // A stray in another log directory was left by a move. A checkpointed partition without a
+      // directory is missing, not stray.
       boolean isIts = folder.directoryId().equals(one.directoryId()) && !folder.isKnownAs(id);
       try {
         if (isIts && folder.takeBack(id)) {
           LOG.warn(
-              "{}/{} was set aside when its topic was unknown; the topic is known again, and so is"
-                  + " the folder",
+              "Restored {}/{} from its stray directory, since its topic is known again",
               folder.directory().path(),
               id.folderName());
           return;
         }
       } catch (IOException e) {
-        LOG.error("What was set aside of {} cannot be taken back", id, e);
+        LOG.error("Cannot restore the stray directory of {}", id, e);
       }
     }
   }
@@ -146,7 +142,7 @@ public final class StrayDirectories {
     }
     try {
       if (found != null && deletedTopics.contains(found)) {
-        LOG.info("{} belongs to a topic that was deleted; its files go in a moment", path);
+        LOG.info("{} belongs to a topic that was deleted; its files are scheduled for removal", path);
         toDelete.add(new Renamed(folder, folder.renameForDeletion(name, found)));
         return;
       }
@@ -155,16 +151,16 @@ public final class StrayDirectories {
       }
       String renamed = folder.setAside(name);
       LOG.warn(
-          "{} belongs to {}; it is now {}, and stays until you delete it",
+          "{} belongs to {}; it was renamed to {}, and stays until you delete it",
           path,
           owner(image, found, wanted),
           renamed);
     } catch (IOException e) {
-      LOG.error("{} belongs to no partition of this folder and cannot be renamed", path, e);
+      LOG.error("{} belongs to no partition of this log directory and cannot be renamed", path, e);
     }
   }
 
-  /** A known topic's id under another name, such as {@code orders-0-20240101}. */
+  /** Whether a directory has a known topic's id under another name, such as {@code orders-0-20240101}. */
   private static boolean isCopyByHand(MetadataImage image, LogId found) {
     TopicImage topic = image.topics().getTopic(found.topicId());
     return topic != null && !topic.name().equals(found.topic());
@@ -179,10 +175,10 @@ public final class StrayDirectories {
   private static String owner(
       MetadataImage image, @Nullable Uuid found, @Nullable AssignedLog wanted) {
     if (found == null || image.topics().getTopic(found) == null) {
-      return "a topic that is unknown";
+      return "an unknown topic";
     }
     return wanted == null
         ? "a partition that was moved to other brokers while this one was down"
-        : "a partition of another folder";
+        : "a partition of another log directory";
   }
 }

@@ -8,16 +8,13 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDi
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsTopic;
 import org.apache.kafka.common.protocol.Errors;
 
-/**
- * Asks the volumes of data folders how large they are and how much room they have (KIP-827), all at
- * once. One that fails, or gives no answer in time, leaves an error in its result.
- */
+/** Queries the total and usable bytes of log directories in parallel (KIP-827). A query that fails or times out leaves an error in its result. */
 public final class VolumeQueries {
   private static final long MAX_WAIT_MS = 10_000;
 
   private final Timers.Timer limit;
   private final Runnable whenAnswered;
-  private int unanswered = 1; // until all are asked
+  private int unanswered = 1; // until all queries are started
   private boolean done;
 
   private record Volume(long totalBytes, long usableBytes) {
@@ -26,20 +23,20 @@ public final class VolumeQueries {
     }
   }
 
-  /** {@code whenAnswered} is called once, within {@link #allAsked} or later. */
+  /** {@code onDone} is called once, from {@link #allAsked} or later. */
   public VolumeQueries(Timers timers, Runnable whenAnswered) {
     this.whenAnswered = whenAnswered;
     this.limit = timers.schedule(MAX_WAIT_MS, this::finish);
   }
 
-  /** Asks for one folder, unless it failed. */
+  /** Queries one log directory, unless it is offline. */
   public void ask(LogDirStatus dir, DescribeLogDirsResult result) {
     if (!dir.online()) {
       return;
     }
     unanswered++;
     List<DescribeLogDirsTopic> topics = result.topics();
-    result.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code()).setTopics(List.of()); // until it answers
+    result.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code()).setTopics(List.of()); // until the query succeeds
     dir.work()
         .run(
             "room",

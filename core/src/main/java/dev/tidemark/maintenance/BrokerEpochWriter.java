@@ -34,7 +34,7 @@ public final class BrokerEpochWriter {
   private final Map<Uuid, BrokerEpochFiles.Stored> writtenByDirectory = new HashMap<>();
   private boolean isRetryScheduled;
 
-  /** {@code writable} supplies the online directories, and none once the shutdown has begun. */
+  /** {@code writable} supplies the online directories, or none once the shutdown has started. */
   public BrokerEpochWriter(
       Shard shard,
       int shardCount,
@@ -51,7 +51,7 @@ public final class BrokerEpochWriter {
     folders.forEach(folder -> write(folder, folder.storedEpoch().syncedTopics()));
   }
 
-  /** Takes one shard's {@link SyncedTopics}. A topic is stored once all shards name it. */
+  /** Updates one shard's {@link SyncedTopics}. A topic is stored once all shards report it. */
   public void onSynced(int shardIndex, Set<Uuid> topics) {
     syncedByShard.put(shardIndex, topics);
     refresh();

@@ -17,11 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * What is known of the partitions, in a file of each data folder. Only those that have changed are
- * looked at; of the others what stands in the file is kept, so that thousands that idle cost the
- * shard nothing and no memory. Owned by the data shard.
- */
+/** Writes a shard's partitions to the checkpoint of each log directory. Only changed partitions are visited, and the other entries in the file are kept, so that idle partitions cost the shard no time or memory. Owned by the data shard. */
 public final class Checkpoints {
   private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
 
@@ -37,15 +33,12 @@ public final class Checkpoints {
     this.logs = logs;
   }
 
-  /** How often a partition was looked at so far. */
+  /** The number of partition visits so far. */
   long visits() {
     return visits;
   }
 
-  /**
-   * Writes what has changed since the last time, and reports whether all directories took it.
-   * Returns false, and never calls {@code done}, if nothing has changed.
-   */
+  /** Writes the changes since the previous call, and reports whether that succeeded in all directories. Returns false, and never calls {@code done}, if nothing has changed. */
   boolean writeChanges(Consumer<Boolean> done) {
     List<LogId> changed = partitions.takeChanged();
     List<LogDirectory> online = logs.onlineFolders();
@@ -75,22 +68,21 @@ public final class Checkpoints {
     return true;
   }
 
-  /** Writes all there is to know. {@code done} gets the directories that took it, and a failure. */
+  /** Writes all entries. {@code done} gets the directories in which that succeeded, and any failure. */
   void writeAll(BiConsumer<List<LogDirectory>, @Nullable Throwable> done) {
     List<LogDirectory> online = logs.onlineFolders();
     Round round = new Round(online.size(), done);
     online.forEach(folder -> writeAll(folder, round));
   }
 
-  /** An update has ended; one that failed is made up for by the next. */
+  /** After a failure, the next checkpoint rewrites all entries. */
   private void ended(@Nullable Throwable failure) {
     if (failure != null) {
       logs.suspectFolders();
       partitions.noteAllChanged();
       if (!failing) {
         LOG.error(
-            "The checkpoints cannot be written, a start after a crash takes longer; it is tried"
-                + " again: {}",
+            "Cannot write the checkpoints; retrying. Until then, a start after a crash takes longer: {}",
             failure.getMessage());
       }
     }
@@ -124,10 +116,7 @@ public final class Checkpoints {
     return log.hasDirectory() && folder.holds(log.id());
   }
 
-  /**
-   * A partition that could not be opened keeps what was known of it: without its recovery point the
-   * next start would cut at the damage instead of reporting it.
-   */
+  /** An offline partition keeps its entry. Without its recovery point, the next startup would truncate at the damage instead of reporting it. */
   private static LogDirCheckpoint.@Nullable Entry offline(LogDirectory folder, LogId id) {
     LogDirCheckpoint.Entry before = folder.known(id);
     return before == null ? null : before.withoutSummary();

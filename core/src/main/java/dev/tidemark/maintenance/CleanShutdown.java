@@ -39,10 +39,10 @@ public final class CleanShutdown {
   }
 
   /**
-   * Once no sync is under way.
-   *
-   * @param unclean logs whose end on the disk is not known
-   */
+ * Call once no sync is in progress.
+ *
+ * @param unclean logs whose state on disk is unknown
+ */
   public void close(List<PartitionLog> open, List<PartitionLog> unclean) {
     LogCloser closer =
         new LogCloser(
@@ -50,7 +50,7 @@ public final class CleanShutdown {
             hosted.onlineFolders().stream().map(LogDirectory::directory).toList(),
             failure -> {
               if (failure != null) {
-                LOG.error("Logs could not be closed; the next start checks them", failure);
+                LOG.error("Cannot close the logs cleanly; the next start recovers them", failure);
                 done.accept(List.of());
               } else {
                 known.writeAll(this::onCheckpointed);
@@ -61,9 +61,9 @@ public final class CleanShutdown {
 
   private void onCheckpointed(List<LogDirectory> written, @Nullable Throwable failure) {
     if (failure != null) {
-      LOG.error("The folders could not be marked as clean: {}", failure.getMessage());
+      LOG.error("Cannot mark the log directories as cleanly shut down: {}", failure.getMessage());
     }
-    // What could not be opened was not checked either: the next start has to look again.
+    // An offline partition was not recovered, so its log directory must not be marked clean.
     Collection<LogId> offline = partitions.offline();
     done.accept(
         written.stream().filter(folder -> offline.stream().noneMatch(folder::holds)).toList());

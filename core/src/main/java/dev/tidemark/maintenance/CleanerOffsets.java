@@ -18,18 +18,14 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Where the dirty section of each log begins that was compacted once. A log itself knows it as long
- * as it is open, since it knows when it is cut; here is what the run before has left of it, and
- * what is to be written down.
- */
+/** Moves first dirty offsets between the cleaner checkpoint and the logs. An open log tracks its own offset, since it sees its truncations. */
 final class CleanerOffsets {
   private static final Logger LOG = LoggerFactory.getLogger(CleanerOffsets.class);
 
-  /** The logs of which an offset may be known. */
+  /** The logs that may have a cleaner offset. */
   private final Set<LogId> compacted = new HashSet<>();
 
-  /** Reads what each folder knows, by its path; blocks. A damaged file costs one compaction. */
+  /** Reads each log directory's offsets, keyed by its path. Blocks. A damaged file only costs one more compaction. */
   static Map<String, Map<LogId, Long>> read(List<Directory> folders) {
     Map<String, Map<LogId, Long>> all = new HashMap<>();
     for (Directory folder : folders) {
@@ -42,11 +38,7 @@ final class CleanerOffsets {
     return all;
   }
 
-  /**
-   * Tells the logs that were opened at the start what their log directory has stored. A log that is
-   * opened later may have been truncated or copied again meanwhile, so it is compacted from its
-   * start.
-   */
+  /** Gives the logs that were opened at startup their checkpointed offsets. A log that is opened later may have been truncated or copied again meanwhile, so it is compacted from its start. */
   void startWith(
       Map<String, Map<LogId, Long>> read, List<LogDirectory> folders, List<PartitionLog> opened) {
     for (LogDirectory folder : folders) {
@@ -65,7 +57,7 @@ final class CleanerOffsets {
     compacted.add(log.id());
   }
 
-  /** What to store in a log directory. Logs that are offline or gone are forgotten. */
+  /** The offsets to checkpoint in a log directory. Drops the logs that are offline or deleted. */
   Map<LogId, Long> of(LogDirectory folder, Partitions partitions) {
     Map<LogId, Long> offsets =
         new TreeMap<>(

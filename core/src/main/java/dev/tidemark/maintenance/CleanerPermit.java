@@ -3,17 +3,12 @@ package dev.tidemark.maintenance;
 import dev.tidemark.env.Shard;
 import java.util.ArrayDeque;
 
-/**
- * Lets one shard of a node compact at a time, so that the cleaner's memory and rate limits hold for
- * the node. Shards get their turn in the order in which they ask. Thread-safe.
- */
+/** Lets one shard of a node compact at a time, so that the cleaner's memory and rate limits apply to the whole node. Shards get the permit in the order of their requests. Thread-safe. */
 public final class CleanerPermit {
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
   private boolean isTaken;
 
-  /**
-   * True if the caller has the permit now. Otherwise {@code granted} runs on its shard once it has.
-   */
+  /** Returns true if the permit is granted immediately. Otherwise {@code granted} runs on {@code shard} when it is. */
   synchronized boolean acquire(Shard shard, Runnable granted) {
     if (isTaken) {
       waiting.add(() -> shard.execute(granted));

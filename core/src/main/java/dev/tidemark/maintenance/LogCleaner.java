@@ -27,12 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Compacts the logs of topics with {@code cleanup.policy=compact}, one at a time, the one with the
- * most to gain first. Reading and writing run in the background in steps of bounded size; between
- * them the data shard takes over what is ready. A log that cannot be compacted is left out for a
- * while, alone. Owned by the data shard.
- */
+/** Compacts the logs of topics with {@code cleanup.policy=compact}, one at a time: overdue logs first, then by dirty ratio. I/O runs in bounded background steps, between which the data shard swaps in the finished segments. A log that fails is quarantined for a while, and the others are still compacted. Owned by the data shard. */
 public final class LogCleaner {
   private static final Logger LOG = LoggerFactory.getLogger(LogCleaner.class);
   private static final String QUEUE = "cleaner";
@@ -58,7 +53,7 @@ public final class LogCleaner {
   private boolean idles;
   private boolean stopped;
 
-  /** A log that failed, until when it is left out, and how often that was. */
+  /** How long a failed log is skipped, and how often its backoff has doubled. */
   private record Quarantine(long untilMs, int times) {}
 
   private record Candidate(HostedReplica partition, DirtySection section) {
@@ -103,7 +98,7 @@ public final class LogCleaner {
             });
   }
 
-  /** From now on; a log that is being compacted ends with the bounds it began with. */
+  /** Applies a changed config. A running pass keeps its memory limits. */
   public void onSettings(LogCleanerConfig changed) {
     boolean lookAgain = idles && changed.backoffMs() != settings.backoffMs();
     settings = changed;
@@ -113,7 +108,7 @@ public final class LogCleaner {
     }
   }
 
-  /** Compacts no more; what was begun is removed in the background. */
+  /** Stops compacting. The files of a running pass are deleted in the background. */
   public void stop() {
     stopped = true;
     if (timer != null) {
@@ -124,9 +119,7 @@ public final class LogCleaner {
     }
   }
 
-  /**
-   * The log that was being compacted is left out for a while, so that it cannot starve the others.
-   */
+  /** Recovers from an internal error. The log that was being compacted is quarantined, so that it cannot starve the others. */
   private void restart() {
     if (timer != null) {
       timer.cancel();
@@ -188,7 +181,7 @@ public final class LogCleaner {
     }
   }
 
-  /** Of all other logs nothing has changed since they were last looked at. */
+  /** Adds the logs that may have changed since the previous check. */
   private void gather() {
     waiting.addAll(partitions.activeLogs().takeUncompacted());
     for (PartitionLog log : partitions.activeLogs().all()) {
@@ -202,13 +195,13 @@ public final class LogCleaner {
     return log.settings().compact() && log.segmentCount() > 1;
   }
 
-  /** What is too young today, or not yet worth it, may be due tomorrow. */
+  /** Whether a compaction lag can make the log cleanable without an append. */
   private static boolean changesWithTime(PartitionLog log) {
     return log.settings().minCompactionLagMs() > 0
         || log.settings().maxCompactionLagMs() < Long.MAX_VALUE;
   }
 
-  /** How often a log was looked at so far. */
+  /** The number of log visits so far. */
   public long visits() {
     return visits;
   }
@@ -250,14 +243,13 @@ public final class LogCleaner {
     long pauseMs = FIRST_QUARANTINE_MS << times;
     quarantined.put(id, new Quarantine(shard.clock().monotonicMs() + pauseMs, times));
     LOG.warn(
-        "{} cannot be compacted: {}. It keeps all records and is tried again in {} s; other logs are"
-            + " compacted",
+        "Cannot compact {}: {}. It keeps all records and is retried in {} s; other logs are not affected",
         id,
         why.getMessage(),
         pauseMs / 1000);
   }
 
-  /** What decided the section must not be lost any more before older records go for it. */
+  /** Waits for a flush: the markers that made the section stable must be durable before older records are removed. */
   private void beginWhenSynced(Candidate one, int looks) {
     if (stopped) {
       return;
@@ -328,7 +320,7 @@ public final class LogCleaner {
     if (!isCurrent(one.partition())) {
       giveUp(cleaner, 0);
     } else if (progress == null && !log.compaction().holdsSourcesOf(cleaner)) {
-      giveUpChanged(log, cleaner); // retention renames what a step was about to read
+      giveUpChanged(log, cleaner); // retention has renamed a source segment
     } else if (progress == null) {
       quarantine(log.id(), failure == null ? new IOException("no result") : failure);
       giveUp(cleaner, 0);
@@ -339,7 +331,7 @@ public final class LogCleaner {
     }
   }
 
-  /** False when that ended it. */
+  /** Swaps in the finished segment. Returns false if the pass was abandoned. */
   private boolean adopt(Candidate one, Cleaner cleaner) {
     PartitionLog log = one.partition().log();
     try {
@@ -365,7 +357,7 @@ public final class LogCleaner {
     }
   }
 
-  /** Reading and writing count both, hence twice. */
+  /** Both reads and writes count toward the rate limit, hence the factor 2. */
   private void pace(long startMs, Runnable next) {
     double dueMs = 2.0 * STEP_BYTES * 1000 / settings.maxBytesPerSecond();
     long tookMs = shard.clock().monotonicMs() - startMs;
@@ -398,7 +390,7 @@ public final class LogCleaner {
                 offsets.of(folder, partitions),
                 failure -> {
                   if (failure != null) {
-                    LOG.warn("The cleaner's offsets were not written: {}", failure.getMessage());
+                    LOG.warn("Cannot write the cleaner checkpoint: {}", failure.getMessage());
                   }
                 });
       }
@@ -406,7 +398,7 @@ public final class LogCleaner {
   }
 
   private void giveUpChanged(PartitionLog log, Cleaner cleaner) {
-    LOG.debug("{} changed while it was compacted; it is done again", log.id());
+    LOG.debug("{} changed during compaction; the pass will be retried", log.id());
     giveUp(cleaner, settings.backoffMs());
   }
 
@@ -427,7 +419,7 @@ public final class LogCleaner {
             (done, failure) -> {
               if (failure != null) {
                 LOG.debug(
-                    "Files of a compaction stay until the next start: {}", failure.getMessage());
+                    "The files of an abandoned compaction remain until the next start: {}", failure.getMessage());
               }
             });
   }

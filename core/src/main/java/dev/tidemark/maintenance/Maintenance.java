@@ -21,11 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * What has to be done from time to time: retention, expiry of producers, checkpoints, closing files
- * that idle. Only logs that were used or have something due are looked at, however many there are.
- * Owned by the data shard; files are written in the background.
- */
+/** A shard's periodic tasks: retention, producer expiration, checkpoints, ISR checks and closing idle files. The tasks on logs visit only those that were used or have a deadline, however many there are. Owned by the data shard; files are written in the background. */
 public final class Maintenance {
   private static final Logger LOG = LoggerFactory.getLogger(Maintenance.class);
   private static final long FIRST_RETENTION_MS = 30_000;
@@ -34,7 +30,7 @@ public final class Maintenance {
   private static final int SYNCS_AT_ONCE = 500;
   private static final long NEXT_SYNCS_MS = 1_000;
 
-  /** Files that were not used for one to two of these are closed. */
+  /** A file is closed after one to two such intervals without use. */
   private static final long IDLE_INTERVAL_MS = 10_000;
 
   private final Shard shard;
@@ -65,8 +61,8 @@ public final class Maintenance {
     shard
         .timers()
         .schedule(Math.min(FIRST_RETENTION_MS, retentionIntervalMs), this::applyRetention);
-    // Until the first checkpoint a kill would pass for a loss of power, which costs the ISR and
-    // ELR.
+    // Until the first checkpoint, a kill would be treated as a power loss, which costs ISR and ELR
+    // membership.
     scheduleCheckpoints(replication.hasOthers());
     partitions.checkpointRequests().onRequest(this::checkpointEarly);
     shard.timers().schedule(PRODUCER_EXPIRY_INTERVAL_MS, this::expireProducers);
@@ -76,13 +72,13 @@ public final class Maintenance {
     }
   }
 
-  /** From now on keeps producer state within this shard's part of the heap. */
+  /** Starts the periodic check that keeps producer state within this shard's share of the heap. */
   public void limitProducers(HeapBudget heap) {
     if (stopped || heap.equals(HeapBudget.UNLIMITED)) {
       return;
     }
     ProducerLimit limit = partitions.producerLimit();
-    if (active.openCount() > 0 || limit.isNearlyFull()) { // otherwise nothing was appended lately
+    if (active.openCount() > 0 || limit.isNearlyFull()) { // otherwise nothing was appended recently
       List<PartitionLog> logs = new ArrayList<>();
       partitions.lookAtEachReplica(replica -> logs.add(replica.log()));
       long maxProducers = heap.maxProducers() / partitions.share().placement().count();
@@ -91,7 +87,7 @@ public final class Maintenance {
     shard.timers().schedule(PRODUCER_COUNT_INTERVAL_MS, () -> limitProducers(heap));
   }
 
-  /** How often a partition was looked at so far. */
+  /** The number of partition visits so far. */
   public long visits() {
     return visits + checkpoints.visits();
   }
@@ -144,7 +140,7 @@ public final class Maintenance {
       }
       partition.deleteRemovedFiles();
     } catch (IOException e) {
-      LOG.warn("Retention of {} failed; it is tried again later: {}", id, e.getMessage());
+      LOG.warn("Retention of {} failed and will be retried: {}", id, e.getMessage());
     }
   }
 
@@ -201,10 +197,7 @@ public final class Maintenance {
     }
   }
 
-  /**
-   * Of an idle partition nobody else asks: a segment that was rolled last is still to be synced. A
-   * sync holds files open, so of many some wait.
-   */
+  /** Starts the flushes that no append triggers, such as that of an idle partition's last rolled segment. A flush keeps files open, so only a limited number start at a time. */
   private void flushDue() {
     if (stopped) {
       return;

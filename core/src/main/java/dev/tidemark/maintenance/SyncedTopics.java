@@ -18,10 +18,7 @@ import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 
-/**
- * Finds the topics of which this shard has synced all that it has acknowledged, for the {@link
- * BrokerEpochWriter}. Owned by the data shard.
- */
+/** Finds the topics whose acknowledged records this shard has all synced, for the {@link BrokerEpochWriter}. Owned by the data shard. */
 public final class SyncedTopics implements MetadataListener {
   private static final long RETRY_MS = 1_000;
 
@@ -31,7 +28,7 @@ public final class SyncedTopics implements MetadataListener {
   private final MetadataView view;
   private final Consumer<Set<Uuid>> listener;
 
-  /** By topic that syncs, the logs with unsynced records from before it began to. */
+  /** For each topic that syncs before acknowledging, the logs with unsynced records from before that config applied. */
   private Map<Uuid, List<Backlog>> backlogs = Map.of();
 
   private boolean isRetryScheduled;
@@ -42,7 +39,7 @@ public final class SyncedTopics implements MetadataListener {
     }
   }
 
-  /** {@code listener} gets a set that nobody changes, also after each new registration. */
+  /** {@code listener} gets a set that is never modified, also after each new broker registration. */
   public SyncedTopics(
       Timers timers,
       HostedLogs logs,
@@ -65,7 +62,7 @@ public final class SyncedTopics implements MetadataListener {
     }
   }
 
-  /** Reports the topics; without effect while the logs are not open. */
+  /** Reports the topics. Does nothing while the logs are not open. */
   public void refresh() {
     if (!logs.isOpen()) {
       return;

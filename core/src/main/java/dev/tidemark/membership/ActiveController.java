@@ -5,12 +5,12 @@ import dev.tidemark.quorum.QuorumAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The active controller, as far as it is known.
+ * The known active controller.
  *
  * @param nodeId -1 while none is known
- * @param epoch of its role
- * @param isHere true when it is in this process and decides already
- * @param address where it is called; null while that is not known, or nobody needs to call it
+ * @param epoch the quorum epoch
+ * @param isHere whether it runs in this process and is already active
+ * @param address null while unknown, or if it has none
  */
 public record ActiveController(
     int nodeId, int epoch, boolean isHere, @Nullable QuorumAddress address) {

@@ -36,32 +36,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The life of one run of a broker as its controller sees it (KIP-631). Owned by the data shard.
+ * Registers one incarnation of a broker and sends its heartbeats (KIP-631). Owned by the data shard.
  *
  * <pre>
  * WAITING ------> REGISTERING ----> LOADING ----> FENCED &lt;---> RUNNING
  *   metadata known   ^    registered    logs opened    unfenced     |
  *                    |                                              |
- *                    +---- the controller does not know it ---------+
- * any of them ----> LEAVING ----> GONE
+ *                    +---- registration unknown or stale -----------+
+ * any state ----> STOPPING ----> STOPPED
  * </pre>
  *
- * <p>It sends one heartbeat at a time: in the {@link HeartbeatSchedule} of the cluster, and at once
- * when somebody waits for what it says. An acknowledged one renews the {@link LeaderLease}.
+ * <p>One heartbeat is in flight at a time. Heartbeats follow the {@link HeartbeatSchedule}, but are sent at once
+ * when the controller or a request waits for one. An acknowledged heartbeat renews the {@link LeaderLease}.
  *
  * <p>A standalone broker is registered unfenced and sends no heartbeats: no other broker could take
- * over, and each acknowledgement would be a metadata write, which a full disk rejects.
+ * over, and each acknowledgment would be a metadata write, which a full disk rejects.
  */
 public final class BrokerLifecycle implements MetadataListener {
   private static final Logger LOG = LoggerFactory.getLogger(BrokerLifecycle.class);
 
-  /** Between attempts that fail, and between heartbeats of a broker that waits for their answer. */
+  /** The backoff after a failed request, and the heartbeat interval while fenced or shutting down. */
   private static final long RETRY_MS = 100;
 
-  /** A stop without a controller does not wait longer for one. */
+  /** How long a controlled shutdown waits without any response from a controller. */
   private static final long ALONE_STOP_MS = 3_000;
 
-  /** A stop waits so long for others to take over what this broker leads. */
+  /** How long a controlled shutdown waits for other brokers to take over the leaderships. */
   private static final long STOP_MS = 20_000;
 
   private enum State {
@@ -104,31 +104,31 @@ public final class BrokerLifecycle implements MetadataListener {
   private Timers.@Nullable Timer stopLimit;
   private Runnable whenGone = () -> {};
 
-  /** What the log directories hold of the previous incarnation. */
+  /** Describes the state that the previous incarnation left in the log directories. */
   @FunctionalInterface
   public interface History {
-    /** Adds to a registration request what has survived of {@code previous}. */
+    /** Adds to a registration request which data of {@code previous} has survived. */
     void describe(
         BrokerRegistration previous, MetadataImage image, BrokerRegistrationRequestData request);
   }
 
-  /** Whom it tells how the start goes on. */
+  /** Receives the progress of the startup. */
   public interface Owner {
-    /** The metadata here name this run; its logs are to be opened. */
+    /** The local metadata has this incarnation's registration, so the logs can be opened. */
     void onRegistered();
 
-    /** The broker may lead: the start is done. */
+    /** The broker may lead; the startup is complete. */
     void onUnfenced();
 
-    /** The start is over; nothing more is told. */
+    /** The startup has failed. This is the last event. */
     void onFailed(Throwable cause);
   }
 
   /**
-   * A run that does nothing before {@link #start}.
-   *
-   * @param channel for heartbeats alone
-   */
+ * Does nothing before {@link #start}.
+ *
+ * @param channel a channel that is used only by this class
+ */
   public BrokerLifecycle(
       BrokerIncarnation incarnation,
       LifecycleConfig settings,
@@ -165,27 +165,27 @@ public final class BrokerLifecycle implements MetadataListener {
     return rounds;
   }
 
-  /** Which data folders are told to have failed with each heartbeat. */
+  /** Sets the source of the offline log directories that each heartbeat reports. */
   public void offlineFolders(Supplier<List<Uuid>> failed) {
     offlineFolders = failed;
   }
 
-  /** How the status of all data shards is collected for a heartbeat. */
+  /** Sets how the status of all data shards is collected for a heartbeat. */
   public void shardStatus(Consumer<Consumer<List<ShardStatus>>> collect) {
     shardStatus = collect;
   }
 
-  /** The number of data shards to register. It must be the same each time. */
+  /** Sets the number of data shards to register. It must be the same each time. */
   public void shardCount(IntSupplier count) {
     shardCount = count;
   }
 
-  /** To be set before the start; without it the broker registers as after an unclean shutdown. */
+  /** Call before {@link #start}; otherwise the broker registers as after an unclean shutdown. */
   public void history(History ofLogDirectories) {
     history = ofLogDirectories;
   }
 
-  /** Registers as soon as this node knows metadata of the cluster. */
+  /** Registers as soon as this node has cluster metadata. */
   public void start() {
     lastAnswerMs = clock.monotonicMs();
     if (!settings.standalone()) {
@@ -214,14 +214,14 @@ public final class BrokerLifecycle implements MetadataListener {
     BrokerRegistration self = image.cluster().broker(incarnation.brokerId());
     if (self != null && self.epoch() == brokerEpoch && !isRegistrationTold) {
       isRegistrationTold = true;
-      data.execute(owner::onRegistered); // it adds listeners of its own
+      data.execute(owner::onRegistered); // the owner adds listeners of its own
     }
   }
 
   @Override
   public void onMetadataUpdate(MetadataDelta delta, MetadataImage image) {
     boolean isAwaited = Leaderships.isAwaited(delta, image, incarnation.brokerId());
-    // In a later event: what the heartbeat tells all listeners must have acted upon.
+    // Send in a later event: all listeners must have applied the offset that the heartbeat reports.
     if (isAwaited && (state == State.RUNNING || state == State.LEAVING)) {
       data.execute(this::beat);
     }
@@ -272,14 +272,14 @@ public final class BrokerLifecycle implements MetadataListener {
 
           @Override
           public void onFailed(PeerConnection.Failure failure) {
-            registerLater("the active controller was not reached: " + failure);
+            registerLater("the active controller is unreachable: " + failure);
           }
         });
   }
 
   private void registerLater(String why) {
     if (!why.equals(lastTrouble)) {
-      LOG.warn("Broker {} is not registered yet, it goes on trying: {}", id(), why);
+      LOG.warn("Broker {} is not registered yet and keeps retrying: {}", id(), why);
     }
     lastTrouble = why;
     if (state == State.REGISTERING) {
@@ -298,7 +298,7 @@ public final class BrokerLifecycle implements MetadataListener {
           fail(RegistrationErrors.refused(id(), error));
       case DUPLICATE_BROKER_REGISTRATION -> registerLater(RegistrationErrors.duplicate(id()));
       case STALE_BROKER_EPOCH -> registerLater("it has yet to catch up with the metadata");
-      default -> registerLater("the controller answered %s: %s".formatted(error, error.message()));
+      default -> registerLater("the controller responded with %s: %s".formatted(error, error.message()));
     }
   }
 
@@ -331,7 +331,7 @@ public final class BrokerLifecycle implements MetadataListener {
 
   // --- heartbeats ---
 
-  /** The logs are open: from now on the broker wants to lead. */
+  /** Called once the logs are open. The broker then requests to be unfenced. */
   public void onLoaded() {
     isLoaded = true;
     if (state == State.LOADING) {
@@ -344,14 +344,14 @@ public final class BrokerLifecycle implements MetadataListener {
     }
   }
 
-  /** The controller is to hear from it now: a folder has failed, or the lease is wanted. */
+  /** Sends a heartbeat now, for example because a log directory has failed or a request waits for the lease. */
   public void beatNow() {
     if (state == State.RUNNING || state == State.FENCED || state == State.LEAVING) {
       beat();
     }
   }
 
-  /** Without a lease nothing is put off, nor while somebody waits for what this broker knows. */
+  /** Aligns the next heartbeat with those of other brokers, unless the lease has expired or a controlled shutdown is waiting. */
   private void joinOthers(MetadataImage image) {
     long nowMs = clock.monotonicMs();
     if (rhythm.isPostponed(nowMs) && lease.isHeld(nowMs) && !Leaderships.isAnyStopping(image)) {
@@ -385,7 +385,7 @@ public final class BrokerLifecycle implements MetadataListener {
     }
     inFlight = true;
     beatAgain = false;
-    // Every shard takes part, so a broker with one hung shard is fenced like one that hangs whole.
+    // Every shard takes part, so one hung shard gets the whole broker fenced.
     List<Uuid> offlineDirs = offlineFolders.get();
     shardStatus.accept(shards -> send(heartbeat(shards).setOfflineLogDirs(offlineDirs)));
   }
@@ -419,7 +419,7 @@ public final class BrokerLifecycle implements MetadataListener {
         });
   }
 
-  /** It acknowledges the lowest offset: a shard that is behind may still lead. */
+  /** Acknowledges the lowest offset of all shards, since a lagging shard may still lead. */
   private BrokerHeartbeatRequestData heartbeat(List<ShardStatus> shards) {
     return ReplicaReportsField.put(
         new BrokerHeartbeatRequestData()
@@ -458,7 +458,7 @@ public final class BrokerLifecycle implements MetadataListener {
     }
     if (state == State.LEAVING) {
       if (response.shouldShutDown()) {
-        LOG.info("Others have taken over from broker {}", incarnation.brokerId());
+        LOG.info("Other brokers have taken over the leaderships of broker {}", incarnation.brokerId());
         transitionToGone();
         return;
       }
@@ -486,7 +486,7 @@ public final class BrokerLifecycle implements MetadataListener {
     }
   }
 
-  /** Another run has taken the id, or somebody unregistered it: it leads nothing any more. */
+  /** Registers again after another incarnation has taken the id, or the broker was unregistered. */
   private void onUnknownHere(Errors error) {
     lease.lose();
     if (state == State.LEAVING) {
@@ -494,7 +494,7 @@ public final class BrokerLifecycle implements MetadataListener {
       return;
     }
     LOG.warn(
-        "The controller does not know broker {} with epoch {} ({}): it registers again",
+        "The controller does not know broker {} with epoch {} ({}); registering again",
         incarnation.brokerId(),
         brokerEpoch,
         error);
@@ -504,7 +504,7 @@ public final class BrokerLifecycle implements MetadataListener {
   private void onNoAnswer() {
     boolean isAlone = clock.monotonicMs() - lastAnswerMs >= ALONE_STOP_MS;
     if (state == State.LEAVING && isAlone) {
-      LOG.warn("Broker {} stops without its controller, which does not answer", id());
+      LOG.warn("Broker {} stops without a controlled shutdown: the controller does not respond", id());
       transitionToGone();
     } else if (state != State.GONE && state != State.REGISTERING) {
       schedule(RETRY_MS);
@@ -522,7 +522,7 @@ public final class BrokerLifecycle implements MetadataListener {
     }
   }
 
-  /** Whoever is active now has not heard of this broker yet. */
+  /** Contacts a new active controller at once. */
   private void onControllerChange() {
     lease.onControllerElection();
     if (state == State.REGISTERING || state == State.RUNNING || state == State.FENCED) {
@@ -530,12 +530,9 @@ public final class BrokerLifecycle implements MetadataListener {
     }
   }
 
-  // --- the end ---
+  // --- shutdown ---
 
-  /**
-   * Asks the controller to let others take over (KIP-631's controlled shutdown); {@code done} runs
-   * once they have, or when nobody answers. The lease is given up by then.
-   */
+  /** Starts a controlled shutdown (KIP-631). {@code done} runs once other brokers have taken over or the wait times out. The lease is given up by then. */
   public void leave(Runnable done) {
     whenGone = done;
     if (state == State.GONE || brokerEpoch < 0 || settings.standalone()) {
@@ -548,13 +545,13 @@ public final class BrokerLifecycle implements MetadataListener {
         timers.schedule(
             STOP_MS,
             () -> {
-              LOG.warn("Broker {} stops though it may still lead partitions", id());
+              LOG.warn("Controlled shutdown of broker {} timed out; stopping although it may still lead partitions", id());
               transitionToGone();
             });
     beat();
   }
 
-  /** The run is over, without a word to the controller. */
+  /** Stops without notifying the controller. */
   public void end() {
     if (state != State.GONE) {
       transitionToGone();

@@ -33,10 +33,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Sends {@link LedPartitionCalls} to the active controller, and replies once the local metadata
- * show the change. Owned by the data shard.
- */
+/** Sends {@link LedPartitionCalls} to the active controller, and replies once the local metadata shows the change. Owned by the data shard. */
 public final class ClusterPartitionCalls implements LedPartitionCalls, MetadataListener {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterPartitionCalls.class);
   private static final long TIMEOUT_MS = 5_000;
@@ -47,10 +44,10 @@ public final class ClusterPartitionCalls implements LedPartitionCalls, MetadataL
   private final ControllerChannel channel;
   private final List<Accepted> accepted = new ArrayList<>(0);
 
-  /** What was accepted, and whether the partition's state shows it. */
+  /** A change that the controller has accepted, and the test for whether the local metadata shows it. */
   private record Accepted(LogId id, Predicate<PartitionRegistration> shown, Told told) {}
 
-  /** Hears what became of it; {@code state} is null when the partition is gone. */
+  /** Called once the change is visible; {@code state} is null if the partition was deleted. */
   @FunctionalInterface
   private interface Told {
     void onShown(@Nullable PartitionRegistration state);
@@ -75,7 +72,7 @@ public final class ClusterPartitionCalls implements LedPartitionCalls, MetadataL
     renew(id, false, reply);
   }
 
-  /** The reply is the next leader epoch, in which another broker may lead, or none. */
+  /** The reply is the next leader epoch, which may have another leader or none. */
   private void renew(LogId id, boolean isIntact, Reply<Integer> reply) {
     PartitionRegistration state = state(id);
     if (state == null || state.leader != nodeId) {
@@ -128,7 +125,7 @@ public final class ClusterPartitionCalls implements LedPartitionCalls, MetadataL
 
           @Override
           public void onFailed(PeerConnection.Failure failure) {
-            LOG.debug("{} replicas are not withdrawn yet: {}", ids.size(), failure);
+            LOG.debug("Failed to withdraw {} replicas: {}", ids.size(), failure);
             whenAnswered.accept(List.of());
           }
         });
@@ -232,16 +229,16 @@ public final class ClusterPartitionCalls implements LedPartitionCalls, MetadataL
   }
 
   private static NotLeaderOrFollowerException gone(LogId id) {
-    return new NotLeaderOrFollowerException(id + " is not in the metadata any more");
+    return new NotLeaderOrFollowerException(id + " is no longer in the metadata");
   }
 
-  /** Reads the error of one answer. */
+  /** Extracts the error of a response. */
   @FunctionalInterface
   private interface ErrorOf {
     Errors of(ApiMessage response);
   }
 
-  /** Hears that it came to nothing. */
+  /** Called if the request fails. */
   @FunctionalInterface
   private interface Failed {
     void fail(Throwable cause);
@@ -255,9 +252,7 @@ public final class ClusterPartitionCalls implements LedPartitionCalls, MetadataL
         new PeerConnection.Answer() {
           @Override
           public void onResponse(ApiMessage response) {
-            Errors told = error.of(response);
-            if (told != Errors.NONE) {
-              failed.fail(told.exception());
+            Errors result = error.of(response); if (result != Errors.NONE) { failed.fail(result.exception());
             } else if (!tell(next)) {
               accepted.add(next);
             }
@@ -265,7 +260,7 @@ public final class ClusterPartitionCalls implements LedPartitionCalls, MetadataL
 
           @Override
           public void onFailed(PeerConnection.Failure failure) {
-            failed.fail(new NetworkException("The controller was not reached: " + failure));
+            failed.fail(new NetworkException("The controller is unreachable: " + failure));
           }
         });
   }
@@ -274,7 +269,7 @@ public final class ClusterPartitionCalls implements LedPartitionCalls, MetadataL
     return view.partition(id.topicId(), id.partition());
   }
 
-  /** False when the metadata do not show it yet. */
+  /** Completes the change if the local metadata shows it; returns false otherwise. */
   private boolean tell(Accepted one) {
     PartitionRegistration state = state(one.id());
     if (state != null && !one.shown().test(state)) {

@@ -16,13 +16,9 @@ import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Proves without clocks that this broker's metadata is current. The controller responds to a
- * heartbeat only after a majority has committed a later record, and states that record's offset. A
- * broker that has applied it knows of every election from before it sent the heartbeat.
- */
+/** Proves without clocks that this broker's metadata is current. The controller responds to a heartbeat only after a majority has committed a later record, and includes that record's offset. A broker that has applied that offset has seen every election from before it sent the heartbeat. */
 public final class ConfirmationRounds implements LeadershipProof, MetadataListener {
-  /** Rounds that wait for metadata; beyond this the oldest fails. */
+  /** The most rounds that wait for metadata; beyond this the oldest fails. */
   private static final int MAX_UNAPPLIED = 64;
 
   private record Round(long metadataOffset, List<Consumer<Boolean>> callbacks) {}
@@ -68,7 +64,7 @@ public final class ConfirmationRounds implements LeadershipProof, MetadataListen
     }
   }
 
-  /** Only callbacks from before a heartbeat is sent belong to its round. */
+  /** Adds the queued callbacks to this heartbeat's round. Later ones wait for the next heartbeat. */
   BrokerHeartbeatRequestData onSending(BrokerHeartbeatRequestData request) {
     if (!queued.isEmpty()) {
       inFlight = List.copyOf(queued.values());
@@ -78,7 +74,7 @@ public final class ConfirmationRounds implements LeadershipProof, MetadataListen
     return request;
   }
 
-  /** The heartbeat has ended; {@code response} is null if it failed. */
+  /** Completes the heartbeat in flight; {@code response} is null if it failed. */
   void onResponse(@Nullable BrokerHeartbeatResponseData response) {
     Round round =
         new Round(response == null ? -1 : ConfirmationField.metadataOffset(response), inFlight);

@@ -4,18 +4,12 @@ import dev.tidemark.protocol.PeerConnection;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/**
- * This broker's way to the active controller, wherever that is. Owned by the data shard, which also
- * hears the answers.
- */
+/** Sends this broker's requests to the active controller. Owned by the data shard, where the callbacks also run. */
 public interface ControllerChannel {
   /**
-   * Sends one request, in the newest version of its API, to whoever is the active controller now.
-   * Nothing is sent again: whoever asks decides whether to ask again. Exactly one method of {@code
-   * answer} is called, later than this call; NOT_CONTROLLER in the response, or a failure when no
-   * controller is known, mean that it may be asked again in a while.
-   *
-   * @param timeoutMs from now on, at least 1
-   */
+ * Sends one request to the current active controller, without retries. Exactly one method of {@code callback} is called, after this call returns. The caller may retry after NOT_CONTROLLER, or after a failure because no controller is known.
+ *
+ * @param timeoutMs at least 1
+ */
   void send(ApiKeys api, ApiMessage request, long timeoutMs, PeerConnection.Answer answer);
 }

@@ -22,12 +22,9 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.ResponseHeader;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
-/**
- * Hands requests of clients to the active controller (KIP-590), again and again while there is none
- * or the answer does not come. Owned by the data shard.
- */
+/** Forwards client requests to the active controller (KIP-590), and retries while there is none or it does not respond. Owned by the data shard. */
 public final class Forwarder {
-  /** As long as Kafka's clients wait for an answer by default. */
+  /** The default request timeout of Kafka's clients. */
   private static final long TIMEOUT_MS = 30_000;
 
   private static final long RETRY_MS = 50;
@@ -37,7 +34,7 @@ public final class Forwarder {
   private final Shard data;
   private final Clock clock;
 
-  /** {@code channel} is for this alone. */
+  /** {@code channel} must not be shared. */
   public Forwarder(KnownController known, RoutedChannel channel, Shard data) {
     this.known = known;
     this.channels = new ForwardingChannels(channel);
@@ -45,7 +42,7 @@ public final class Forwarder {
     this.clock = data.clock();
   }
 
-  /** Who asks. */
+  /** The client that sent a request. */
   public record Asker(KafkaPrincipal principal, InetAddress address, BooleanSupplier isGone) {
     /** The broker itself. */
     public static final Asker SELF =
@@ -53,11 +50,10 @@ public final class Forwarder {
   }
 
   /**
-   * Asks the active controller. When that is in this process, {@code local} runs instead and
-   * nothing is told to {@code reply}.
-   *
-   * @param header the request's, in whose version it is sent
-   */
+ * Forwards a request. If the active controller is in this process, {@code local} runs instead and {@code reply} is not called.
+ *
+ * @param header the request's header, which determines the version that is sent
+ */
   public void ask(
       RequestHeader header,
       AbstractRequest request,
@@ -67,7 +63,7 @@ public final class Forwarder {
     new Forwarding(header, request, asker, local, reply).attempt();
   }
 
-  /** One request until it has an answer or its time is over. */
+  /** One request, until it has a response or times out. */
   private final class Forwarding implements PeerConnection.Answer {
     private final RequestHeader header;
     private final AbstractRequest request;
@@ -99,7 +95,7 @@ public final class Forwarder {
       } else if (leftMs <= 0) {
         reply.fail(
             new TimeoutException(
-                "No active controller has answered within " + TIMEOUT_MS + " ms; try again"));
+                "No active controller responded within " + TIMEOUT_MS + " ms; try again"));
       } else {
         channels.send(header.apiKey(), envelope(), leftMs, this);
       }

@@ -9,11 +9,7 @@ import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/**
- * The connections that carry forwarded requests. The controller takes one request of a connection
- * at a time, and may hold CreateTopics and ElectLeaders until a lease has ended. So no request is
- * sent behind one of those while another connection can be opened.
- */
+/** The connections that carry forwarded requests. The controller handles one request per connection at a time, and may hold CreateTopics and ElectLeaders until a lease has expired. So no request is queued behind one of those while another connection can be opened. */
 final class ForwardingChannels {
   private static final int MAX_CHANNELS = 8;
 
@@ -36,7 +32,7 @@ final class ForwardingChannels {
     lanes.add(new Lane(first));
   }
 
-  /** {@code api} is that of the request in the envelope. */
+  /** {@code api} is the API of the request in the envelope. */
   void send(
       ApiKeys api, EnvelopeRequestData envelope, long timeoutMs, PeerConnection.Answer answer) {
     Lane lane = leastDelayed();

@@ -4,12 +4,7 @@ import dev.tidemark.config.LifecycleConfig;
 import dev.tidemark.metadata.BrokerControlSettings;
 import org.apache.kafka.image.MetadataDelta;
 
-/**
- * When the next ordinary heartbeat is due. Brokers of a cluster send theirs together, so that one
- * record answers all of them: whoever sees the record that answered others waits as long from then
- * on as they do. No heartbeat comes later than two intervals, or half a lease, after the one
- * before. Times are of the monotonic clock.
- */
+/** Decides when the next periodic heartbeat is due. Brokers align their heartbeats, so that one metadata record acknowledges all of them: a broker that sees the record for other brokers' heartbeats restarts its interval from then, as they do. The gap between heartbeats never exceeds two intervals or half a lease. Times are from the monotonic clock. */
 final class HeartbeatSchedule {
   private static final long NONE = Long.MIN_VALUE;
 
@@ -23,12 +18,12 @@ final class HeartbeatSchedule {
     onSession(settings.sessionTimeoutMs());
   }
 
-  /** A session is so long: of this broker or of its controller, whichever is the shorter. */
+  /** Applies the session timeout: the shorter of this broker's and its controller's. */
   final void onSession(long sessionMs) {
     maxGapMs = Math.min(2 * intervalMs, BrokerControlSettings.leaseMs(sessionMs) / 2);
   }
 
-  /** True for a record that only answers heartbeats. */
+  /** Whether the delta changes nothing, as for a record that only acknowledges heartbeats. */
   static boolean isAnswerOnly(MetadataDelta delta) {
     return delta.featuresDelta() == null
         && delta.clusterDelta() == null
@@ -41,35 +36,28 @@ final class HeartbeatSchedule {
         && delta.delegationTokenDelta() == null;
   }
 
-  /** Nothing is due before this one has its answer. */
+  /** No heartbeat is due until this one has a response. */
   void onSent(long nowMs) {
     sentMs = nowMs;
     dueMs = NONE;
   }
 
-  /** An ordinary heartbeat is due then. */
+  /** Sets when the next periodic heartbeat is due. */
   void rest(long untilMs) {
     dueMs = untilMs;
   }
 
-  /** What comes next is no ordinary heartbeat, and waits for nobody. */
+  /** Clears the due time: the next heartbeat is not periodic and must not be postponed. */
   void interrupt() {
     dueMs = NONE;
   }
 
-  /**
-   * Others were answered now: true if the heartbeat that is due waits for theirs. It waits only for
-   * those that follow it closely; otherwise many brokers can keep postponing for each other without
-   * ever meeting.
-   */
+  /** Whether to postpone the next heartbeat to align it with those that were just acknowledged. A broker waits only for heartbeats that closely follow its own; otherwise many brokers could keep postponing for each other without ever aligning. */
   boolean isPostponed(long nowMs) {
     return dueMs != NONE && joinMs(nowMs) > dueMs && nowMs - sentMs <= 2 * intervalMs / 3;
   }
 
-  /**
-   * When others that were answered now send again, as far as this broker may wait for them; now, if
-   * it has stood still for so long that it may not.
-   */
+  /** When the brokers that were just acknowledged will send again, capped by the maximum gap; {@code nowMs} if that gap has already passed. */
   long joinMs(long nowMs) {
     return Math.max(nowMs, Math.min(nowMs + intervalMs, sentMs + maxGapMs));
   }

@@ -3,9 +3,7 @@ package dev.tidemark.membership;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Who is the active controller now. Owned by the data shard, which is told by the control shard.
- */
+/** Tracks the active controller. Owned by the data shard, and updated from the control shard. */
 public final class KnownController {
   private final List<Runnable> listeners = new ArrayList<>();
   private ActiveController now = ActiveController.NONE;
@@ -14,7 +12,7 @@ public final class KnownController {
     return now;
   }
 
-  /** Takes over what the control shard knows. */
+  /** Applies an update from the control shard. */
   public void set(ActiveController known) {
     boolean isNews = !known.equals(now);
     now = known;
@@ -23,7 +21,7 @@ public final class KnownController {
     }
   }
 
-  /** {@code listener} runs with every change. */
+  /** Adds a listener that runs after every change. */
   public void onChange(Runnable listener) {
     listeners.add(listener);
   }

@@ -6,14 +6,9 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Whether this broker may serve as a leader. It may from a heartbeat that the controller has
- * acknowledged, counted from when that was sent, for a session less a margin, of this broker or of
- * that controller, whichever is the shorter; and not after the connection to the controller has
- * broken, for the controller may find out that nobody serves here and let others lead. Shard 0
- * grants and revokes it. Every shard reads it, and sees a revocation at once.
+ * This broker's permission to serve as a leader. An acknowledged heartbeat grants the lease for one session timeout minus a margin, counted from when the heartbeat was sent. The shorter of the broker's and the controller's session timeouts applies. The lease is revoked when the connection to the controller closes, because the controller may then fence this broker early. Shard 0 grants and revokes it. Every shard reads it, and sees a revocation at once.
  *
- * <p>Time is that of the monotonic clock, which may stand still while the machine is suspended: a
- * wall clock that has got ahead of it by the margin ends the lease as well.
+ * <p>The lease is measured on the monotonic clock, which may stop while the machine is suspended. So it also expires if the wall clock gains the margin on the monotonic clock.
  */
 public final class LeaderLease {
   /** Long enough to reconnect to the controller; the margin of Kafka's default session. */
@@ -26,7 +21,7 @@ public final class LeaderLease {
   private final boolean isNeeded;
   private final List<Runnable> onGranted = new CopyOnWriteArrayList<>();
   private Runnable renewal = () -> {};
-  private long grantedMs = Long.MIN_VALUE; // when the heartbeat was sent that it rests on
+  private long grantedMs = Long.MIN_VALUE; // when the heartbeat that granted the lease was sent
   private volatile Term term;
   private volatile long sessionEndMs = Long.MIN_VALUE;
 
@@ -47,16 +42,16 @@ public final class LeaderLease {
     return new LeaderLease(clock, true, sessionMs);
   }
 
-  /** For a node whose controller can let nobody else lead, and for Kafka's behaviour. */
+  /** A lease that is always held: for a standalone node, and for Kafka's behavior. */
   public static LeaderLease notNeeded(Clock clock) {
     return new LeaderLease(clock, false, 0);
   }
 
   /**
-   * True when this broker may answer as a leader.
-   *
-   * @param nowMs of the monotonic clock
-   */
+ * Whether this broker may respond as a leader.
+ *
+ * @param nowMs from the monotonic clock
+ */
   public boolean isHeld(long nowMs) {
     Term now = term;
     return !isNeeded
@@ -68,54 +63,47 @@ public final class LeaderLease {
     return isNeeded;
   }
 
-  /** How long after its end others may lead at the earliest; 0 where it is not needed. */
+  /** The minimum time between the lease's expiry and another broker's election; 0 if the lease is disabled. */
   long marginMs() {
     return term.marginMs;
   }
 
-  /**
-   * How long a request waits for a renewal. After an early revocation that can exceed the margin,
-   * since the session still runs and this broker probably stays the leader.
-   */
+  /** How long a request waits for a renewal. After an early revocation this can exceed the margin, since the session is still valid and this broker probably stays the leader. */
   public long renewalWaitMs(long nowMs) {
     long sessionLeftMs = Math.max(nowMs, sessionEndMs) - nowMs;
     return Math.max(marginMs(), Math.min(sessionLeftMs, RENEWAL_WAIT_MS));
   }
 
-  /**
-   * How much longer a request that has waited since {@code sinceMs} waits for the next controller;
-   * 0 if no election is under way. That controller gives this broker a whole session, so a client
-   * would find no other leader.
-   */
+  /** How much longer a request that has waited since {@code sinceMs} waits for the next controller; 0 if no election is in progress. That controller gives this broker a full session, so a client would find no other leader. */
   public long electionWaitMs(long sinceMs, long nowMs) {
     return Math.max(nowMs, Math.min(electionEndMs, sinceMs + ELECTION_WAIT_MS)) - nowMs;
   }
 
-  /** The active controller is gone, or another has been elected. */
+  /** Records that the active controller was lost or replaced. */
   void onControllerElection() {
     electionEndMs = clock.monotonicMs() + ELECTION_WAIT_MS;
   }
 
-  /** {@code action} runs on shard 0 each time the lease is granted after it was not held. */
+  /** Adds an action that runs on shard 0 whenever the lease changes from not held to held. */
   public void whenGranted(Runnable action) {
     onGranted.add(action);
   }
 
-  /** {@code action} asks the controller for the lease at once. */
+  /** Sets the action that sends a heartbeat to renew the lease. */
   void onWanted(Runnable action) {
     renewal = action;
   }
 
-  /** Somebody waits for the lease: it need not wait for the next heartbeat. On shard 0. */
+  /** Requests a renewal without waiting for the next periodic heartbeat. Call on shard 0. */
   public void want() {
     renewal.run();
   }
 
   /**
-   * The heartbeat that was sent at these times of both clocks is acknowledged.
-   *
-   * @param sessionMs after so long without another one the controller lets others lead
-   */
+ * Grants the lease for an acknowledged heartbeat that was sent at the given times.
+ *
+ * @param sessionMs how long the controller waits for another heartbeat before it elects other leaders
+ */
   void grant(long sentMs, long sentWallMs, long sessionMs) {
     boolean wasHeld = isHeld(clock.monotonicMs());
     long leaseMs = BrokerControlSettings.leaseMs(sessionMs);
@@ -131,7 +119,7 @@ public final class LeaderLease {
     }
   }
 
-  /** Nothing is served until the next grant. */
+  /** Revokes the lease until the next grant. */
   void lose() {
     grantedMs = Long.MIN_VALUE;
     term = new Term(Long.MIN_VALUE, marginMs(), 0);

@@ -8,14 +8,11 @@ import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/** What a change of metadata takes from a broker that led. */
+/** Finds the metadata changes that a broker should acknowledge at once, such as lost leaderships. */
 public final class Leaderships {
   private Leaderships() {}
 
-  /**
-   * True when somebody waits for this broker to say that it has applied the change: it has given up
-   * a leadership, another broker that stops has, or a topic is deleted whose name may be reused.
-   */
+  /** Whether the controller may be waiting for this broker to acknowledge the change: the broker has lost a leadership, a controlled shutdown is in progress, or a topic whose name may be reused was deleted. */
   static boolean isAwaited(MetadataDelta delta, MetadataImage image, int brokerId) {
     if (delta.topicsDelta() == null) {
       return false;
@@ -25,14 +22,14 @@ public final class Leaderships {
         || isAnyLost(delta, brokerId);
   }
 
-  /** True if the change takes the leadership of a partition from this broker. */
+  /** Whether the change removes this broker as the leader of some partition. */
   public static boolean isAnyLost(MetadataDelta delta, int brokerId) {
     return delta.topicsDelta() != null
         && delta.topicsDelta().changedTopics().values().stream()
             .anyMatch(topic -> takesFrom(topic, brokerId));
   }
 
-  /** True while a broker wants to stop, for which all others must know that it leads nothing. */
+  /** Whether some broker is in a controlled shutdown, which waits for all others to apply its leader changes. */
   static boolean isAnyStopping(MetadataImage image) {
     return image.cluster().brokers().values().stream().anyMatch(Leaderships::isStopping);
   }

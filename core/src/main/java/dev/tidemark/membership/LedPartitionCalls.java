@@ -7,25 +7,21 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 
-/**
- * What this broker has the controller write down of a partition that it leads. Each reply comes on
- * the data shard, after the metadata that holds the change.
- */
+/** This broker's requests to the controller about its own replicas. Each reply is called on the data shard, after the metadata with the change is published there. */
 public interface LedPartitionCalls {
-  /** Asks for a new leader epoch, which is the reply, for a log that has lost no record. */
+  /** Requests a new leader epoch for a log that has lost no records. The reply is that epoch. */
   void renew(LogId partition, Reply<Integer> reply);
 
-  /** The same for a log that may have; another replica leads in that epoch if one can. */
+  /** Like {@link #renew}, for a log that may have lost records. Another replica becomes leader if one can. */
   void renewAfterLoss(LogId partition, Reply<Integer> reply);
 
   /**
-   * Asks to take replicas of this broker out of ISR and ELR. The metadata show whether that was
-   * done.
-   *
-   * @param whenAnswered gets the replicas that stay because no other could lead
-   */
+ * Requests the removal of this broker's replicas from the ISR and ELR. The metadata shows whether it succeeded.
+ *
+ * @param whenAnswered gets the replicas that stay because no other replica could lead
+ */
   void withdraw(Map<LogId, WithdrawalRequest> replicas, Consumer<List<LogId>> whenAnswered);
 
-  /** Notes the data folder that the partition lies in from now on. */
+  /** Assigns the replica to a log directory. */
   void assign(LogId partition, Uuid directoryId, Reply<Uuid> reply);
 }

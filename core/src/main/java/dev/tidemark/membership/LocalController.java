@@ -19,10 +19,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.server.common.ProducerIdsBlock;
 
-/**
- * The controller in this process, asked by the broker in it as others ask from outside, without a
- * socket. Owned by the data shard.
- */
+/** Passes the broker's requests to the controller in the same process, without a socket. Owned by the data shard. */
 final class LocalController {
   private final ControllerCalls calls;
 
@@ -36,7 +33,7 @@ final class LocalController {
     void onRejected(Throwable cause);
   }
 
-  /** Exactly one method of {@code answer} is called, later than this call. */
+  /** Exactly one method of {@code callback} is called, after this call returns. */
   void call(ApiKeys api, ApiMessage request, PeerConnection.Answer answer) {
     switch (api) {
       case BROKER_REGISTRATION -> {
@@ -71,7 +68,7 @@ final class LocalController {
                 controller.allocateProducerIds(data.brokerId(), data.brokerEpoch(), reply),
             new Answered<>(api, answer, LocalController::response));
       }
-      default -> throw new IllegalArgumentException("Brokers do not ask the controller for " + api);
+      default -> throw new IllegalArgumentException("The local controller does not handle " + api);
     }
   }
 

@@ -3,21 +3,21 @@ package dev.tidemark.membership;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** What is said of a broker that is not registered, and what to do. */
+/** The error messages for a broker that cannot register. */
 final class RegistrationErrors {
   private RegistrationErrors() {}
 
   static String refused(int brokerId, Errors error) {
-    return "the controller refused to register broker %d: %s (%s); its log says more"
+    return "the controller rejected the registration of broker %d: %s (%s); see the controller's log"
         .formatted(brokerId, error.message(), error);
   }
 
   static String duplicate(int brokerId) {
-    return "another process with other data folders is broker %d of this cluster, or was until a moment ago; if that one is to go on, give this one a node.id of its own"
+    return "another process with different log directories is, or recently was, broker %d of this cluster; if it should keep running, give this broker its own node.id"
         .formatted(brokerId);
   }
 
-  /** {@code last} is what was the matter last. */
+  /** {@code lastError} is the error of the last attempt, or null if there was none. */
   static String late(int brokerId, int timeoutMs, @Nullable String last) {
     return "broker %d was not registered within %d ms (initial.broker.registration.timeout.ms): %s"
         .formatted(

@@ -11,12 +11,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The way to the active controller: straight to the one in this process, else over one connection,
- * which is closed when another becomes active. Requests over it are answered in their order, so
- * there is one channel for each kind of request that must not wait for another. Owned by the data
- * shard.
- */
+/** A channel to the active controller. It calls a controller in this process directly, and any other over one connection, which is closed when the active controller changes. Responses arrive in request order, so requests that must not wait for each other need separate channels. Owned by the data shard. */
 public final class RoutedChannel implements ControllerChannel {
   private final KnownController known;
   private final LocalController local;
@@ -30,11 +25,11 @@ public final class RoutedChannel implements ControllerChannel {
   private boolean closed;
 
   /**
-   * A channel without a connection yet.
-   *
-   * @param here the controller in this process, which may be active or not
-   * @param dialer of the data shard
-   */
+ * Creates a channel that connects on first use.
+ *
+ * @param here the controller in this process, active or not
+ * @param dialer the data shard's dialer
+ */
   public RoutedChannel(
       KnownController known, ControllerCalls here, Dialer dialer, Shard data, String clientId) {
     this(known, new LocalController(here), dialer, data, clientId);
@@ -58,14 +53,15 @@ public final class RoutedChannel implements ControllerChannel {
     return sibling;
   }
 
-  /** What to do when the connection to another process has ended, or another one is called now. */
+  /** Sets the action for when the connection closes, or is dropped because the active controller has changed. */
   void whenLost(Runnable action) {
     whenLost = action;
   }
 
   private void onChange() {
     ActiveController now = known.now();
-    // Not during an election: that would end the lease just when nobody can renew it.
+    // Stay connected during an election: closing would revoke the lease when no controller can
+    // renew it.
     QuorumAddress address = now.address();
     if (peer != null && (now.isHere() || (address != null && !address.equals(peerAddress)))) {
       hangUp();
@@ -73,7 +69,7 @@ public final class RoutedChannel implements ControllerChannel {
     }
   }
 
-  /** What is under way there fails first: nobody else tells those who wait. */
+  /** Fails the requests in flight, which would otherwise never complete, and closes the connection. */
   private void hangUp() {
     PeerConnection old = peer;
     peer = null;
@@ -109,7 +105,7 @@ public final class RoutedChannel implements ControllerChannel {
     return current;
   }
 
-  /** Ends the connection; what is asked from now on fails. */
+  /** Closes the connection. Later requests fail. */
   public void close() {
     closed = true;
     hangUp();

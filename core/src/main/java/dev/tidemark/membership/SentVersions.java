@@ -2,11 +2,7 @@ package dev.tidemark.membership;
 
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/**
- * In which version a broker sends each request to the controller. What nodes of one cluster may
- * differ in is the release, so a version goes up only in the release after the one that answers it
- * first.
- */
+/** The version of each request that a broker sends to the controller. Nodes may run different releases, so a version is raised only in the release after the first one that supports it. */
 final class SentVersions {
   private SentVersions() {}
 

@@ -4,8 +4,8 @@ import dev.tidemark.metadata.ReplicaReport;
 import java.util.List;
 
 /**
- * What one data shard contributes to a heartbeat.
+ * One data shard's part of a heartbeat.
  *
- * @param metadataOffset the shard has stopped leading whatever the metadata up to here take from it
+ * @param metadataOffset the shard has given up all leaderships that the metadata up to this offset removes
  */
 public record ShardStatus(long metadataOffset, List<ReplicaReport> reports) {}

@@ -8,7 +8,7 @@ import org.apache.kafka.server.common.Feature;
 import org.apache.kafka.server.common.GroupVersion;
 import org.apache.kafka.server.common.MetadataVersion;
 
-/** The features that this version supports, and the levels that a cluster has made final. */
+/** The features that this release supports, and the levels that a cluster has finalized. */
 public final class ClusterFeatures {
   /** The level of tidemark.version that adds read contracts and quorum commit. */
   public static final short READ_CONTRACTS_LEVEL = 2;
@@ -18,14 +18,14 @@ public final class ClusterFeatures {
 
   private ClusterFeatures() {}
 
-  /** Levels, both ends inclusive. */
+  /** A range of levels, both ends inclusive. */
   public record Range(short min, short max) {
     public boolean contains(short level) {
       return level >= min && level <= max;
     }
   }
 
-  /** What this version supports, by feature. */
+  /** The levels that this release supports, by feature. */
   public static SortedMap<String, Range> supported() {
     SortedMap<String, Range> ranges = new TreeMap<>();
     ranges.put(
@@ -42,19 +42,19 @@ public final class ClusterFeatures {
     return ranges;
   }
 
-  /** What the cluster has on, by feature; those at level 0 are left out. */
+  /** The finalized levels by feature, without those at level 0. */
   public static Map<String, Short> finalizedLevels(MetadataImage image) {
     Map<String, Short> levels = new TreeMap<>(image.features().finalizedVersions());
     image
         .features()
         .metadataVersion()
         .ifPresent(version -> levels.put(MetadataVersion.FEATURE_NAME, version.featureLevel()));
-    // The metadata log begins with the control record that says so.
+    // The metadata log starts with a control record that sets this level.
     levels.put(Feature.KRAFT_VERSION.featureName(), Feature.KRAFT_VERSION.latestProduction());
     return levels;
   }
 
-  /** Whether the cluster has consumer groups of the new protocol on (KIP-848). */
+  /** Whether the new consumer group protocol (KIP-848) is enabled. */
   public static boolean hasConsumerGroups(MetadataImage image) {
     short level =
         image.features().finalizedVersions().getOrDefault(Feature.GROUP_VERSION.featureName(), OFF);

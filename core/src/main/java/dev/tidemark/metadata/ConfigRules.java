@@ -22,21 +22,21 @@ import org.apache.kafka.storage.internals.log.CleanerConfig;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.jspecify.annotations.Nullable;
 
-/** Which configs may be set on what, and to what. Throws {@link Refusal}. */
+/** Validates which configs and values may be set on a resource. Throws {@link Refusal}. */
 public final class ConfigRules {
   private final Map<String, String> properties;
 
-  /** {@code properties} is what server.properties sets. */
+  /** {@code properties} is the content of server.properties. */
   public ConfigRules(Map<String, String> properties) {
     this.properties = new TreeMap<>(properties);
   }
 
-  /** True for the keys of a broker that can be changed while it runs. */
+  /** Whether the broker config can be changed at runtime. */
   public static boolean isDynamicBrokerKey(String key) {
     return DynamicKeys.contains(key);
   }
 
-  /** Checks what {@code resource} would have; {@code current} is what it has. */
+  /** Validates a change of the resource's configs from {@code current} to {@code proposed}. */
   public void check(
       MetadataImage image,
       ConfigResource resource,
@@ -50,7 +50,7 @@ public final class ConfigRules {
       default ->
           throw new Refusal(
               Errors.INVALID_REQUEST,
-              "Configs of %s cannot be altered here: only those of topics, brokers and groups."
+              "Configs of %s cannot be altered here: only those of topics, brokers, groups and client metrics."
                   .formatted(resource.type()));
     }
   }
@@ -72,7 +72,7 @@ public final class ConfigRules {
     }
     if (!Topic.isValid(topic)) {
       throw new Refusal(
-          Errors.INVALID_TOPIC_EXCEPTION, "'" + topic + "' is not the name of a topic.");
+          Errors.INVALID_TOPIC_EXCEPTION, "'" + topic + "' is not a valid topic name.");
     }
     if (image.topics().getTopic(topic) == null) {
       throw new Refusal(
@@ -95,7 +95,7 @@ public final class ConfigRules {
       throw new Refusal(
           Errors.INVALID_CONFIG,
           TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG
-              + " cannot be turned on: this broker keeps no records elsewhere.");
+              + " cannot be enabled: tiered storage is not supported.");
     }
   }
 
@@ -104,7 +104,7 @@ public final class ConfigRules {
     if (!name.isEmpty() && !isRegistered(image, name)) {
       throw new Refusal(
           Errors.INVALID_REQUEST,
-          "There is no broker " + name + "; brokers are named by their id.");
+          "There is no broker " + name + "; specify a broker by its id.");
     }
     String minIsr = TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG;
     if (!name.isEmpty() && proposed.containsKey(minIsr)) {
@@ -128,7 +128,7 @@ public final class ConfigRules {
     }
   }
 
-  /** Keys that Kafka does not know are taken, for plugins may know them; they have no effect. */
+  /** Unknown keys are accepted, as in Kafka, where plugins may define them. They have no effect. */
   private static void checkBrokerKey(String key, String value) {
     if (TidemarkTopicKeys.DEFINITIONS.names().contains(key)) {
       throw new Refusal(
@@ -186,7 +186,7 @@ public final class ConfigRules {
     }
   }
 
-  /** They are kept for clients' sake; nobody collects the metrics yet. */
+  /** These configs are stored for compatibility with clients; the metrics are not collected. */
   private static void checkClientMetrics(String name, Map<String, String> proposed) {
     Properties properties = new Properties();
     properties.putAll(proposed);
@@ -199,13 +199,13 @@ public final class ConfigRules {
     }
   }
 
-  /** True when values of the key are lists, to which one can append. */
+  /** Whether the config is a list, which supports APPEND and SUBTRACT. */
   public boolean isList(ConfigResource.Type type, String key) {
     ConfigKey definition = find(type, key);
     return definition != null && definition.type == ConfigDef.Type.LIST;
   }
 
-  /** Kafka's default of the key, as text; empty if it has none. */
+  /** Kafka's default for the key, as text; empty if it has none. */
   public String defaultOf(ConfigResource.Type type, String key) {
     ConfigKey definition = find(type, key);
     if (definition == null || !definition.hasDefault()) {

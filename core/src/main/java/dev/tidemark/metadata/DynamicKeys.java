@@ -5,11 +5,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.apache.kafka.server.config.DynamicBrokerConfig;
 
-/**
- * The broker keys that can be changed while it runs: Kafka's, without those that would change its
- * listeners, its security or its plugins. The ones without an effect here are kept and told all the
- * same, as the file's are.
- */
+/** The broker configs that can be changed at runtime: Kafka's dynamic configs, except those for listeners, security and plugins. Configs without an effect in Tidemark are still stored and described, like those in server.properties. */
 final class DynamicKeys {
   private static final Set<String> FIXED_PREFIXES =
       Set.of("ssl.", "sasl.", "listener", "remote.", "principal.builder", "config.providers");
@@ -27,12 +23,12 @@ final class DynamicKeys {
     return ALL.contains(key);
   }
 
-  /** True for a key that Kafka changes while it runs and this broker does not, by any listener. */
+  /** Whether this is a listener, security or plugin config, which only Kafka can change at runtime. */
   static boolean isOfListenerOrSecurity(String key) {
     return FIXED.contains(key) || FIXED_PREFIXES.stream().anyMatch(key::startsWith);
   }
 
-  /** True for a key that would have no effect in server.properties either. */
+  /** Whether the key would have no effect in server.properties either. */
   static boolean isOfUnsupportedFeature(String key) {
     return UNSUPPORTED.matcher(key).find();
   }

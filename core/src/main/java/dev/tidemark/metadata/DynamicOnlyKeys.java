@@ -6,10 +6,7 @@ import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 import org.apache.kafka.server.config.QuotaConfig;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The broker keys that exist as dynamic configs only: in a server.properties they mean nothing, and
- * a broker that has none of them does not list them.
- */
+/** The broker configs that can only be set dynamically. They have no effect in server.properties, and are described only when set. */
 public final class DynamicOnlyKeys {
   private static final Map<String, ConfigKey> KEYS =
       new TreeMap<>(QuotaConfig.brokerQuotaConfigs().configKeys());
@@ -26,15 +23,12 @@ public final class DynamicOnlyKeys {
     return KEYS.get(name);
   }
 
-  /**
-   * Parses the value of one that is a number; throws {@link IllegalArgumentException} with one line
-   * that names key, value and range.
-   */
+  /** Parses the value of a numeric config; throws {@link IllegalArgumentException} with one line that names key, value and range. */
   public static long parseLong(String name, String text) {
     ConfigKey key = KEYS.get(name);
     if (key != null && BrokerKeys.parse(key, text) instanceof Long value) {
       return value;
     }
-    throw new IllegalArgumentException(name + " is no number that is set while a broker runs");
+    throw new IllegalArgumentException(name + " is not a numeric dynamic-only config");
   }
 }

@@ -12,34 +12,31 @@ import org.apache.kafka.server.config.ConfigSynonym;
 import org.apache.kafka.server.config.ServerTopicConfigSynonyms;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Which value of a key holds: a topic's own one, else the broker's dynamic one, else the cluster's
- * dynamic default, else server.properties, else Kafka's default (which is not looked up here).
- */
+/** Resolves a config's effective value. In order of precedence: the topic's override, the broker's dynamic config, the cluster's dynamic default, server.properties, and Kafka's default (which is not looked up here). */
 public final class EffectiveConfigs {
   private final String brokerName;
   private final Map<String, String> properties;
 
-  /** {@code properties} is what server.properties sets. */
+  /** {@code properties} is the content of server.properties. */
   public EffectiveConfigs(int nodeId, Map<String, String> properties) {
     this.brokerName = Integer.toString(nodeId);
     this.properties = new TreeMap<>(properties);
   }
 
   /**
-   * A value that stands somewhere.
-   *
-   * @param name the key it stands under, which may be a synonym
-   * @param value in the unit of the key that was asked for, without blanks around it
-   * @param text as it stands, in the unit of {@code name}
-   */
+ * A value from one config source.
+ *
+ * @param name the key under which it is set, which may be a synonym
+ * @param value trimmed, and converted to the unit of the requested key
+ * @param text the value as it is set, in the unit of {@code name}
+ */
   public record Level(String name, String value, String text, ConfigSource source) {
     public Level(String name, String value, ConfigSource source) {
       this(name, value.trim(), value, source);
     }
   }
 
-  /** All values of a topic's key, the one that holds first; {@code topic} null = no topic. */
+  /** All values of a topic config, the effective one first. A null {@code topic} skips topic overrides. */
   public List<Level> ofTopic(MetadataImage image, @Nullable String topic, String key) {
     List<Level> levels = new ArrayList<>();
     if (topic != null) {
@@ -64,12 +61,12 @@ public final class EffectiveConfigs {
     return levels;
   }
 
-  /** All values of a broker's key, the one that holds first. */
+  /** All values of a broker config, the effective one first. */
   public List<Level> ofBroker(MetadataImage image, String key) {
     return ofBroker(image, List.of(key));
   }
 
-  /** All values under any of some keys, the strongest source first, then in their order. */
+  /** All values of several synonyms, ordered by source precedence and then as in {@code keys}. */
   public List<Level> ofBroker(MetadataImage image, List<String> keys) {
     List<Level> levels = new ArrayList<>();
     for (ConfigSource source : SOURCES) {
@@ -83,7 +80,7 @@ public final class EffectiveConfigs {
     return levels;
   }
 
-  /** The levels of a broker, the strongest first. */
+  /** The sources of broker configs, in order of precedence. */
   private static final List<ConfigSource> SOURCES =
       List.of(
           ConfigSource.DYNAMIC_BROKER_CONFIG,

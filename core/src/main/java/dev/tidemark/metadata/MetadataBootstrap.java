@@ -15,18 +15,18 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.common.Feature;
 import org.apache.kafka.server.common.MetadataVersion;
 
-/** The first records of a cluster: which features are on, and the defaults that are stored. */
+/** The bootstrap records of a cluster: its feature levels and its stored default configs. */
 public final class MetadataBootstrap {
-  /** The name of our own feature; Kafka's names are in {@link Feature}. */
+  /** The name of Tidemark's feature; Kafka's names are in {@link Feature}. */
   public static final String TIDEMARK_FEATURE = "tidemark.version";
 
-  /** The newest level of {@link #TIDEMARK_FEATURE} this version understands. */
+  /** The highest level of {@link #TIDEMARK_FEATURE} that this release supports. */
   public static final short TIDEMARK_LEVEL = 2;
 
-  /** What a new cluster asks of acks=all; capped by the number of replicas. */
+  /** The default min ISR of a new cluster; capped by each partition's replication factor. */
   static final String MIN_INSYNC_REPLICAS = "2";
 
-  /** Kafka's features that a new cluster has, apart from metadata.version. */
+  /** Kafka's features that a new cluster enables, apart from metadata.version. */
   static final List<Feature> FEATURES =
       List.of(
           Feature.GROUP_VERSION,
@@ -35,7 +35,7 @@ public final class MetadataBootstrap {
 
   private MetadataBootstrap() {}
 
-  /** The highest level of each feature that this version understands, metadata.version apart. */
+  /** The highest supported level of each feature, apart from metadata.version. */
   public static SortedMap<String, Short> supportedFeatures() {
     SortedMap<String, Short> levels = new TreeMap<>();
     for (Feature feature : FEATURES) {
@@ -45,12 +45,12 @@ public final class MetadataBootstrap {
     return levels;
   }
 
-  /** True for those of {@link #supportedFeatures} that are Kafka's, not our own. */
+  /** Whether this is one of Kafka's features in {@link #supportedFeatures}. */
   public static boolean isKafkas(String feature) {
     return FEATURES.stream().anyMatch(one -> one.featureName().equals(feature));
   }
 
-  /** Starts the log and appends the first records unless there are some. */
+  /** Starts the log, and appends the bootstrap records if it is empty. */
   public static void writeIfMissing(
       MetadataLog log, List<ApiMessageAndVersion> records, MetadataLog.Listener listener)
       throws IOException {
@@ -69,12 +69,12 @@ public final class MetadataBootstrap {
         new MetadataLog.Completion() {
           @Override
           public void onCommitted(long lastOffset) {
-            // The log is closed by the caller; nothing waits for this.
+            // The caller closes the log; nothing waits for the commit.
           }
 
           @Override
           public void onFailed(Throwable cause) {
-            failure[0] = new IOException("The first metadata records were not written", cause);
+            failure[0] = new IOException("Failed to write the bootstrap metadata records", cause);
           }
         });
     if (failure[0] != null) {
@@ -82,7 +82,7 @@ public final class MetadataBootstrap {
     }
   }
 
-  /** The first records, followed by those that the format was given. */
+  /** The bootstrap records, followed by the extra records given to {@code format}. */
   public static List<ApiMessageAndVersion> records(
       Map<String, String> properties, List<ApiMessageAndVersion> given) {
     List<ApiMessageAndVersion> records = records(properties);
@@ -91,10 +91,10 @@ public final class MetadataBootstrap {
   }
 
   /**
-   * The records, metadata.version first because it decides how the others are read.
-   *
-   * @param properties server.properties, which seeds the cluster's min ISR
-   */
+ * The bootstrap records. metadata.version is first, because it determines how the others are read.
+ *
+ * @param properties server.properties, which seeds the cluster's min ISR
+ */
   public static List<ApiMessageAndVersion> records(Map<String, String> properties) {
     List<ApiMessageAndVersion> records = new ArrayList<>();
     records.add(

@@ -3,9 +3,9 @@ package dev.tidemark.metadata;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 
-/** Hears of every change of cluster metadata, on the data shard, in the order of the log. */
+/** Receives every change of cluster metadata, on the data shard, in log order. */
 @FunctionalInterface
 public interface MetadataListener {
-  /** The delta leads to {@code newImage}; neither may be changed. */
+  /** {@code newImage} is the result of applying the delta. Neither may be modified. */
   void onMetadataUpdate(MetadataDelta delta, MetadataImage newImage);
 }

@@ -1,15 +1,12 @@
 package dev.tidemark.metadata;
 
-/**
- * A part of the broker failed to follow a committed change of cluster metadata. It differs from the
- * log from then on, so the process must end; the next start follows the log from its beginning.
- */
+/** A listener failed to apply a committed metadata change. The broker's state then differs from the log, so the process must exit; the next start replays the log. */
 public final class MetadataNotApplied extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   MetadataNotApplied(MetadataListener listener, long offset, RuntimeException cause) {
     super(
-        "%s cannot follow the metadata log to offset %d: %s"
+        "%s failed to apply the metadata up to offset %d: %s"
             .formatted(listener.getClass().getSimpleName(), offset, cause),
         cause);
   }

@@ -11,10 +11,7 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Cluster metadata as the data shard sees it: an immutable image, replaced with each commit. A
- * change is here before the request that caused it is answered.
- */
+/** The data shard's view of cluster metadata: an immutable image, replaced with each commit. A change is visible here before the response to the request that caused it is sent. */
 public final class MetadataView {
   private final List<MetadataListener> listeners = new ArrayList<>();
   private MetadataImage image;
@@ -25,43 +22,38 @@ public final class MetadataView {
     this(MetadataImage.EMPTY);
   }
 
-  /** A view that begins where another one is now. */
+  /** A view that starts at {@code image}. */
   public MetadataView(MetadataImage image) {
     this.image = image;
   }
 
-  /** The newest image. */
   public MetadataImage image() {
     return image;
   }
 
-  /** The newest state of a partition; null when it is not in the image. */
+  /** The latest state of a partition; null if it is not in the image. */
   public @Nullable PartitionRegistration partition(Uuid topicId, int partition) {
     TopicImage topic = image.topics().getTopic(topicId);
     return topic == null ? null : topic.partitions().get(partition);
   }
 
-  /**
-   * True of a topic whose deletion stands in the metadata log as it was read at the start, or came
-   * while deletions were {@linkplain #keepDeletions kept}. Of older deletions, which a snapshot has
-   * summed up, nothing is known.
-   */
+  /** Whether the topic's deletion was in the metadata log replayed at startup, or arrived while deletions were {@linkplain #keepDeletions kept}. Deletions before the last snapshot are unknown. */
   public boolean wasDeletedBefore(Uuid topicId) {
     return deletedBefore.contains(topicId);
   }
 
-  /** On the data shard, before logs are opened; nobody changes the set any more. */
+  /** Sets the deletions from the startup replay, before logs are opened. The caller must not modify the set afterwards. */
   public void noteDeletedBefore(Set<Uuid> topicIds) {
     deletedBefore = topicIds;
   }
 
-  /** What others deleted while this node was down is heard of now, before it opens its logs. */
+  /** Also records later deletions, so that the node learns of those it missed while down before it opens its logs. */
   public void keepDeletions() {
     deletedBefore = new HashSet<>(deletedBefore);
     keepsDeletions = true;
   }
 
-  /** Returns the deletions known so far; from now on listeners hear of each one. */
+  /** Returns the recorded deletions and stops recording; listeners handle later ones. */
   public Set<Uuid> forgetDeletions() {
     Set<Uuid> kept = deletedBefore;
     deletedBefore = Set.of();
@@ -75,10 +67,10 @@ public final class MetadataView {
   }
 
   /**
-   * Takes over what the control shard committed; on the data shard.
-   *
-   * @throws MetadataNotApplied when a listener fails
-   */
+ * Publishes a change that the control shard has committed. Runs on the data shard.
+ *
+ * @throws MetadataNotApplied if a listener fails
+ */
   public void publish(MetadataDelta delta, MetadataImage newImage) {
     image = newImage;
     if (keepsDeletions && delta.topicsDelta() != null) {

@@ -3,14 +3,11 @@ package dev.tidemark.metadata;
 import dev.tidemark.env.Randomness;
 import org.apache.kafka.common.Uuid;
 
-/** Draws ids for topics, folders, clusters and incarnations. */
+/** Generates ids for topics, log directories, clusters and incarnations. */
 public final class RandomIds {
   private RandomIds() {}
 
-  /**
-   * A version 4 UUID that is none of Kafka's reserved ones and, so that tools take it for a value
-   * and not for an option, does not begin with a dash.
-   */
+  /** A version 4 UUID that Kafka does not reserve. It does not start with a dash, which tools would parse as an option. */
   public static Uuid next(Randomness randomness) {
     while (true) {
       long high = (randomness.nextLong() & 0xFFFFFFFFFFFF0FFFL) | 0x4000L;

@@ -3,7 +3,7 @@ package dev.tidemark.metadata;
 import dev.tidemark.protocol.ErrorText;
 import org.apache.kafka.common.protocol.Errors;
 
-/** One item of a request that was refused; ends the decision about this item only. */
+/** Rejects a request, or one item of it, with a Kafka error code. Has no stack trace. */
 public final class Refusal extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -22,7 +22,7 @@ public final class Refusal extends RuntimeException {
     return String.valueOf(getMessage());
   }
 
-  /** The same for callers outside: Kafka's exception for the error. */
+  /** Converts this to Kafka's exception for the error code. */
   public RuntimeException toApiException() {
     return error.exception(message());
   }

@@ -26,7 +26,7 @@ public final class RegisteredShards {
     }
   }
 
-  /** One shard for an unknown broker, and for one that registered no count. */
+  /** The broker's shards; a single shard if the broker is unknown or registered no count. */
   public static ShardPlacement of(@Nullable BrokerRegistration broker) {
     VersionRange range = broker == null ? null : broker.supportedFeatures().get(FEATURE);
     return range == null || range.max() < 1 || range.max() > ShardPlacement.MAX_SHARDS

@@ -5,10 +5,9 @@ import java.util.List;
 import org.apache.kafka.common.Uuid;
 
 /**
- * What a broker reports of a replica that is offline or has no leader. Its log cannot change before
- * the next leader epoch, so the report holds for as long as {@code leaderEpoch} does.
+ * A broker's report of a replica that is offline or has no leader. The log cannot change before the next leader epoch, so the report is valid for as long as {@code leaderEpoch} is current.
  *
- * @param highWatermark of a lost replica, the last one in its checkpoint
+ * @param highWatermark for a lost replica, the last checkpointed value
  * @param epochs the last leader epochs that have records, ascending
  */
 public record ReplicaReport(
@@ -60,7 +59,7 @@ public record ReplicaReport(
     return isOnline() && status != Status.READ_ONLY;
   }
 
-  /** The leader epoch of the last batch; -1 without one. */
+  /** The leader epoch of the last batch; -1 if there is none. */
   public int lastEpoch() {
     return epochs.isEmpty() ? -1 : epochs.get(epochs.size() - 1).epoch();
   }

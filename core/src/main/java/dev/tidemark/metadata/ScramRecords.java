@@ -8,7 +8,7 @@ import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
-/** Checks SCRAM credentials and makes their metadata records (KIP-554, KIP-900). */
+/** Validates SCRAM credentials and builds their metadata records (KIP-554, KIP-900). */
 public final class ScramRecords {
   private ScramRecords() {}
 

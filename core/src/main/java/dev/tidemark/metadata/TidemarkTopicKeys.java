@@ -26,7 +26,7 @@ public final class TidemarkTopicKeys {
               "lease",
               ConfigDef.ValidString.in("lease", "round"),
               ConfigDef.Importance.LOW,
-              "How a leader knows that it still leads when it serves a fresh read: by its lease, or by a round trip to the controller.")
+              "How a leader confirms that it still leads when it serves a fresh read: by its lease, or by a round trip to the controller.")
           .define(
               CommitConfig.SLACK,
               ConfigDef.Type.INT,

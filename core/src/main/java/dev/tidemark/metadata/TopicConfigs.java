@@ -11,11 +11,7 @@ import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The settings of each topic, derived from cluster metadata and server.properties. Owned by the
- * data shard. Topics without own configs share one object, so that thousands of topics cost
- * nothing.
- */
+/** Derives each topic's effective config from cluster metadata and server.properties. Owned by the data shard. Topics without overrides share one object, so that thousands of topics need no extra memory. */
 public final class TopicConfigs {
   private static final String PRODUCER_ID_EXPIRATION_MS = "producer.id.expiration.ms";
 
@@ -23,13 +19,13 @@ public final class TopicConfigs {
   private final int producerIdExpirationMs;
   private @Nullable TopicSettings shared;
 
-  /** {@code properties} is what server.properties sets. */
+  /** {@code properties} is the content of server.properties. */
   public TopicConfigs(int nodeId, Map<String, String> properties, int producerIdExpirationMs) {
     this.configs = new EffectiveConfigs(nodeId, properties);
     this.producerIdExpirationMs = producerIdExpirationMs;
   }
 
-  /** The settings of a topic under {@code image}. */
+  /** The effective config of a topic under {@code image}. */
   public TopicSettings of(MetadataImage image, String topic) {
     TopicSettings settings = shared;
     if (settings == null) {
@@ -46,10 +42,7 @@ public final class TopicConfigs {
     return settings;
   }
 
-  /**
-   * Takes note of a metadata update, before settings are asked for under its image. Returns what to
-   * derive again.
-   */
+  /** Returns the topics whose config must be derived again. Call before {@link #of} is used with the new image. */
   public Changed onMetadataUpdate(MetadataDelta delta) {
     ConfigurationsDelta changes = delta.configsDelta();
     if (changes == null) {
@@ -71,11 +64,11 @@ public final class TopicConfigs {
   }
 
   /**
-   * Whose settings may have changed.
-   *
-   * @param all every topic's
-   * @param topics these topics', sorted; some may be deleted
-   */
+ * The topics whose config may have changed.
+ *
+ * @param all whether every topic is affected
+ * @param topics the affected topics, sorted; some may be deleted
+ */
   public record Changed(boolean all, Set<String> topics) {
     static final Changed NOTHING = new Changed(false, Set.of());
   }

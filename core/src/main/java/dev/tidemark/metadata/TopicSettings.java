@@ -8,10 +8,10 @@ import java.util.function.BiFunction;
 import org.apache.kafka.common.config.TopicConfig;
 
 /**
- * The settings of a topic that have an effect.
+ * The resolved values of the topic configs that Tidemark supports.
  *
- * @param log what its logs obey
- * @param minInsyncReplicas what acks=all asks for, before it is capped by the number of replicas
+ * @param log the config of the topic's logs
+ * @param minInsyncReplicas the min ISR, before it is capped by the replication factor
  * @param uncleanLeaderElection whether a replica outside the ISR may lead
  * @param reads how fresh reads must be
  */
@@ -26,12 +26,12 @@ public record TopicSettings(
     return new TopicSettings(LogSettings.defaults(), 1, false, ReadConfig.DEFAULT);
   }
 
-  /** The keys that have an effect. */
+  /** The supported keys, sorted. */
   public static List<String> keys() {
     return SETTERS.keySet().stream().sorted().toList();
   }
 
-  /** These settings with another value of {@code key}; unchanged if the key has no effect. */
+  /** A copy with another value of {@code key}; unchanged if the key is not supported. */
   TopicSettings with(String key, String value) {
     BiFunction<TopicSettings, String, TopicSettings> setter = SETTERS.get(key);
     return setter == null ? this : setter.apply(this, value.trim());
@@ -60,7 +60,7 @@ public record TopicSettings(
         ReadConfig.CONFIRM,
         (s, v) -> s.withReads(new ReadConfig(s.reads.maxStalenessMs(), v.equals("round"))));
     addLog(all, TopicConfig.SEGMENT_BYTES_CONFIG, (l, v) -> l.withSegmentBytes(toInt(v)));
-    // Kafka's own tests and tools use this one to make segments smaller than 1 MiB.
+    // Kafka's tests and tools use this config for segments smaller than 1 MiB.
     addLog(all, "internal.segment.bytes", (l, v) -> l.withSegmentBytes(toInt(v)));
     addLog(all, TopicConfig.SEGMENT_MS_CONFIG, (l, v) -> l.withSegmentMs(toLong(v)));
     addLog(all, TopicConfig.SEGMENT_JITTER_MS_CONFIG, (l, v) -> l.withSegmentJitterMs(toLong(v)));

@@ -4,11 +4,7 @@ import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.IntCountsHistogram;
 
-/**
- * How long something took: count and sum since the start, quantiles over the last one to two
- * minutes, with an error of at most one per cent. Owned by one shard; nothing is allocated per
- * value, and a duration that nobody asks for ages without a timer.
- */
+/** A distribution of durations: count and sum since startup, and quantiles over the last one to two minutes with an error of at most 1%. It allocates nothing per value, and old values expire without a timer. Owned by one shard. */
 public final class Latency {
   private static final long WINDOW_NS = TimeUnit.MINUTES.toNanos(1);
   private static final int DIGITS = 2;
@@ -61,7 +57,7 @@ public final class Latency {
       return new Sample(both, count + other.count, sumMs + other.sumMs);
     }
 
-    /** Milliseconds; 0 when there was nothing of late. */
+    /** The quantiles in milliseconds; 0 without recent values. */
     public double[] quantilesMs(double[] quantiles) {
       return Arrays.stream(quantiles)
           .map(one -> recentUs.getValueAtPercentile(one * 100) / 1000.0)

@@ -3,12 +3,9 @@ package dev.tidemark.metrics;
 import java.util.List;
 import java.util.function.LongBinaryOperator;
 
-/**
- * Takes in metrics one by one, on the data shard. Names are those of Kafka's JMX exporter rules.
- * Labels alternate between name and value.
- */
+/** Receives metrics one at a time, on the data shard. Names follow Kafka's JMX exporter rules. Labels alternate between name and value. */
 public interface MetricVisitor {
-  /** A number that goes up and down. */
+  /** A value that can increase and decrease. */
   void gauge(String name, List<String> labels, long value);
 
   /** A gauge whose values on several shards are not summed, but joined by {@code join}. */
@@ -16,7 +13,7 @@ public interface MetricVisitor {
     gauge(name, labels, value);
   }
 
-  /** A number that only grows; it begins at zero with the process. */
+  /** A value that only increases, from zero at startup. */
   void counter(String name, List<String> labels, long value);
 
   /**

@@ -8,10 +8,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.FetchRequest;
 
-/**
- * How many requests of each API were answered and how long that took, from the whole frame to the
- * answer: waiting for data or acknowledgements included. Owned by the data shard.
- */
+/** Counts and times the requests of each API, from the arrival of the whole frame to the response. That includes any wait for data or acknowledgements. Owned by the data shard. */
 public final class RequestMetrics {
   private static final double[] QUANTILES = {0.5, 0.75, 0.95, 0.98, 0.99, 0.999};
 
@@ -26,7 +23,7 @@ public final class RequestMetrics {
     this.consumerFetches = new Latency(clock.monotonicNs());
   }
 
-  /** When a request begins, for {@link #onAnswered}. */
+  /** A request's start time, for {@link #onAnswered}. */
   public long nowNs() {
     return clock.monotonicNs();
   }
@@ -45,7 +42,7 @@ public final class RequestMetrics {
     }
   }
 
-  /** Tells of every API that was asked at least once, in the order of the API keys. */
+  /** Reports every API that has had a request, in the order of the API keys. */
   public void visit(MetricVisitor visitor) {
     long nowNs = clock.monotonicNs();
     byApi.forEach((api, latency) -> visit(visitor, api.name, latency, nowNs));

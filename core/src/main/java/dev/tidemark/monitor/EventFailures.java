@@ -14,7 +14,7 @@ public final class EventFailures {
   private long unrecovered;
   private @Nullable String first;
 
-  /** Where an exception came from. It leaves out the message, which may quote users' data. */
+  /** Describes an exception's type and origin. It omits the message, which may quote users' data. */
   public static String describe(Throwable failure) {
     String where =
         Arrays.stream(failure.getStackTrace())
@@ -34,7 +34,7 @@ public final class EventFailures {
     }
   }
 
-  /** The first failure from which nothing has recovered, if there was one. */
+  /** The first failure that no component recovered from, if there was one. */
   List<String> unrecovered() {
     return first == null ? List.of() : List.of(first);
   }

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is needed to compare the replicas of a partition without a leader.
+ * The data needed to compare the replicas of a leaderless partition.
  *
  * @param epochs the last leader epochs that have records, ascending
  * @param seenEpoch the epoch of the last leader that reported its log end offset; -1 if none has

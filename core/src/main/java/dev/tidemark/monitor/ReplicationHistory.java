@@ -32,7 +32,7 @@ import org.apache.kafka.metadata.Replicas;
  * has one, for the partitions of its share on all brokers.
  */
 final class ReplicationHistory implements MetadataListener, ReplicaEvents {
-  /** Per {@link Bucket}. */
+  /** The limit per {@link Bucket}. */
   private static final int MAX_EVENTS = 32;
 
   private static final int MAX_COUNTED_ELECTIONS = 16;

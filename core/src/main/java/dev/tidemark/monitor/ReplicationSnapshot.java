@@ -7,18 +7,17 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * One broker's view of replication. Component names, also of the nested records, are part of the
- * wire format.
+ * One broker's view of replication. The component names, including those of the nested records, are part of the wire format.
  *
  * @param timestampMs the broker's wall clock
  * @param serving whether it holds its lease; without it, others may already lead its partitions
- * @param summary of all partitions that it leads, whichever were requested
+ * @param summary the totals of all partitions that it leads, regardless of the query
  * @param replicas the requested replicas that are online here, by topic and partition
  * @param hasMore whether further replicas follow those listed
  * @param events the latest events, oldest first
  * @param groups the groups that it coordinates, if requested
- * @param damage what its scrubber has found and not repaired
- * @param differences what comparisons have found in the partitions that it leads
+ * @param damage the damage that its scrubber has found and not repaired
+ * @param differences the differences that comparisons have found in the partitions that it leads
  * @param failures for each shard, the first internal error from which it has not recovered
  */
 public record ReplicationSnapshot(

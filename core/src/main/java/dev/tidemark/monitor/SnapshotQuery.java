@@ -5,11 +5,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link ReplicationSnapshot} is to contain.
+ * Selects the contents of a {@link ReplicationSnapshot}.
  *
  * @param partitions null for all
  * @param after the last replica of the previous page, or null. Later pages hold replicas only
- * @param eventsSinceMs the oldest event of interest, on the broker's wall clock
+ * @param eventsSinceMs the time of the oldest event to include, on the broker's wall clock
  * @param groups whether to include consumer groups
  */
 public record SnapshotQuery(

@@ -10,21 +10,15 @@ import org.apache.kafka.common.protocol.Errors;
  * before its handler does, and before it waits for a lease or is forwarded.
  */
 public interface AccessRule {
-  /** For what a client needs before it is known who it is. */
+  /** Admits every caller. For the APIs that a client uses before it has authenticated. */
   AccessRule OPEN = new Open();
 
-  /**
-   * Returns whether the handler is to run; if not, the request has been answered. A rule may remove
-   * denied resources from the request, and report them through {@link Request#beforeAnswer}.
-   */
+  /** Returns whether the handler should run; if not, the rule has already responded. A rule may remove denied resources from the request, and report them through {@link Request#beforeAnswer}. */
   boolean admit(Request request, Permissions caller);
 
-  /** A rule that may have to check more topics than one event has time for. */
+  /** A rule that may have to check too many topics for a single event. */
   interface OnManyTopics extends AccessRule {
-    /**
-     * The topics on which the rule may check {@code Describe}, if slices do not bound their number.
-     * Many are checked ahead in {@link Steps}, which changes only the time that the rule takes.
-     */
+    /** Returns the topics on which the rule may check {@code Describe}, if slicing does not bound their number. A large collection is checked in advance in {@link Steps}, which makes the rule faster but does not change its result. */
     Collection<String> topicsToDescribe(Request request, Permissions caller);
   }
 

@@ -27,26 +27,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A client's connection: starts its requests and sends the answers in the order of the requests.
+ * A client's connection, which starts its requests and sends their responses in request order.
  *
- * <p>Kafka takes one request of a connection at a time, and clients rely on what follows from it: a
- * request sees the effect of the one before. So do we, with one exception: Produce requests behind
- * Produce requests start at once, for they are appended in their order anyway and only their
- * acknowledgements wait.
+ * <p>Kafka handles one request of a connection at a time, and clients rely on each request seeing the effect of the previous one. This class does the same, with one exception: a Produce request behind other Produce requests starts at once, because they are appended in order anyway and only their acknowledgements wait.
  *
- * <p>A producer with acks=0 may close as soon as it has written. Its requests therefore outlive the
- * socket, in their order and for a limited time under their quota; all other requests end with it.
+ * <p>A producer with acks=0 may close its socket as soon as it has written. Its requests therefore outlive the socket: they are handled in order, and throttled only for a limited time. All other requests end with the socket.
  */
 public final class ClientConnection implements Connection.Listener, RequestOwner {
   private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
 
-  /** Requests started and not answered; more of them wait in their frames. */
+  /** The limit on requests in flight; further ones wait as unparsed frames. */
   private static final int MAX_STARTED = 64;
 
-  /** Frames that wait in memory before the peer is no longer read from. */
+  /** Reading from the socket pauses once this many frames are queued. */
   private static final int MAX_QUEUED = 8;
 
-  /** While more large frames wait to be read, those with acks=0 do not outlive their socket. */
+  /** A large frame with acks=0 is dropped with its socket if more than this many wait to be parsed. */
   private static final int MAX_BACKLOG = 256;
 
   private record LargeFrame(InboundFrame frame, UnreadFrames.Reading turn) {}
@@ -68,7 +64,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   private boolean draining;
   private boolean startScheduled;
   private boolean takingLonger;
-  private @Nullable LargeFrame reading; // in the background
+  private @Nullable LargeFrame reading; // being parsed in the background
   private Runnable whenEnded = () -> {};
 
   /** {@code saslListener} is required if the connection's protocol has SASL. */
@@ -231,7 +227,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     }
   }
 
-  /** For a frame that has not become a request. */
+  /** Rejects a frame that could not be turned into a request. */
   private void reject(Throwable cause) {
     OutboundFrame response = cause instanceof RequestLimitException limit ? limit.response() : null;
     if (response != null && started.isEmpty() && isAuthenticated() && !closed && !peerClosed) {
@@ -242,7 +238,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
       closeFor(String.valueOf(cause.getMessage()));
     } else {
       mistakes.logFailure("A request from " + client.connectionId(), cause);
-      closeFor("its request could not be started");
+      closeFor("the request could not be started");
     }
   }
 
@@ -266,7 +262,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     }
   }
 
-  /** The request that took longer is in: those behind it may start. */
+  /** Resumes this connection's queued requests after a suspension. */
   @Override
   public void onTookIn() {
     shard.requireCurrent();
@@ -297,7 +293,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     if (handler == null || !handlers.answers(request.api(), answeredVersion(request))) {
       request.fail(
           new UnsupportedVersionException(
-              "this broker does not answer version %d of %s"
+              "this broker does not support version %d of %s"
                   .formatted(request.version(), request.api().name)));
     } else if (sasl == null || !sasl.handle(request)) {
       handlers.pass(request, handler, shard);
@@ -355,7 +351,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
 
   private void drainOnce(boolean startQueued) {
     if (draining) {
-      return; // the loop below, further up in the stack, goes on
+      return; // a caller further up the stack is already draining
     }
     draining = true;
     try {
@@ -404,11 +400,11 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     } else if (frame != null) {
       Probe.ANSWER_WITHOUT_LEASE.reached();
       request.abandon();
-      closeFor("what is answered to its %s may hold no more".formatted(request.api().name));
+      closeFor("the lease expired before the %s response was sent".formatted(request.api().name));
     }
   }
 
-  /** Closes the connection for a reason that is worth one line. */
+  /** Closes the connection and logs the reason. */
   @Override
   public void closeFor(String why) {
     if (!closed) {
@@ -423,7 +419,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     }
   }
 
-  /** The same when an authentication has failed, or was given up. */
+  /** Closes the connection after a failed or abandoned authentication, and logs the reason. */
   void closeUnauthenticated(String why) {
     if (!closed) {
       if (mistakes.mayTell(ClientErrorLogLimiter.Kind.AUTHENTICATION_FAILED)) {
@@ -439,7 +435,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
 
   private void end() {
     release();
-    connection.closeAfterSending(); // what was answered before still leaves
+    connection.closeAfterSending(); // responses that are already queued are still sent
     if (!isAuthenticated()) {
       connection.close(); // an unauthenticated peer that does not read must not keep the socket
     }
@@ -447,7 +443,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
 
   @Override
   public void onDrained(Connection from) {
-    // The transport bounds what waits in memory; nothing here depends on it.
+    // The transport bounds its own send buffer, so this class needs no backpressure.
   }
 
   @Override
@@ -459,7 +455,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
       cancelReading();
     } else if (reading != null && reading.turn().backlog() > MAX_BACKLOG) {
       closeFor(
-          "it left a Produce with acks=0 behind more than %d large requests; use acks=1"
+          "the client disconnected while its Produce with acks=0 was queued behind more than %d large requests; use acks=1"
               .formatted(MAX_BACKLOG));
     }
     for (Iterator<InboundFrame> frames = queued.iterator(); frames.hasNext(); ) {

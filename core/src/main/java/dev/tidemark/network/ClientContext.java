@@ -6,7 +6,7 @@ import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
-/** Who is at the other end of a connection. */
+/** The identity and address of the client on a connection. */
 public record ClientContext(
     String connectionId,
     InetAddress address,
@@ -16,13 +16,13 @@ public record ClientContext(
     SecurityProtocol securityProtocol,
     ClientInformation software) {
 
-  /** The same peer after it has authenticated. */
+  /** Returns a copy with the authenticated principal. */
   ClientContext withPrincipal(KafkaPrincipal authenticated) {
     return new ClientContext(
         connectionId, address, port, authenticated, listenerName, securityProtocol, software);
   }
 
-  /** The same peer after it told its software's name and version (KIP-511). */
+  /** Returns a copy with the client's software name and version (KIP-511). */
   public ClientContext withSoftware(ClientInformation told) {
     return new ClientContext(
         connectionId, address, port, principal, listenerName, securityProtocol, told);

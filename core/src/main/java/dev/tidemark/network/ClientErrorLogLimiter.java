@@ -11,31 +11,28 @@ import org.apache.kafka.common.errors.ApiException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Keeps a flood of one mistake of clients from flooding the log: so many lines of a kind in a while
- * are written, of the others only how many there were. Used on one shard.
- */
+/** Limits the log lines that client errors cause. For each kind of error, a fixed number of lines is logged per window, and the rest are only counted. Confined to one shard. */
 public final class ClientErrorLogLimiter {
   private static final Logger LOG = LoggerFactory.getLogger(ClientErrorLogLimiter.class);
 
-  /** Lines of a kind in a window. */
+  /** The limit per kind and window. */
   public static final int MAX_LINES = 10;
 
   public static final long WINDOW_MS = 10_000;
 
   private static final int FRAMES = 3;
 
-  /** What goes wrong; each is counted for itself. */
+  /** The kinds of error, each of which has its own limit. */
   public enum Kind {
-    BAD_REQUEST("closed connections after requests that cannot be read or answered"),
-    REQUEST_SIZE("closed connections after requests of a size that is not allowed"),
-    CONNECTION_REFUSED("refused connections"),
-    TLS_FAILED("connections on which TLS failed"),
-    MEMORY_HELD("closed connections that held the memory of requests"),
-    ANSWERS_NOT_READ("closed connections that did not read their answers"),
+    BAD_REQUEST("connections closed after requests that could not be parsed or handled"),
+    REQUEST_SIZE("connections closed after requests with an invalid size"),
+    CONNECTION_REFUSED("rejected connections"),
+    TLS_FAILED("connections with a TLS failure"),
+    MEMORY_HELD("connections closed for holding request memory"),
+    ANSWERS_NOT_READ("connections closed for not reading their responses"),
     AUTHENTICATION_FAILED("failed authentications"),
-    FAILED_REQUEST("requests that failed"),
-    TOPIC_NOT_CREATED("topics that were not created on first use");
+    FAILED_REQUEST("failed requests"),
+    TOPIC_NOT_CREATED("topics that could not be auto-created");
 
     private final String text;
 
@@ -62,13 +59,13 @@ public final class ClientErrorLogLimiter {
     }
   }
 
-  /** True if the caller is to write its line; else it is counted. */
+  /** Returns whether the caller should log its line. If not, the line is counted as suppressed. */
   @SuppressWarnings("NullAway") // every kind has its window
   public boolean mayTell(Kind kind) {
     return windows.get(kind).mayTell();
   }
 
-  /** One line for a failed request: an error unless it is the client's fault. */
+  /** Logs a failed request: at INFO if it is the client's fault, otherwise at ERROR. */
   void logFailure(String request, Throwable cause) {
     if (!mayTell(Kind.FAILED_REQUEST)) {
       return;
@@ -79,12 +76,12 @@ public final class ClientErrorLogLimiter {
     }
     Object where = Arrays.stream(cause.getStackTrace()).limit(FRAMES).toList();
     LOG.error("{} failed: {} at {}", request, ErrorText.shorten(cause.toString()), where);
-    LOG.debug("The stack trace of that failure", cause);
+    LOG.debug("Stack trace of the failed request", cause);
   }
 
   private static void tell(Kind kind, int leftOut) {
     LOG.warn(
-        "{} more {} within {} s; their lines are left out.", leftOut, kind.text, WINDOW_MS / 1000);
+        "{} more {} within {} s were not logged.", leftOut, kind.text, WINDOW_MS / 1000);
   }
 
   private final class Window {

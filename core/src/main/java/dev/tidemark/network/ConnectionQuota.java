@@ -10,10 +10,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Starts a connection's requests under its client's quotas. It has a {@link Throttle} only from the
- * first request that meets a cluster with quotas, so that other clusters pay nothing for them.
- */
+/** Applies client quotas to one connection's requests. The {@link Throttle} is created only when a request arrives while quotas are configured, so clusters without quotas pay nothing. */
 final class ConnectionQuota {
   private static final Pattern BROKER_CLIENT_ID =
       Pattern.compile("broker-\\d+-(fetcher|transactions)");
@@ -28,7 +25,7 @@ final class ConnectionQuota {
   private @Nullable Throttle throttle;
   private boolean peerClosed;
 
-  /** {@code handler} gets each request once it may start. */
+  /** {@code handler} receives each request once its quota allows it to start. */
   ConnectionQuota(
       @Nullable ClientQuotas quotas,
       Connection connection,
@@ -50,7 +47,7 @@ final class ConnectionQuota {
     return throttle != null && throttle.isMuted();
   }
 
-  /** Hands the request to the handler, at once or after the time that its client is held for. */
+  /** Passes the request to the handler, at once or after the delay that its quota requires. */
   void start(Request request, boolean authenticated) {
     if (throttle == null && quotas != null && authenticated && !quotas.image().isEmpty()) {
       throttle = new Throttle(quotas, shard, this::isFromBroker, onMuteChanged);
@@ -88,13 +85,13 @@ final class ConnectionQuota {
     if (debt == null) {
       handling.run();
     } else {
-      // Every client that expects a response retries after this, unlike after an error.
+      // Every client that expects a response retries after a disconnect, but not after an error.
       request.closeConnection(debt);
       request.answerNothing();
     }
   }
 
-  /** Brokers name themselves so; with an authorizer, the name alone is not enough. */
+  /** Recognizes a broker by its client id and, with an authorizer, its ClusterAction permission. */
   private boolean isFromBroker(Request request) {
     String clientId = request.header().clientId();
     if (clientId == null || !BROKER_CLIENT_ID.matcher(clientId).matches()) {

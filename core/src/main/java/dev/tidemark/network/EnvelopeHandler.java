@@ -14,12 +14,12 @@ import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** Envelope: a request that a client sent to a broker which is not the controller (KIP-590). */
+/** Envelope: a client's request that a broker has forwarded to the controller (KIP-590). */
 public final class EnvelopeHandler implements RequestHandler {
   private final HandlerRegistry handlers;
   private final Shard shard;
 
-  /** {@code handlers} answer what is in envelopes, except what may not be forwarded. */
+  /** {@code handlers} handle the enclosed requests. APIs that are not forwardable are rejected. */
   public EnvelopeHandler(HandlerRegistry handlers, Shard shard) {
     this.shard = shard;
     this.handlers = handlers;
@@ -30,7 +30,7 @@ public final class EnvelopeHandler implements RequestHandler {
     EnvelopeRequestData data = envelope.data(EnvelopeRequestData.class);
     ByteBuffer frame = data.requestData().duplicate();
     if (LargeRequests.isLarge(frame)) {
-      // Slices would refer to the envelope's frame for longer than it is kept.
+      // Copy the bytes, since the slices outlive the envelope's frame.
       envelope.takesLonger();
       shard
           .background()
@@ -49,7 +49,7 @@ public final class EnvelopeHandler implements RequestHandler {
     start(envelope, received);
   }
 
-  /** {@code received} is null if the envelope holds no request that is within the limits. */
+  /** {@code received} is null if the enclosed request is malformed or exceeds a limit. */
   private void start(Request envelope, @Nullable ReceivedRequest received) {
     if (received == null) {
       refuse(envelope, Errors.INVALID_REQUEST);

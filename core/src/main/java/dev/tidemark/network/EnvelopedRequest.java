@@ -9,7 +9,7 @@ import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.protocol.Errors;
 
-/** A client's request that a broker forwarded; its answer goes back within the envelope's. */
+/** The owner of a forwarded request, which wraps its response in the Envelope response. */
 final class EnvelopedRequest implements RequestOwner {
   private static final int LENGTH_BYTES = 4;
 
@@ -28,7 +28,7 @@ final class EnvelopedRequest implements RequestOwner {
 
   @Override
   public void clientSoftware(ClientInformation told) {
-    // It belongs to the client's own connection.
+    // Only the client's own connection records it.
   }
 
   @Override
@@ -40,22 +40,19 @@ final class EnvelopedRequest implements RequestOwner {
     }
   }
 
-  /** A frame without records in one buffer. */
+  /** Copies a frame that has no file records into one buffer. */
   static ByteBuffer copy(OutboundFrame frame) {
     ByteBuffer all = ByteBuffer.allocate(frame.length());
     for (OutboundFrame.Part part : frame.parts()) {
       if (!(part instanceof OutboundFrame.Bytes bytes)) {
-        throw new IllegalStateException("A forwarded request is answered with records of a file");
+        throw new IllegalStateException("The response to a forwarded request contains file records");
       }
       all.put(bytes.buffer().duplicate());
     }
     return all.flip();
   }
 
-  /**
-   * The broker asks again whoever decides then; nothing was done here. A controller that is still
-   * loading its ACLs has just restarted, and the broker takes it for the active one that it was.
-   */
+  /** Fails the envelope with NOT_CONTROLLER, so that the broker retries with the active controller; nothing was changed here. A controller that is still loading its ACLs has just restarted, and the broker wrongly considers it still active. */
   @Override
   public boolean takesFailure(Request request, Throwable cause) {
     if (cause instanceof NotControllerException || cause instanceof AuthorizerNotReadyException) {
@@ -89,11 +86,11 @@ final class EnvelopedRequest implements RequestOwner {
 
   @Override
   public void whenEnded(Runnable action) {
-    // No request that is forwarded has something to do then.
+    // No forwardable API uses this callback.
   }
 
   @Override
   public void onTookIn() {
-    // The frame is the envelope's.
+    // The frame belongs to the envelope.
   }
 }

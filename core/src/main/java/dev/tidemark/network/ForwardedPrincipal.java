@@ -7,7 +7,7 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
-/** A principal in an envelope, in the form of Kafka's default principal builder (KIP-590). */
+/** Serializes the principal of an Envelope as Kafka's default principal builder does (KIP-590). */
 public final class ForwardedPrincipal {
   private ForwardedPrincipal() {}
 

@@ -18,10 +18,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The handler of each API, behind its access rule. What is registered here is what ApiVersions
- * advertises.
- */
+/** Maps each API to its handler and access rule. ApiVersions advertises the registered APIs. */
 public final class HandlerRegistry {
   private static final Pattern NODE_CLIENT_ID = Pattern.compile("raft-\\d+|broker-\\d+-[a-z]+");
 
@@ -46,19 +43,18 @@ public final class HandlerRegistry {
   public HandlerRegistry add(
       ApiKeys api, short maxVersion, AccessRule rule, RequestHandler handler) {
     if (handlers.put(api, guarded(rule, handler)) != null) {
-      throw new IllegalArgumentException(api + " has a handler already");
+      throw new IllegalArgumentException(api + " already has a handler");
     }
     maxVersions.put(api, maxVersion);
     return this;
   }
 
   /**
-   * Has {@code primary} answer the APIs that have no handler here. It applies their access rules,
-   * and must not change any more.
-   *
-   * @param origin the shard of this registry
-   * @param target the shard of {@code primary}
-   */
+ * Delegates the APIs that have no handler here to {@code primary}, which applies their access rules and must not change afterwards.
+ *
+ * @param origin the shard of this registry
+ * @param target the shard of {@code primary}
+ */
   public void handOffOthers(HandlerRegistry primary, Shard origin, Shard target) {
     primary.handlers.forEach(
         (api, handler) ->
@@ -110,7 +106,7 @@ public final class HandlerRegistry {
     return authorization;
   }
 
-  /** For the checks that only a handler can make; null without an authorizer. */
+  /** Returns the caller's permissions for a handler's own checks, or null without an authorizer. */
   public @Nullable Permissions permissionsOf(Request request) {
     return authorization == null ? null : permissionsOf(request, authorization);
   }
@@ -120,12 +116,12 @@ public final class HandlerRegistry {
     return authorization.of(client.principal(), client.address(), request.api().name);
   }
 
-  /** The handler of an API, or null if this broker does not answer it. */
+  /** Returns the API's handler, or null if this node does not support the API. */
   public @Nullable RequestHandler handler(ApiKeys api) {
     return handlers.get(api);
   }
 
-  /** Passes a request to one of these handlers on {@code shard}, in slices if it has any. */
+  /** Passes a request to its handler on {@code shard}, one slice at a time if it is large. */
   void pass(Request request, RequestHandler handler, Shard shard) {
     RequestSlices slices = request.slices();
     if (slices == null) {
@@ -136,7 +132,7 @@ public final class HandlerRegistry {
     }
   }
 
-  /** Where a client's large requests wait. With an authorizer, a node's name is not enough. */
+  /** Returns the queue for a client's large requests. Other nodes have their own, which requires a node's client id and, with an authorizer, the ClusterAction permission. */
   UnreadFrames queueFor(ClientContext client, @Nullable String clientId) {
     if (clientId == null || !NODE_CLIENT_ID.matcher(clientId).matches()) {
       return ofClients;
@@ -153,19 +149,18 @@ public final class HandlerRegistry {
     }
   }
 
-  /** True if the API is answered in that version. */
   public boolean answers(ApiKeys api, short version) {
     Short max = maxVersions.get(api);
     return max != null && version >= api.oldestVersion() && version <= max;
   }
 
-  /** What ApiVersions tells, in the order of the API keys. */
+  /** Returns the version ranges for ApiVersions, ordered by API key. */
   public ApiVersionCollection advertised() {
     ApiVersionCollection all = new ApiVersionCollection(handlers.size());
     for (ApiKeys api : handlers.keySet()) {
       Short max = maxVersions.get(api);
       if (max != null) {
-        // Old librdkafka takes a Produce range without version 0 for a broker without batches.
+        // Old librdkafka assumes no support for batches unless the Produce range starts at 0.
         short min =
             api == ApiKeys.PRODUCE
                 ? ApiKeys.PRODUCE_API_VERSIONS_RESPONSE_MIN_VERSION

@@ -6,10 +6,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
-/**
- * Rejects the delegation token APIs as a Kafka broker without a token secret does. They are
- * advertised because franz-go takes a broker that lacks them for Kafka 1.0.
- */
+/** Rejects the delegation token APIs as a Kafka broker without a token secret does. They are advertised because franz-go mistakes a broker without them for Kafka 1.0. */
 public final class NoDelegationTokensHandler implements RequestHandler {
   private static final long NO_EXPIRY = -1;
 

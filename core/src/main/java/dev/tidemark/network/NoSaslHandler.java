@@ -2,10 +2,7 @@ package dev.tidemark.network;
 
 import org.apache.kafka.common.errors.IllegalSaslStateException;
 
-/**
- * SaslHandshake and SaslAuthenticate outside an authentication. Within one, the connection's {@link
- * SaslSession} takes them before they get here.
- */
+/** Rejects SaslHandshake and SaslAuthenticate outside an authentication. During one, the connection's {@link SaslSession} handles them instead. */
 public final class NoSaslHandler implements RequestHandler {
   @Override
   public void handle(Request request) {

@@ -28,12 +28,9 @@ import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One request of a client, and the place of its answer in the connection's order. Answered exactly
- * once, on the data shard.
- */
+/** A client's request and its slot in the connection's response order. It is completed exactly once, on the data shard. */
 public final class Request {
-  /** An error response may repeat its message for each entry, and an entry may take one byte. */
+  /** Bounds an error response, which may repeat its message for each one-byte entry of the request. */
   private static final int MAX_ERROR_CHARS = 8 << 20;
 
   private static final int MIN_MESSAGE_CHARS = 200;
@@ -71,7 +68,7 @@ public final class Request {
     this.startedNs = startedNs;
   }
 
-  /** The same request with another owner, to be answered separately. */
+  /** Returns a copy with another owner, which is completed separately. */
   Request copyFor(RequestOwner owner) {
     return slice(received, owner);
   }
@@ -92,10 +89,7 @@ public final class Request {
     return body().data() instanceof ProduceRequestData produce && produce.acks() == 0;
   }
 
-  /**
-   * Counts towards a handler's limit per request, and returns what was counted before, also by the
-   * request's earlier slices.
-   */
+  /** Adds {@code amount} to the counter for a handler's per-request limit, and returns the previous total. All slices of a request share the counter. */
   public long spend(long amount) {
     return spent.getAndAdd(amount);
   }
@@ -121,7 +115,7 @@ public final class Request {
     return type.cast(received.body().data());
   }
 
-  /** True for an ApiVersions request of a version we do not know. */
+  /** True for an ApiVersions request in an unsupported version. */
   public boolean unsupportedVersion() {
     return received.unsupportedVersion();
   }
@@ -130,7 +124,7 @@ public final class Request {
     return connection.client();
   }
 
-  /** Kafka's form of the same, for its group coordinator and authorizers. */
+  /** Returns the context in the form that Kafka's group coordinator and authorizers take. */
   public RequestContext context() {
     ClientContext client = client();
     return new RequestContext(
@@ -145,17 +139,17 @@ public final class Request {
         false);
   }
 
-  /** Remembers what the client told of its software, for later requests of this connection. */
+  /** Records the client's software name and version for the connection's later requests. */
   public void clientSoftware(ClientInformation told) {
     connection.clientSoftware(told);
   }
 
-  /** Lets the API's access rule amend the response, also an error response, before encoding. */
+  /** Lets the access rule amend the response, including an error response, before it is encoded. */
   public void beforeAnswer(Consumer<ApiMessage> amendment) {
     beforeAnswer = amendment;
   }
 
-  /** Lets the access rule name checks that {@link Steps#answer} makes ahead of the amendment. */
+  /** Registers the ACL checks that {@link Steps#answer} runs before the response is amended. */
   public void checksAhead(Function<ApiMessage, List<Runnable>> ofResponse) {
     checksAhead = ofResponse;
   }
@@ -164,7 +158,7 @@ public final class Request {
     return checksAhead.apply(response);
   }
 
-  /** Hands over the answer, which the caller must not change afterwards. */
+  /** Completes the request with a response, which the caller must not modify afterwards. */
   public void answer(ApiMessage response) {
     if (answered) {
       FileRecords.releaseAll(response);
@@ -188,7 +182,7 @@ public final class Request {
     answerFrame(encoded);
   }
 
-  /** Responses leave in order: one that never comes would hold up all that follow. */
+  /** Completes the request anyway, since a missing response would block all later ones. */
   private void onUnwritable(Throwable cause) {
     boolean quotesRequest =
         sizeInBytes() > ErrorText.MAX_CHARS
@@ -204,14 +198,14 @@ public final class Request {
     if (!quotesRequest) {
       connection.logFailure(this, cause);
     }
-    connection.closeFor("the response to its %s cannot be written".formatted(api().name));
+    connection.closeFor("the %s response could not be serialized".formatted(api().name));
     answerNothing();
   }
 
-  /** What a failed handler had started may still complete. */
+  /** A second completion is legal only after a handler failure, whose work may still finish. */
   private void requireAborted() {
     if (!aborted) {
-      throw new IllegalStateException(api().name + " was answered twice");
+      throw new IllegalStateException(api().name + " was completed twice");
     }
   }
 
@@ -220,26 +214,26 @@ public final class Request {
     try {
       return ResponseEncoder.encode(api(), version, received.header().correlationId(), response);
     } catch (UnsupportedVersionException e) {
-      // Our mistake, not the client's: the handler filled in what this version has no room for.
+      // A broker bug, not a client error: the handler set a field that this version lacks.
       throw new IllegalStateException(
-          "the answer to %s version %d holds more than that version can".formatted(api(), version),
+          "the %s response has a field that version %d does not support".formatted(api(), version),
           e);
     }
   }
 
-  /** Answers with a SASL token without a response header, as SaslHandshake version 0 asks. */
+  /** Responds with a SASL token without a response header, as SaslHandshake version 0 requires. */
   void answerBare(byte[] token) {
     ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + token.length);
     bytes.putInt(token.length).put(token).flip();
     answerFrame(OutboundFrame.of(List.of(new OutboundFrame.Bytes(bytes))));
   }
 
-  /** Ends a request that gets no answer (Produce with acks=0). */
+  /** Completes a request that gets no response, such as Produce with acks=0. */
   public void answerNothing() {
     answerFrame(null);
   }
 
-  /** Answers with the API's error answer, or closes the connection where the API has none. */
+  /** Sends the API's error response, or closes the connection if there is none. */
   public void fail(Throwable cause) {
     failing = true;
     if (connection.takesFailure(this, cause)) {
@@ -250,11 +244,11 @@ public final class Request {
             ? limit.asOneError(header())
             : errorResponse(cause);
     if (response == null) {
-      connection.closeFor("%s cannot be answered: %s".formatted(api().name, cause.getMessage()));
+      connection.closeFor("%s failed and has no error response: %s".formatted(api().name, cause.getMessage()));
       answerNothing();
     } else {
       if (cause instanceof RequestLimitException) {
-        connection.logFailure(this, cause); // few responses have room for the message
+        connection.logFailure(this, cause); // few responses have a field for the message
       }
       answer(response);
     }
@@ -265,7 +259,7 @@ public final class Request {
       RequestedKeys.checkErrorResponse(body().data());
       return body().getErrorResponse(0, shortened(cause)).data();
     } catch (RuntimeException e) {
-      return null; // it goes through lists of the request, and some may be null
+      return null; // getErrorResponse iterates over the request's lists, which may be null
     }
   }
 
@@ -280,7 +274,7 @@ public final class Request {
         : Errors.forException(cause).exception(ErrorText.shorten(message, maxChars));
   }
 
-  /** Fails a request that exceeds a limit; true if it may be handled. */
+  /** Returns true if the request is within its limits, and fails it otherwise. */
   boolean checkLimits() {
     ApiException excess = received.excess();
     if (excess != null) {
@@ -290,33 +284,27 @@ public final class Request {
     return excess == null;
   }
 
-  /** Closes the client's connection, for errors of requests that get no answer. */
+  /** Closes the client's connection, to signal an error for a request that gets no response. */
   public void closeConnection(String why) {
     connection.closeFor(why);
   }
 
-  /** The bytes of the whole frame. */
+  /** The size of the whole frame. */
   public int sizeInBytes() {
     return received.sizeInBytes();
   }
 
-  /**
-   * The handler goes on with this request's memory after it has returned. Until {@link #tookIn} no
-   * other request of the connection is started, so that they take effect in their order.
-   */
+  /** Declares that the handler keeps using the request's frame after it returns. The connection starts no other request until {@link #tookIn}, so that requests take effect in order. */
   public void takesLonger() {
     takesLonger = true;
   }
 
-  /** True from {@link #takesLonger} to {@link #tookIn}. */
+  /** True from {@link #takesLonger} until {@link #tookIn}. */
   public boolean isTakingLonger() {
     return takesLonger;
   }
 
-  /**
-   * Keeps the request's memory until {@link #releaseFrame}. Unlike {@link #takesLonger}, it lets
-   * the connection's next request start.
-   */
+  /** Retains the request's frame until {@link #releaseFrame}. Unlike {@link #takesLonger}, this lets the connection's next request start. */
   public void retainFrame() {
     frameUsers++;
   }
@@ -326,19 +314,19 @@ public final class Request {
     releaseFrameIfUnused();
   }
 
-  /** Takes over the frame if the handler still uses it. */
+  /** Takes ownership of the frame and returns true if the handler still uses it. */
   boolean keep(Runnable release) {
     blockIfTakingLonger();
     releaseKeptFrame = takesLonger || frameUsers > 0 ? release : null;
     return releaseKeptFrame != null;
   }
 
-  /** The handler has returned. If it takes longer, {@link #tookIn} notifies the owner. */
+  /** Called after the handler returns, so that {@link #tookIn} notifies the owner of a suspension. */
   void blockIfTakingLonger() {
     blocksConnection = takesLonger;
   }
 
-  /** The handler is through with the memory of a request that took longer. */
+  /** Ends the suspension: releases the frame unless it is retained, and unblocks the connection. */
   public void tookIn() {
     takesLonger = false;
     releaseFrameIfUnused();
@@ -356,10 +344,7 @@ public final class Request {
     }
   }
 
-  /**
-   * Handles a request that was taken in before it was understood; {@code handling} may say again
-   * that it takes longer.
-   */
+  /** Runs {@code handling} for a suspended request, and then ends the suspension unless {@code handling} suspends the request again. */
   public void resume(Runnable handling) {
     goOn(
         () -> {
@@ -374,7 +359,7 @@ public final class Request {
         });
   }
 
-  /** The answer is sent only if this is true then; else the connection is closed without it. */
+  /** Closes the connection instead of sending the response if the condition is false by then. */
   public void leavesOnlyWhile(BooleanSupplier condition) {
     mayLeave = condition;
   }
@@ -392,7 +377,7 @@ public final class Request {
     return mayLeave.getAsBoolean();
   }
 
-  /** Runs a step of this request, also in a later event; whatever it throws fails the request. */
+  /** Runs a step of this request, possibly in a later event. An exception fails the request. */
   public void goOn(Runnable step) {
     try {
       connection.run(this, step);
@@ -401,10 +386,7 @@ public final class Request {
     }
   }
 
-  /**
-   * Runs a step that visits {@code entries} partitions or the like. If they are many, it runs as
-   * with {@link #goOn} in an event of its own, so that the request's steps do not add up.
-   */
+  /** Runs a step that visits {@code entries} partitions or similar items. If there are many, it runs through {@link #goOn} in a separate event, so that no event runs several large steps. */
   public void goOnWith(int entries, Runnable step) {
     if (entries > RequestSlices.MAX_ENTRIES) {
       connection.execute(() -> goOn(step));
@@ -413,7 +395,7 @@ public final class Request {
     }
   }
 
-  /** Fails the request, ends what waits for it, and lets the connection's next request start. */
+  /** Fails the request, cancels its pending work, and lets the connection's next request start. */
   public void onHandlerFailure(Throwable cause) {
     aborted = true;
     if (!(cause instanceof ApiException)) {
@@ -435,17 +417,17 @@ public final class Request {
     connection.logFailure(inner, cause);
   }
 
-  /** True once the client is gone. */
+  /** True once the client has disconnected. */
   public boolean isAbandoned() {
     return abandoned;
   }
 
-  /** What to do when the client is gone before the answer: forget timers, leave waiting lists. */
+  /** Sets the action that cancels pending work if the client disconnects before the response. */
   public void whenAbandoned(@Nullable Runnable action) {
     onAbandoned = action;
   }
 
-  /** What to do once when this connection has ended; replaces what was to be done before. */
+  /** Sets the action to run once when the connection ends, replacing any previous one. */
   public void whenConnectionEnds(Runnable action) {
     connection.whenEnded(action);
   }
@@ -461,7 +443,7 @@ public final class Request {
     connection.onAnswered(this);
   }
 
-  /** When its frame was whole, on the monotonic clock. */
+  /** When the frame was fully received, on the monotonic clock. */
   long startedNs() {
     return startedNs;
   }

@@ -3,11 +3,11 @@ package dev.tidemark.network;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Where a request came from and where its answer goes. Used on the shard of the request. */
+/** The source of a request and the destination of its response. Used on the request's shard. */
 interface RequestOwner {
   ClientContext client();
 
-  /** What the client told of its software. */
+  /** Records the client's software name and version. */
   void clientSoftware(ClientInformation told);
 
   /** Charges a response to the client's quotas, and returns it with its throttle time. */
@@ -18,20 +18,20 @@ interface RequestOwner {
   /** Charges time that another shard has spent on the request to the client's quota. */
   default void chargeTime(Request request, long ns) {}
 
-  /** True if the response is taken as it is; {@link #onAnswered} is not called then. */
+  /** Returns true if the owner takes the response unencoded; {@link #onAnswered} is then not called. */
   default boolean takesResponse(Request request, ApiMessage response) {
     return false;
   }
 
-  /** The request is answered: its frame is there, or it gets none. */
+  /** Called when the request has its response frame, or has completed without a response. */
   void onAnswered(Request request);
 
-  /** True when the failure is taken as it is, instead of an answer of the request's API. */
+  /** Returns true if the owner handles the failure in place of the API's error response. */
   default boolean takesFailure(Request request, Throwable cause) {
     return false;
   }
 
-  /** Nothing can be answered any more, for a reason that is worth one line. */
+  /** Closes the connection and logs the reason. */
   void closeFor(String why);
 
   /** Runs a step of a request and charges its time. */
@@ -45,9 +45,9 @@ interface RequestOwner {
   /** Logs why a request failed; the connection limits the number of such lines. */
   void logFailure(Request request, Throwable cause);
 
-  /** What to do once when the connection has ended; replaces what was to be done before. */
+  /** Sets the action to run once when the connection ends, replacing any previous one. */
   void whenEnded(Runnable action);
 
-  /** A request that took longer is through with its memory. */
+  /** Called when a request's suspension ends. */
   void onTookIn();
 }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The server's side of one authentication. Its steps run in the background, one at a time. */
 final class SaslExchange {
-  /** What SCRAM needs. OAUTHBEARER would let a client try one token after another. */
+  /** SCRAM needs two. Without a limit, OAUTHBEARER would let a client try token after token. */
   private static final int MAX_STEPS = 2;
 
   private final SaslMechanisms mechanisms;
@@ -17,12 +17,12 @@ final class SaslExchange {
   private volatile boolean cancelled;
 
   /**
-   * The outcome of one token.
-   *
-   * @param user null while the exchange goes on
-   * @param expiresAtMs when the credential expires on the wall clock; null if it does not
-   */
-  @SuppressWarnings("ArrayRecordComponent") // handed on once, never compared
+ * The result of evaluating one token.
+ *
+ * @param user null until the exchange is complete
+ * @param expiresAtMs when the credential expires, on the wall clock; null if it does not
+ */
+  @SuppressWarnings("ArrayRecordComponent") // passed on once, never compared
   record Step(byte[] challenge, @Nullable String user, @Nullable Long expiresAtMs) {}
 
   SaslExchange(SaslMechanisms mechanisms, String mechanism) {
@@ -41,7 +41,7 @@ final class SaslExchange {
 
   Step evaluate(byte[] token) throws IOException {
     if (cancelled || ++steps > MAX_STEPS) {
-      throw new IOException("The exchange is over");
+      throw new IOException("The SASL exchange has ended");
     }
     if (server == null) {
       server = mechanisms.newServer(mechanism);

@@ -21,7 +21,7 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The authentication of one connection (KIP-43, KIP-152) and its renewals (KIP-368). Every frame
+ * The authentication of one connection (KIP-43, KIP-152) and its re-authentications (KIP-368). Every frame
  * passes {@link #admit}, which admits only what the state allows:
  *
  * <pre>
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * ENDED          nothing
  * </pre>
  *
- * The connection starts no request while a SASL request is unanswered, so steps never overlap.
+ * The connection starts no request while a SASL request is in flight, so steps never overlap.
  */
 final class SaslSession {
   /** A client repeats ApiVersions when its first version is too new. */
@@ -69,15 +69,12 @@ final class SaslSession {
     armDeadline();
   }
 
-  /** True from the first successful authentication on. */
+  /** True once the first authentication has succeeded. */
   boolean hasUser() {
     return user != null;
   }
 
-  /**
-   * Throws {@link InvalidRequestException} for a frame that is out of turn. Returns the request
-   * that a bare token stands for, and null for a frame that is to be parsed.
-   */
+  /** Throws {@link InvalidRequestException} for a frame that the current state does not allow. Returns a SaslAuthenticate request for a bare token, and null for a frame that the caller must parse. */
   @Nullable ReceivedRequest admit(ByteBuffer frame) {
     if (state == State.BARE_TOKENS) {
       return asAuthenticateRequest(frame);
@@ -118,7 +115,7 @@ final class SaslSession {
         token.length);
   }
 
-  /** Takes a request that belongs to an authentication; false for any other. */
+  /** Handles the request and returns true if it is part of an authentication. */
   boolean handle(Request request) {
     boolean mayRenew = expiresAtMs != NEVER && request.version() > 0;
     if (request.api() == ApiKeys.SASL_HANDSHAKE && (state == State.HANDSHAKE || mayRenew)) {
@@ -140,7 +137,7 @@ final class SaslSession {
       fail(
           request,
           response.setErrorCode(Errors.UNSUPPORTED_SASL_MECHANISM.code()),
-          "it asked for %s, but sasl.enabled.mechanisms is %s"
+          "it requested %s, but sasl.enabled.mechanisms is %s"
               .formatted(
                   mechanism.matches("[\\w-]{1,20}") ? mechanism : "an unknown mechanism",
                   String.join(",", response.mechanisms())));
@@ -149,7 +146,8 @@ final class SaslSession {
     if (hasUser()) {
       armDeadline();
     }
-    // A renewal with another mechanism fails at its first token, whose response has a message.
+    // Re-authenticating with another mechanism fails at the first token, whose response has a
+    // message.
     String first = exchange == null ? mechanism : exchange.mechanism();
     exchange = first.equals(mechanism) ? new SaslExchange(listener.mechanisms(), mechanism) : null;
     state = request.version() == 0 ? State.BARE_TOKENS : State.TOKENS;
@@ -180,7 +178,7 @@ final class SaslSession {
       return;
     }
     if (step == null) {
-      // Other exceptions quote what the client sent, or say whether the user exists.
+      // Other exceptions may quote the client's token, or reveal whether the user exists.
       reject(
           request,
           failure instanceof SaslAuthenticationException
@@ -206,7 +204,7 @@ final class SaslSession {
     }
   }
 
-  /** Returns the lifetime of the session; 0 if it has no end. */
+  /** Returns the session's lifetime, or 0 if it never expires. */
   private long transitionToAuthenticated(String name, @Nullable Long credentialExpiresAtMs) {
     long maxMs = listener.mechanisms().maxSessionMs(requireNonNull(exchange).mechanism());
     long lifetimeMs = maxMs > 0 ? maxMs : NEVER;
@@ -232,7 +230,7 @@ final class SaslSession {
     fail(request, state == State.BARE_TOKENS ? null : response, message);
   }
 
-  /** The delay slows down guessing; meanwhile the connection still counts as pending. */
+  /** The delay slows down password guessing. The connection still counts as pending meanwhile. */
   private void fail(Request request, @Nullable ApiMessage response, String why) {
     state = State.ENDED;
     cancelDeadline();
@@ -262,7 +260,7 @@ final class SaslSession {
                             .formatted(timeoutMs)));
   }
 
-  /** Closes the connection to make room for a newer one. */
+  /** Closes the connection in favor of a newer one. */
   void evict() {
     connection.closeUnauthenticated(
         "%d connections are authenticating (tidemark.sasl.max.pending.connections)"

@@ -6,10 +6,9 @@ import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * A request that is handled on another shard than its connection's. The handler gets a request of
- * its own, and the response returns to the connection's shard to be throttled and encoded.
+ * Hands a request to a shard other than its connection's. The handler gets a copy of the request, and the response returns to the connection's shard to be throttled and encoded.
  *
- * <p>The request must not refer to its frame, as Produce requests do.
+ * <p>The request must not refer to its frame, which rules out Produce.
  */
 final class ShardHandoff implements RequestOwner {
   private static final long NOT_WORKING = Long.MIN_VALUE;
@@ -28,7 +27,7 @@ final class ShardHandoff implements RequestOwner {
     this.target = target;
   }
 
-  /** To be called on {@code origin}; {@code handler} runs on {@code target}. */
+  /** Must be called on {@code origin}; {@code handler} runs on {@code target}. */
   static void start(Request original, Shard origin, Shard target, RequestHandler handler) {
     Request copy = original.copyFor(new ShardHandoff(original, origin, target));
     original.whenAbandoned(() -> target.execute(copy::abandon));
@@ -108,7 +107,7 @@ final class ShardHandoff implements RequestOwner {
 
   @Override
   public void onTookIn() {
-    // It holds no frame, and the connection waits for the response anyway.
+    // The copy holds no frame, and the connection waits for the response anyway.
   }
 
   private void onOrigin(Consumer<Request> step) {

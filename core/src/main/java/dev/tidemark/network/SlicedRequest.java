@@ -26,11 +26,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles a request's slices one after the other, each in an event of its own, and answers with
- * their joined responses. See {@link LargeRequests}.
+ * Handles a large request's slices in order, each in a separate event, and responds with their joined responses. See {@link LargeRequests}.
  *
- * <p>A slice starts when the one before has its response. Only those of Produce and DeleteRecords
- * start before, so that a partition with a slow follower delays no other.
+ * <p>A slice starts once the previous one has its response. Produce and DeleteRecords slices do not wait for that, so that a partition with a slow follower delays no other.
  */
 final class SlicedRequest implements RequestOwner {
   private final Request whole;
@@ -49,15 +47,15 @@ final class SlicedRequest implements RequestOwner {
   private long heldBytes;
   private boolean ended;
 
-  /** A shard's responses that wait for their request's other slices. */
+  /** Bounds the slice responses that one shard holds until their requests are complete. */
   static final class HeldResponses {
-    /** As much as the transport keeps of responses that are not read. */
+    /** The same as the transport's limit on unread responses. */
     static final int MAX_BYTES = 48 << 20;
 
     private final Set<SlicedRequest> holders = new LinkedHashSet<>();
     private long bytes;
 
-    /** Beyond the limit, the request that holds the most is rejected. */
+    /** Rejects the request that holds the most bytes while the limit is exceeded. */
     private void add(SlicedRequest holder, int more) {
       holders.add(holder);
       holder.heldBytes += more;
@@ -115,14 +113,14 @@ final class SlicedRequest implements RequestOwner {
             });
   }
 
-  /** {@code failure} is null if the client is gone. */
+  /** {@code failure} is null if the client has disconnected. */
   private void fail(@Nullable Throwable failure) {
     if (failure instanceof RequestLimitException) {
       whole.fail(failure);
       return;
     }
     if (failure != null) {
-      // An error response could name only the first slice's entries.
+      // An error response could list only the first slice's entries.
       whole.logFailure(whole, failure);
       whole.closeConnection("its %s cannot be handled in slices".formatted(whole.api().name));
     }
@@ -137,7 +135,7 @@ final class SlicedRequest implements RequestOwner {
       whole.releaseFrame();
     }
     if (ended) {
-      slice.abandon(); // again, for what its handler has begun since
+      slice.abandon(); // again, to cancel what its handler has started since
     } else {
       current = slice;
       continueIfDone();
@@ -194,7 +192,7 @@ final class SlicedRequest implements RequestOwner {
     end(() -> whole.fail(new RequestLimitException(why)));
   }
 
-  /** A forwarded request that has changed nothing yet is rejected as if it had no slices. */
+  /** While only the first slice has started, a forwarded request fails as an unsliced one would. */
   @Override
   public boolean takesFailure(Request slice, Throwable cause) {
     boolean taken = started == 1 && whole.owner().takesFailure(whole, cause);
@@ -214,7 +212,7 @@ final class SlicedRequest implements RequestOwner {
     responses.clear();
     List<Request> unwanted = List.copyOf(unanswered.keySet());
     unanswered.clear();
-    // The caller may be a leader, which the connection's next request must not enter.
+    // Defer: the caller may be a leader, which the connection's next request must not re-enter.
     shard.execute(
         () -> {
           if (whyClosed != null) {
@@ -231,7 +229,7 @@ final class SlicedRequest implements RequestOwner {
     continueIfDone();
   }
 
-  /** Only at the end: with acks=0, an error in one slice must not drop the records of the next. */
+  /** Defers the close: with acks=0, an error in one slice must not drop the next slice's records. */
   @Override
   public void closeFor(String why) {
     whyClosed = why;

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Spreads a request's work on many entries over events, so that its shard serves others too. */
+/** Splits a request's work on many entries into several events, so that the shard can serve other requests in between. */
 public final class Steps {
   /** An entry may take eight ACL checks of 10 microseconds each. */
   private static final int ENTRIES_PER_STEP = 250;
 
   private Steps() {}
 
-  /** Answers with a listing of so many entries, after the checks that its access rule needs. */
+  /** Responds with a listing of {@code entries} entries, after running its access rule's prechecks. */
   public static void answer(Request request, ApiMessage listing, int entries) {
     if (entries <= RequestSlices.MAX_ENTRIES) {
       request.answer(listing);
@@ -28,11 +28,7 @@ public final class Steps {
                 () -> request.answer(listing)));
   }
 
-  /**
-   * Passes each entry to {@code action}, in order, and then runs {@code then}. Up to {@link
-   * RequestSlices#MAX_ENTRIES} entries, all of that happens at once. Beyond, each step and {@code
-   * then} get an event of their own, and an exception fails the request.
-   */
+  /** Passes each entry to {@code action}, in order, and then runs {@code then}. For up to {@link RequestSlices#MAX_ENTRIES} entries, everything runs in the current event. For more, each step and {@code then} run in separate events, and an exception fails the request. */
   public static <T> void forEach(
       Request request, List<T> entries, Consumer<T> action, Runnable then) {
     step(request, entries, 0, action, then);

@@ -23,11 +23,7 @@ import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.image.ClientQuotasImage;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Charges one connection's requests to their quotas. As in KIP-219, a response leaves at once and
- * tells the throttle time, and the connection is muted for that long whether the client waits or
- * not.
- */
+/** Charges one connection's requests to their quotas. As in KIP-219, a response is sent at once with the throttle time, and the connection is muted for that long whether or not the client backs off. */
 final class Throttle {
   private static final long NOT_WORKING = Long.MIN_VALUE;
 
@@ -53,22 +49,19 @@ final class Throttle {
     this.onMuteChanged = onMuteChanged;
   }
 
-  /** True while the connection starts no request. */
+  /** True while the connection may not start requests. */
   boolean isMuted() {
     return unmute != null;
   }
 
-  /**
-   * How long to hold a request before it starts. Only a connection's first Produce and first Fetch
-   * wait, for their group's debt: otherwise a client could escape its quota by reconnecting.
-   */
+  /** Returns how long to delay a request. Only a connection's first Produce and first Fetch wait for their quota group's debt; otherwise a client could evade its quota by reconnecting. */
   long holdMs(Request request) {
     Quota quota = byteQuota(request);
     if (quota == null) {
       return 0;
     }
     if (charged.add(quota.group().type())) {
-      // A closed connection has had its wait, but must still face the debt.
+      // A closed connection has already waited, but must still pass the debt check.
       return Math.min(quotas.charge(quota, 0), closed ? 1 : quotas.maxHoldMs());
     }
     if (!closed) {
@@ -77,11 +70,7 @@ final class Throttle {
     return 0;
   }
 
-  /**
-   * Why a request that was held may still not start, or null. Each new connection could otherwise
-   * add to a debt that nobody waits for. A producer with acks=0 does not notice that its records
-   * are dropped, so one of its connections is spared.
-   */
+  /** Returns why a delayed request must be rejected, or null if it may start. Without this check, each new connection could add debt that no client waits for. A producer with acks=0 does not notice that its records are dropped, so one of its connections is exempt. */
   @Nullable String excessiveDebt(Request request) {
     Quota quota = byteQuota(request);
     int debtMs = quota == null ? 0 : quotas.charge(quota, 0);
@@ -94,7 +83,7 @@ final class Throttle {
             .formatted(quota.group().type().key(), debtMs, quotas.maxHoldMs());
   }
 
-  /** Before the handler runs, so that a pipelined Produce behind this one already waits. */
+  /** Called before the handler runs, so that the next pipelined Produce is already throttled. */
   void onStart(Request request) {
     Quota quota = byteQuota(request);
     if (quota == null) {
@@ -111,7 +100,7 @@ final class Throttle {
   /** Runs a step of a request and charges the time that it takes. */
   void timed(Request request, long sinceNs, Runnable step) {
     if (workingSinceNs != NOT_WORKING) {
-      step.run(); // within another step, which is being timed
+      step.run(); // nested in a step that is already being timed
       return;
     }
     workingSinceNs = sinceNs;
@@ -166,7 +155,7 @@ final class Throttle {
     return copy.data();
   }
 
-  /** Replication has throttles of its own. */
+  /** Returns null for a follower's Fetch, since replication has its own throttles. */
   private @Nullable Quota byteQuota(Request request) {
     if (request.body().data() instanceof FetchRequestData fetch) {
       return FetchRequest.isValidBrokerId(FetchRequest.replicaId(fetch))
@@ -212,10 +201,7 @@ final class Throttle {
     onMuteChanged.run();
   }
 
-  /**
-   * Limits how long the remaining requests wait. They occupy request memory that other clients
-   * need, and closing the connection can no longer free it. They are still charged.
-   */
+  /** Limits how long the remaining requests are throttled. They occupy request memory that other clients need, and closing the connection cannot free it. They are still charged. */
   void onPeerClosed() {
     if (!closed) {
       deadline = shard.timers().schedule(quotas.maxHoldMs(), this::onDeadline);

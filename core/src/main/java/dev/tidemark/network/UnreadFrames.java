@@ -7,10 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/**
- * The large frames that one background queue of a shard reads, one at a time. The others wait here,
- * where a connection that ends can take its frame back.
- */
+/** The large frames that wait for one of a shard's background queues, which parses them one at a time. They wait here so that a closing connection can withdraw its frame. */
 final class UnreadFrames {
   private final String queue;
   private final Set<Reading> waiting = new LinkedHashSet<>();
@@ -63,12 +60,12 @@ final class UnreadFrames {
       this.completion = completion;
     }
 
-    /** The frames that wait, including this one unless it is being read. */
+    /** The number of waiting frames, including this one unless it is being parsed. */
     int backlog() {
       return waiting.size();
     }
 
-    /** False if the frame is being read. Otherwise its completion never runs. */
+    /** Withdraws the frame, whose completion then never runs. Returns false if parsing has started. */
     boolean cancel() {
       return waiting.remove(this);
     }

@@ -24,17 +24,15 @@ import java.util.function.UnaryOperator;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.image.MetadataImage;
 
-/**
- * What administrators ask of the controller, on a listener for clients and on that of controllers.
- */
+/** Registers the admin APIs that the controller decides, on client listeners and on the controller listener. */
 final class AdminHandlers {
   private AdminHandlers() {}
 
   /**
-   * Registers them all but IncrementalAlterConfigs, a part of which is the broker's own.
-   *
-   * @param deciding has what the controller decides answered by the active one
-   */
+ * Registers all of them except IncrementalAlterConfigs, which the broker handles in part itself.
+ *
+ * @param deciding wraps a handler so that its requests go to the active controller
+ */
   static void register(
       HandlerRegistry registry,
       ControllerCalls controller,

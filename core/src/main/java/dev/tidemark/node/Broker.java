@@ -33,12 +33,9 @@ import org.apache.kafka.image.ScramImage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node: controller and broker over the shards and folders it is given. It is started once and
- * stopped once; whoever owns it drops it after either has failed.
+ * A node: the controller and broker on the given shards and log directories. It is started once and stopped once, and must be discarded if either fails.
  *
- * <p>This class orders the startup and shutdown of the {@link ControlSide}, the {@link Membership}
- * and the {@link DataShards}. A standalone node takes the same steps as one in a cluster. "The data
- * shard" below is the first one.
+ * <p>This class orders the startup and shutdown of the {@link ControlSide}, the {@link Membership} and the {@link DataShards}. A standalone node takes the same steps as one in a cluster. "The data shard" below means shard 0.
  */
 public final class Broker {
   private final BrokerConfig settings;
@@ -54,7 +51,7 @@ public final class Broker {
   private Runnable whenControllerServes = () -> {};
   private @Nullable Membership membership;
 
-  /** How a start or a stop ended; called once, on the data shard. */
+  /** The callback for a start or a stop; called once, on the data shard. */
   public interface Outcome {
     void onDone();
 
@@ -62,15 +59,16 @@ public final class Broker {
   }
 
   /**
-   * @param data the shards of connections and partitions; see {@link #shardCount}
-   * @param control the shard of the metadata log, which may block
-   * @param directories the formatted log directories; the first holds the metadata log
-   * @param fatalErrorHandler called on the data shard, with the reason in one line, when the node
-   *     must be stopped
-   * @param bootId identifies one boot of the machine; empty if unknown
-   * @param controls what dynamic configs change in the process
-   * @param dialers how it calls other nodes
-   */
+ * Creates a node without starting it.
+ *
+ * @param data the shards for connections and partitions; see {@link #shardCount}
+ * @param control the shard of the metadata log, which may block
+ * @param directories the formatted log directories; the first holds the metadata log
+ * @param fatalErrorHandler called on the data shard, with a one-line reason, when the node must be stopped
+ * @param bootId identifies one boot of the machine; empty if unknown
+ * @param controls the parts of the process that dynamic configs change
+ * @param dialers connect to other nodes
+ */
   public Broker(
       BrokerConfig settings,
       List<Shard> data,
@@ -102,15 +100,12 @@ public final class Broker {
     return dataShards.services().topicCreation();
   }
 
-  /** Metrics of a node that is only a controller; to be asked on the control shard. */
+  /** The metrics of a controller-only node; use on the control shard. */
   public ControllerMetrics controllerMetrics() {
     return controlSide.controllerMetrics();
   }
 
-  /**
-   * What a caller may do; null without an authorizer. To be used on the data shard, or on the
-   * control shard of a node that is only a controller.
-   */
+  /** A caller's permissions; null without an authorizer. Use on the data shard, or on the control shard of a controller-only node. */
   public @Nullable Permissions permissions(
       KafkaPrincipal principal, InetAddress address, String request) {
     Authorization authorization =
@@ -120,7 +115,7 @@ public final class Broker {
     return authorization == null ? null : authorization.of(principal, address, request);
   }
 
-  /** What it knows, for a simulator's checks. */
+  /** A read-only view of the node's state, for the simulator's checks. */
   public NodeInsight insight() {
     return new NodeInsight(dataShards, controlSide::committed, () -> metrics(0));
   }
@@ -133,7 +128,7 @@ public final class Broker {
     return Math.max(1, dataShards.all().size());
   }
 
-  /** Whom the transport asks for each new connection on a shard; once the start is done. */
+  /** The acceptor for new connections on a data shard; available once the node has started. */
   public Connection.Acceptor acceptor(int shard) {
     return connection -> dataShards.all().get(shard).accept(connection, sasl(connection, shard));
   }
@@ -143,12 +138,12 @@ public final class Broker {
     return byShard == null ? null : byShard.get(shard);
   }
 
-  /** Makes the connections of a listener authenticate; to be called before the start. */
+  /** Requires SASL authentication on a listener. Call before {@link #start}. */
   public void requireSasl(String listenerName, List<SaslListener> byShard) {
     saslListeners.put(listenerName, List.copyOf(byShard));
   }
 
-  /** The committed SCRAM credentials as far as this node knows them; on any thread. */
+  /** The committed SCRAM credentials known to this node; callable on any thread. */
   public ScramImage scramCredentials() {
     return controlSide.committed().scram();
   }
@@ -160,14 +155,14 @@ public final class Broker {
     return dataShards.all().get(0).records();
   }
 
-  /** Counts what an event of a data shard has thrown; on that shard, once the start is done. */
+  /** Counts an exception from an event of a data shard. Call on that shard, once the node has started. */
   public void onEventFailed(int shard, Throwable failure) {
     if (shard < dataShards.all().size()) {
       dataShards.all().get(shard).monitor().failures().add(failure);
     }
   }
 
-  /** The metrics of one data shard; to be asked there, once the start is done. */
+  /** The metrics of one data shard. Use on that shard, once the node has started. */
   public NodeMetrics metrics(int shard) {
     ControllerMetrics controller =
         new ControllerMetrics(
@@ -182,29 +177,22 @@ public final class Broker {
     return dataShards.services().monitor();
   }
 
-  /**
-   * Whom the transport asks for each new connection to the controllers' listener, on the control
-   * shard; to be used once {@link #whenControllerServes} says so.
-   */
+  /** The acceptor for new connections to the controller listener, on the control shard. Available once the action of {@link #whenControllerServes} runs. */
   public Connection.Acceptor controllerAcceptor() {
     return connection -> controlSide.accept(connection, sasl(connection, 0));
   }
 
-  /**
-   * What to do, on the control shard, when the controller can be called: other nodes must be able
-   * to before the start of this one is done. To be set before the start.
-   */
+  /** Sets an action to run on the control shard once the controller can accept connections. Other nodes must be able to connect before this node's startup completes. Call before {@link #start}. */
   public void whenControllerServes(Runnable action) {
     whenControllerServes = action;
   }
 
   /**
-   * Starts the node: folders are checked, the metadata log is opened, the broker registers, its
-   * logs are opened. The start is done when the controller lets the broker lead.
-   *
-   * @param advertised the addresses clients are told, with their real ports
-   * @param advertisedController the addresses of this node's controller
-   */
+ * Starts the node: checks the log directories, opens the metadata log, registers the broker and opens its logs. The startup is complete when the controller unfences the broker.
+ *
+ * @param advertised the advertised listeners, with their bound ports
+ * @param advertisedController the addresses of this node's controller
+ */
   public void start(
       List<BrokerIncarnation.Listener> advertised,
       List<BrokerIncarnation.Listener> advertisedController,
@@ -221,10 +209,7 @@ public final class Broker {
         });
   }
 
-  /**
-   * A controller may start without its metadata log only as an observer: on a new directory, whose
-   * id has no vote, and without static voters, which could begin an empty cluster.
-   */
+  /** A controller may start without its metadata log only as an observer: on a new directory, whose id has no vote, and without static voters, which could start an empty cluster. */
   private boolean canFetchMetadataLog() throws IOException {
     var cluster = settings.cluster();
     return !cluster.isController()
@@ -310,10 +295,7 @@ public final class Broker {
     }
   }
 
-  /**
-   * Stops the node in order: nothing more is answered, logs are synced and closed, the folders are
-   * marked as clean. The transport is stopped by its owner, before or after.
-   */
+  /** Shuts the node down cleanly: stops serving, syncs and closes the logs, and writes the clean shutdown markers. The caller stops the transport, before or after. */
   public void stop(Outcome outcome) {
     data.execute(() -> stopData(outcome));
   }
@@ -328,10 +310,7 @@ public final class Broker {
     dataShards.stop(joined.epochToStore(), () -> stopControl(outcome));
   }
 
-  /**
-   * Lets others take over what this broker leads; to be called before the stop, while clients and
-   * other brokers still reach this node. Done as well when nobody takes over in time.
-   */
+  /** Moves this broker's leaderships to other brokers. Call before {@link #stop}, while clients and brokers can still reach this node. Also succeeds if the handover times out. */
   public void leave(Outcome outcome) {
     data.execute(
         () -> {

@@ -48,10 +48,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * What a node has on its control shard: the metadata log, the controller, which decides while this
- * node is active, and those who call it from other nodes.
- */
+/** The components on a node's control shard: the metadata log, the controller, and the handlers of the controller listener. */
 final class ControlSide {
   private static final Logger LOG = LoggerFactory.getLogger(ControlSide.class);
 
@@ -96,7 +93,7 @@ final class ControlSide {
     this.mistakes = new ClientErrorLogLimiter(control.clock(), control.timers());
   }
 
-  /** Who is active; owned by the data shard. */
+  /** The active controller; owned by the data shard. */
   KnownController known() {
     return known;
   }
@@ -106,23 +103,21 @@ final class ControlSide {
   }
 
   Controller controller() {
-    return requireNonNull(controller, "the control side is not open");
+    return requireNonNull(controller, "the control plane is not open");
   }
 
-  /** Makes the way from the data shard to the controller in this process. */
+  /** Creates the data shard's access to the controller in this process. */
   ControllerCalls calls(Consumer<Runnable> replies) {
     return new ControllerCalls(controller(), control, replies);
   }
 
-  /** The metadata that are committed as far as is known here; empty before the start. */
+  /** The committed metadata known to this node; empty before the start. */
   MetadataImage committed() {
     Controller decider = controller;
     return decider == null ? MetadataImage.EMPTY : decider.image();
   }
 
-  /**
-   * False while the metadata may be those of an old snapshot, with ACLs that were revoked since.
-   */
+  /** False while the metadata may come from an old snapshot, with ACLs that were revoked since. */
   boolean isCaughtUp() {
     return log instanceof RaftMetadataLog raft
         && raft.hasDeliveredCommitted()
@@ -130,11 +125,11 @@ final class ControlSide {
   }
 
   /**
-   * Opens the metadata log and takes part in the quorum from now on; on the control shard.
-   *
-   * @param folder the data folder that holds the log
-   * @param advertised where this node's controller is called, in the order of its listeners
-   */
+ * Opens the metadata log and joins the quorum; on the control shard.
+ *
+ * @param folder the log directory that holds the metadata log
+ * @param advertised this node's controller addresses, in listener order
+ */
   void open(Directory folder, LogDirIdentity identity, List<BrokerIncarnation.Listener> advertised)
       throws IOException {
     MetadataLog opened =
@@ -167,7 +162,7 @@ final class ControlSide {
     decider.start();
   }
 
-  /** Reports failures of the quorum; to be called in the event that opens the log. */
+  /** Routes quorum failures to {@code outcome}. Call in the event that opens the log. */
   void reportTo(NodeOutcome outcome) {
     if (log instanceof RaftMetadataLog raft) {
       raft.onFatalError(why -> data.execute(() -> outcome.onFatalError(why)));
@@ -184,12 +179,12 @@ final class ControlSide {
     }
   }
 
-  /** To be used on the control shard, once open. */
+  /** Use on the control shard, after {@link #open}. */
   ControllerMetrics controllerMetrics() {
     return new ControllerMetrics(this::committed, () -> active, controller()::uncleanElections);
   }
 
-  /** Calls back with each node's progress if this one leads a raft quorum; on the control shard. */
+  /** Calls back with each node's progress if this node leads a Raft quorum; on the control shard. */
   void describeQuorum(Consumer<Optional<DescribeQuorumResponseData.PartitionData>> callback) {
     if (!active.isHere() || !(log instanceof RaftMetadataLog raft)) {
       callback.accept(Optional.empty());
@@ -246,12 +241,12 @@ final class ControlSide {
     data.execute(() -> known.set(leader));
   }
 
-  /** Answers what controllers and brokers of other nodes ask; on the control shard, once open. */
+  /** Accepts a connection to the controller listener; on the control shard, after {@link #open}. */
   Connection.Listener accept(Connection connection, @Nullable SaslListener sasl) {
     return new ClientConnection(connection, control, registry, metrics, mistakes, sasl, null);
   }
 
-  /** Hands a request to raft in this process and brings its answer to the data shard. */
+  /** A handler that passes a request to the local Raft client, and responds on the data shard. */
   RequestHandler quorumFromData() {
     return request -> {
       short version = request.version();
@@ -272,10 +267,10 @@ final class ControlSide {
     if (log instanceof RaftMetadataLog raft) {
       return raft;
     }
-    throw new IllegalStateException(ApiKeys.DESCRIBE_QUORUM + " is asked of a log without raft");
+    throw new IllegalStateException(ApiKeys.DESCRIBE_QUORUM + " needs a Raft metadata log");
   }
 
-  /** Lets another voter lead if this one does, then closes the log; on the control shard. */
+  /** Resigns if this node leads the quorum, and then closes the log; on the control shard. */
   void close(Consumer<@Nullable Throwable> done) {
     MetadataLog open = log;
     if (open instanceof RaftMetadataLog && open.state().leaderId() == settings.nodeId()) {

@@ -26,7 +26,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
 import org.apache.kafka.server.common.ProducerIdsBlock;
 
-/** How a broker reaches the active controller, in this process or in another. Owned by shard 0. */
+/** A broker's channels to the active controller, in this process or in another. Owned by shard 0. */
 final class ControllerAccess {
   private static final long REQUEST_TIMEOUT_MS = 30_000;
 
@@ -63,7 +63,7 @@ final class ControllerAccess {
     data.view().addListener(creation);
   }
 
-  /** For requests of replicas: AlterPartition, AssignReplicasToDirs. */
+  /** The channel for replicas' requests: AlterPartition and AssignReplicasToDirs. */
   ControllerChannel requests() {
     return requests;
   }
@@ -73,17 +73,12 @@ final class ControllerAccess {
     return calls;
   }
 
-  /**
-   * Has a request answered by the active controller; {@code local} asks the one in this process.
-   */
+  /** Wraps a handler to forward its requests to the active controller. {@code local} handles them if that is in this process. */
   RequestHandler deciding(RequestHandler local) {
     return new ForwardingHandler(forwarder, local);
   }
 
-  /**
-   * Who answers DescribeQuorum and voter changes; {@code alone} does on a node that is a whole
-   * cluster.
-   */
+  /** The handler for DescribeQuorum and voter changes. A standalone node uses {@code standaloneHandler}. */
   RequestHandler quorum(RequestHandler alone) {
     return standalone ? alone : new ForwardingHandler(forwarder, quorumHere);
   }
@@ -124,7 +119,7 @@ final class ControllerAccess {
             new Allocated(reply));
   }
 
-  /** Turns the controller's answer into a block; a producer that gets none asks again. */
+  /** Converts the controller's response to a block. A producer that gets no id retries. */
   private final class Allocated implements PeerConnection.Answer {
     private final Reply<ProducerIdsBlock> reply;
 
@@ -152,7 +147,7 @@ final class ControllerAccess {
     private void fail() {
       reply.fail(
           Errors.COORDINATOR_LOAD_IN_PROGRESS.exception(
-              "The active controller has given no producer ids; try again"));
+              "The active controller did not allocate producer ids; try again"));
     }
   }
 
@@ -161,7 +156,7 @@ final class ControllerAccess {
     return known.now().nodeId();
   }
 
-  /** After the last request. */
+  /** Call after the last request. */
   void close() {
     requests.close();
     forwarding.close();

@@ -30,15 +30,12 @@ import dev.tidemark.partition.OfflinePartitions;
 import dev.tidemark.quorum.RaftMetadataLog;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/**
- * What brokers and other controllers ask of a controller. For the registry of a listener that only
- * they use; on a client listener none of it is answered or advertised.
- */
+/** Registers the APIs of the controller listener. Client listeners neither serve nor advertise the APIs that only brokers and controllers use. */
 final class ControllerHandlers {
 
   private ControllerHandlers() {}
 
-  /** All that is answered on the controllers' listener, on the control shard. */
+  /** Registers all APIs of the controller listener, which run on the control shard. */
   static void register(
       HandlerRegistry registry,
       Controller controller,
@@ -91,7 +88,7 @@ final class ControllerHandlers {
     };
   }
 
-  /** What brokers ask. */
+  /** Registers the APIs that brokers use. */
   static void register(HandlerRegistry registry, ControllerCalls controller) {
     registry
         .add(

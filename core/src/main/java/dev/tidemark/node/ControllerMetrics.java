@@ -11,10 +11,7 @@ import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The {@code kafka_controller_*} metrics and a controller's readiness. To be used on the shard that
- * owns its sources.
- */
+/** The {@code kafka_controller_*} metrics and a controller's readiness. Use on the shard that owns the sources. */
 public final class ControllerMetrics {
   private final Supplier<MetadataImage> metadata;
   private final Supplier<ActiveController> controller;
@@ -34,7 +31,7 @@ public final class ControllerMetrics {
     return controller.get().nodeId() < 0 ? "no active controller is known" : null;
   }
 
-  /** Reports the cluster as this node knows it. */
+  /** Reports this node's view of the cluster. */
   public void visit(MetricVisitor visitor) {
     MetadataImage image = metadata.get();
     int all = 0;

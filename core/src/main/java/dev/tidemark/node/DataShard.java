@@ -41,11 +41,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What each data shard has: a view of the metadata, the replicas of its share, their periodic work,
- * and the connections that were given to it. It is created on shard 0; every method runs on its own
- * shard.
- */
+/** The state of one data shard: a view of the metadata, its share of the replicas, their periodic work, and its connections. It is created on shard 0; every method runs on its own shard. */
 final class DataShard {
   private final Shared node;
   private final BrokerConfig config;
@@ -64,11 +60,11 @@ final class DataShard {
   private @Nullable Wired wired;
 
   /**
-   * What all shards of a node share.
-   *
-   * @param services to be used on shard 0
-   * @param fatalErrorHandler likewise
-   */
+ * The state that all shards of a node share.
+ *
+ * @param services use on shard 0 only
+ * @param fatalErrorHandler use on shard 0 only
+ */
   record Shared(
       BrokerConfig config,
       Membership membership,
@@ -78,7 +74,7 @@ final class DataShard {
       Supplier<Handlers> services,
       Consumer<String> fatalErrorHandler) {}
 
-  /** What sets timers or listens to the view, and so has to be created on the shard itself. */
+  /** The components that set timers or listen to the view, and so must be created on the shard itself. */
   private record Wired(
       ShardMembership membership,
       Replication replication,
@@ -186,7 +182,7 @@ final class DataShard {
     return requireNonNull(wired, "the shard has not started");
   }
 
-  /** Registers the APIs that every shard serves itself; once all logs are open. */
+  /** Registers the APIs that every shard serves itself. Call once all logs are open. */
   void register() {
     ShardCalls<Handlers> services = shards.with(any -> node.services.get());
     RecordHandlers.register(
@@ -302,7 +298,7 @@ final class DataShard {
 
     @Override
     public void wentOffline(LogId id) {
-      if (shards.here() == 0) { // it has the coordinators' partitions
+      if (shards.here() == 0) { // shard 0 hosts the coordinators' partitions
         node.services.get().wentOffline(id);
       }
     }

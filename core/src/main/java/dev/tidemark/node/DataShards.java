@@ -23,11 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts and stops a broker's data shards, and passes metadata on to them. Owned by shard 0, except
- * where a method says otherwise.
+ * Starts and stops a broker's data shards, and forwards metadata to them. Owned by shard 0, except where a method says otherwise.
  *
- * <p>Shard 0 passes each change on before it acts on it. So whatever it sends to another shard
- * arrives there behind all metadata that it has seen.
+ * <p>Shard 0 forwards each change before it applies it. So any message from shard 0 reaches another shard after all metadata that shard 0 has seen.
  */
 final class DataShards {
   private static final Logger LOG = LoggerFactory.getLogger(DataShards.class);
@@ -72,7 +70,7 @@ final class DataShards {
     return all;
   }
 
-  /** What exists once per node: the coordinators and the admin handlers. */
+  /** The services that exist once per node: the coordinators and the admin handlers. */
   Handlers services() {
     return requireNonNull(running, "the broker has not started").services;
   }
@@ -183,7 +181,7 @@ final class DataShards {
         onFailure::accept);
   }
 
-  /** Shard 0 comes first, since the others hand it the APIs that it has registered. */
+  /** Shard 0 registers first, since the other shards hand off to the APIs that it has registered. */
   private void register(
       Membership membership, ShardCalls<DataShard> shards, Consumer<RuntimeException> onFailure) {
     shards.local().register();
@@ -207,7 +205,7 @@ final class DataShards {
       whenClosed.run();
       return;
     }
-    // What the shards have sent each other is served before their logs close.
+    // Handle the messages between shards before their logs close.
     whenApplied(
         () ->
             node.shards.<Boolean>gather(

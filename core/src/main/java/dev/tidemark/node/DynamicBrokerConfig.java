@@ -17,10 +17,7 @@ import org.apache.kafka.image.MetadataImage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Hands the dynamic configs of the broker that belong to no topic to where they have their effect.
- * Owned by the data shard.
- */
+/** Applies the dynamic broker configs that are not topic defaults: connection limits and the log cleaner. Owned by the data shard. */
 final class DynamicBrokerConfig implements MetadataListener {
   private static final Logger LOG = LoggerFactory.getLogger(DynamicBrokerConfig.class);
 
@@ -35,12 +32,12 @@ final class DynamicBrokerConfig implements MetadataListener {
     this.bounds = bounds;
   }
 
-  /** Whom to tell how logs are compacted. */
+  /** Sets the listener for the log cleaner's config. */
   void onCleanerSettings(Consumer<LogCleanerConfig> told) {
     cleaner = told;
   }
 
-  /** Applies what the image says, at the start. */
+  /** Applies the configs in the image, at startup and after each change. */
   void apply(MetadataImage image) {
     ConfigValues now = new Now(image);
     bounds.maxConnections(now.get(SupportedConfigs.MAX_CONNECTIONS));
@@ -76,7 +73,7 @@ final class DynamicBrokerConfig implements MetadataListener {
     }
   }
 
-  /** The values that hold by an image. */
+  /** The effective values under one image. */
   private final class Now implements ConfigValues {
     private final MetadataImage image;
 
@@ -92,7 +89,7 @@ final class DynamicBrokerConfig implements MetadataListener {
           return setting.parse(levels.get(0).value());
         }
       } catch (InvalidConfigException e) {
-        LOG.warn("{}; the value of server.properties holds", e.getMessage());
+        LOG.warn("{}; using the value from server.properties", e.getMessage());
       }
       return settings.get(setting);
     }

@@ -73,7 +73,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
-/** What a broker has once, on shard 0: the coordinators, and the handlers that do not route. */
+/** The services that a broker has once, on shard 0: the coordinators, and the handlers that do not route to a partition's shard. */
 final class Handlers {
   private final BrokerConfig settings;
   private final ShardCalls<DataShard> shards;
@@ -161,7 +161,7 @@ final class Handlers {
     registerGroups(registry, first.lease());
   }
 
-  /** What is asked of data folders, and of what was lost from the logs in them. */
+  /** Registers the APIs for log directories and lost tails. */
   private void registerFolders(
       HandlerRegistry registry, PartitionRouter router, Supplier<List<LogDirStatus>> dirs) {
     LostTailAccess tails = new BrokerLostTails(shards.map(DataShard::lostTails));
@@ -251,7 +251,7 @@ final class Handlers {
             new DescribeConfigsHandler(new ConfigDescriptions(settings, view, loggers)));
   }
 
-  /** What members of groups ask; the coordinator follows the metadata from now on. */
+  /** Registers the group APIs, and subscribes the coordinator to the metadata. */
   private void registerGroups(HandlerRegistry all, ServingLease lease) {
     view.addListener(groups);
     LeasedRegistry registry = new LeasedRegistry(all, lease);
@@ -287,12 +287,12 @@ final class Handlers {
             new ConsumerGroupDescribeHandler(groups, view));
   }
 
-  /** A partition that served serves no more, until its leader epoch changes. */
+  /** Notifies the group coordinator that a partition is offline until its next leader epoch. */
   void wentOffline(LogId id) {
     groups.onOffline(id.topic(), id.partition());
   }
 
-  /** Ends what waits for groups; they load when the first request of one comes. */
+  /** Stops the coordinators and completes their waiting requests. */
   void stop() {
     groups.stop();
     if (transactions != null) {

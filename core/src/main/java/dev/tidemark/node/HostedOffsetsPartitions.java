@@ -30,7 +30,7 @@ import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** The group coordinator's partitions, as they are hosted here. Owned by the data shard. */
+/** Gives the group coordinator access to the offsets partitions that this broker leads. Owned by the data shard. */
 final class HostedOffsetsPartitions implements OffsetsPartitions {
   private final Partitions partitions;
   private final Shard shard;
@@ -172,7 +172,8 @@ final class HostedOffsetsPartitions implements OffsetsPartitions {
     if (told.isEmpty() || moved.isStopped()) {
       return false;
     }
-    // Never within the append that moved it: the coordinator has not seen its result yet.
+    // Notify in a later event: the coordinator has not yet seen the result of the append that moved
+    // the high watermark.
     shard.execute(
         () ->
             List.copyOf(told)

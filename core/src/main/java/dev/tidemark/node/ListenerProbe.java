@@ -8,16 +8,14 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.metadata.BrokerRegistration;
 
-/** Asks whether a process serves at a broker's inter-broker listener; on the control shard. */
+/** Probes a broker's inter-broker listener by connecting to it; on the control shard. */
 final class ListenerProbe implements BrokerProbe {
   private static final long TIMEOUT_MS = 1_000;
 
   private final Dialer dialer;
   private final String interBrokerListener;
 
-  /**
-   * @param interBrokerListener empty on a node that is only a controller and has none configured
-   */
+  /** {@code interBrokerListener} is empty on a controller-only node that has none configured. */
   ListenerProbe(Dialer dialer, String interBrokerListener) {
     this.dialer = dialer;
     this.interBrokerListener = interBrokerListener;
@@ -33,7 +31,6 @@ final class ListenerProbe implements BrokerProbe {
     }
   }
 
-  /** One attempt. */
   private record Asked(Consumer<Outcome> whenDone) implements Dialer.Attempt {
     @Override
     public Connection.Listener onConnected(Connection connection) {

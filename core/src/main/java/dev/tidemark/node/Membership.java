@@ -80,7 +80,6 @@ final class Membership {
     return life;
   }
 
-  /** Whether this broker may serve as a leader. */
   LeaderLease lease() {
     return lease;
   }

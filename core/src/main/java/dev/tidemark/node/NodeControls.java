@@ -4,10 +4,9 @@ import dev.tidemark.env.ConnectionBounds;
 import dev.tidemark.env.LogLevels;
 
 /**
- * What a broker changes in the process around it when its configs change.
+ * The parts of the process that a broker's dynamic configs change.
  *
- * @param logLevels the levels of the loggers
- * @param connectionBounds how many connections are accepted
+ * @param connectionBounds the connection limits
  */
 public record NodeControls(LogLevels logLevels, ConnectionBounds connectionBounds) {
   /** For a broker that has no process of its own. */

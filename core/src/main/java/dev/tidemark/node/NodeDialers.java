@@ -5,12 +5,12 @@ import dev.tidemark.env.Shard;
 import java.util.List;
 
 /**
- * How a node calls others. Each dialer encrypts if the listener that it calls requires it.
+ * The dialers with which a node connects to other nodes. Each uses TLS if its target listener requires it.
  *
  * @param brokers one for each data shard, to the inter-broker listener
  * @param controller on shard 0, to the controller listener
  * @param quorum on the control shard, to the controller listener
- * @param probe on the control shard; only finds out whether a port is open, without a handshake
+ * @param probe on the control shard; only checks whether a port is open, without a handshake
  */
 public record NodeDialers(List<Dialer> brokers, Dialer controller, Dialer quorum, Dialer probe) {
   /** For a network without encryption, with one dialer for each shard. */
@@ -18,7 +18,7 @@ public record NodeDialers(List<Dialer> brokers, Dialer controller, Dialer quorum
     this(data, data.get(0), control, control);
   }
 
-  /** For a node that is a whole cluster: there is nobody to call. */
+  /** For a standalone node, which connects to no other node. */
   public static NodeDialers none(List<Shard> data, Shard control) {
     return new NodeDialers(data.stream().map(NodeDialers::nobody).toList(), nobody(control));
   }

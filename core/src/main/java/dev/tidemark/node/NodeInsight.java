@@ -12,11 +12,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What a node knows, for checks that look at several nodes at one moment. Nothing is changed by it.
- * To be asked while no shard of the node runs an event, which only a simulator can tell. On shard
- * 0, {@link #applied()} may be asked; with one data shard, all but {@link #committed}.
- */
+/** A read-only view of a node's state, for checks that inspect several nodes at one moment. Use it only while no shard of the node runs an event, which only a simulator can ensure. As exceptions, shard 0 may call {@link #applied()} and, if it is the only data shard, every method but {@link #committed}. */
 public final class NodeInsight {
   private final DataShards data;
   private final Supplier<MetadataImage> committed;
@@ -28,21 +24,21 @@ public final class NodeInsight {
     this.committed = committed;
   }
 
-  /** All replicas whose logs are open here, by shard, topic name and partition. */
+  /** Visits all replicas with open logs, ordered by shard, topic name and partition. */
   public void forEachReplica(Consumer<HostedReplica> action) {
     for (DataShard shard : data.all()) {
       shard.partitions().lookAtEachReplica(action);
     }
   }
 
-  /** The same for the shard whose event calls this. */
+  /** Like {@link #forEachReplica}, for the calling shard only. */
   public void forEachReplicaOfCurrentShard(Consumer<HostedReplica> action) {
     data.all().stream()
         .filter(shard -> shard.shard().isCurrent())
         .forEach(shard -> shard.partitions().lookAtEachReplica(action));
   }
 
-  /** Its role in a partition; null if it has none. */
+  /** The node's role in a partition; null if it has none. */
   public @Nullable PartitionReplica replica(String topic, int partition) {
     return data.all().isEmpty()
         ? null
@@ -54,42 +50,42 @@ public final class NodeInsight {
     return all.get(all.get(0).shards().placement().ownerOf(topic, partition));
   }
 
-  /** Whether the lease lets it answer as a leader now. */
+  /** Whether the lease allows the node to respond as a leader now. */
   public boolean mayServe() {
     return data.all().isEmpty() || data.all().get(0).partitions().mayServe();
   }
 
-  /** The metadata that shard 0 acts upon. */
+  /** The metadata that shard 0 has applied. */
   public MetadataImage applied() {
     return data.view().image();
   }
 
-  /** The metadata that the shard of an open replica acts upon. */
+  /** The metadata that the shard of an open replica has applied. */
   public MetadataImage applied(LogId id) {
     return owner(id.topic(), id.partition()).view().image();
   }
 
-  /** The metadata as of the last batch that this node's control shard knows to be committed. */
+  /** The committed metadata known to the control shard. */
   public MetadataImage committed() {
     return committed.get();
   }
 
-  /** The source of per-partition measurements, once it is ready. */
+  /** The source of per-partition measurements, once the node has started. */
   public ReplicationMonitor replication() {
     return data.services().monitor();
   }
 
-  /** The metrics of shard 0, once it is ready. */
+  /** The metrics of shard 0, once the node has started. */
   public NodeMetrics metrics() {
     return metrics.get();
   }
 
-  /** Its transaction coordinator, once it is ready. */
+  /** The transaction coordinator, once the node has started. */
   public TransactionCoordinator transactions() {
     return data.services().transactions().coordinator();
   }
 
-  /** What its leaders have found by comparing replicas. */
+  /** The differences that this node's leaders have found by comparing replicas. */
   public List<ReplicaDifference> differences() {
     return data.all().stream()
         .filter(DataShard::isWired)
@@ -97,12 +93,12 @@ public final class NodeInsight {
         .toList();
   }
 
-  /** How many bytes comparisons have read here. */
+  /** The bytes that comparisons have read on this node. */
   public long comparedBytes() {
     return data.all().stream().mapToLong(shard -> shard.storage().comparer().bytesRead()).sum();
   }
 
-  /** How often periodic work has looked at a partition. */
+  /** The number of partition visits by periodic work. */
   public long maintenanceVisits() {
     return data.all().stream().mapToLong(shard -> shard.storage().maintenanceVisits()).sum();
   }

@@ -15,16 +15,12 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What a node tells of itself when it is asked, under the names that dashboards for Apache Kafka
- * know from its JMX exporter. Nothing is computed until then. It covers one data shard, and is used
- * there; the node's values are the totals over all shards.
- */
+/** Reports a node's metrics under the names of Apache Kafka's JMX exporter, so that existing dashboards work. Values are computed on demand. An instance covers one data shard and is used on that shard; the node's values are the totals over all shards. */
 public final class NodeMetrics {
-  /** Partitions that are told of before others on the shard get their turn. */
+  /** The partitions to report before yielding to the shard's other events. */
   private static final int PARTITIONS_AT_A_TIME = 500;
 
-  /** Kafka's number for a broker that serves. */
+  /** Kafka's BrokerState value for a running broker. */
   private static final int RUNNING = 3;
 
   private static final List<String> NO_LABELS = List.of();
@@ -53,14 +49,14 @@ public final class NodeMetrics {
     this.requests = requests;
   }
 
-  /** Why clients are not served though the node runs; null when they are. */
+  /** Why the running node does not serve clients; null if it does. */
   public @Nullable String whyNotServing() {
     return partitions.mayServe()
         ? null
-        : "the broker has not heard from an active controller for too long to serve";
+        : "the broker's lease has expired: no active controller has acknowledged its heartbeats";
   }
 
-  /** Tells of the shard as a whole; shard 0 adds what the node has once. */
+  /** Reports the shard's totals. Shard 0 adds the node-wide metrics. */
   public void visitNode(MetricVisitor visitor) {
     if (controller != null) {
       visitor.gauge("kafka_server_kafkaserver_brokerstate", NO_LABELS, RUNNING);
@@ -74,7 +70,7 @@ public final class NodeMetrics {
     replication.visit(visitor);
   }
 
-  /** How many replicas are here, and how the partitions are that are led here. */
+  /** Counts the hosted replicas, and the states of the partitions led here. */
   private static final class ReplicaCounts {
     private int all;
     private int leaders;
@@ -133,11 +129,11 @@ public final class NodeMetrics {
   }
 
   /**
-   * Tells of the topics hosted here that follow {@code after}, or from the first one on, and of
-   * their partitions; of a part of them when there are many.
-   *
-   * @return the name to go on after, or null at the end
-   */
+ * Reports the next page of hosted topics and their partitions.
+ *
+ * @param after the last topic of the previous page; null for the first page
+ * @return the last topic of this page, or null at the end
+ */
   public @Nullable String visitTopics(MetricVisitor visitor, @Nullable String after) {
     int told = 0;
     for (HostedTopic topic : partitions.topicsAfter(after)) {

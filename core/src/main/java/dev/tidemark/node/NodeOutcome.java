@@ -4,10 +4,7 @@ import java.io.IOException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Routes a quorum failure to whoever waits for the start, or to the fatal error handler after it.
- * Owned by the data shard.
- */
+/** Routes a quorum failure to the startup callback or, after the startup, to the fatal error handler. Owned by the data shard. */
 final class NodeOutcome implements Broker.Outcome {
   private final Broker.Outcome start;
   private final Consumer<String> fatalErrorHandler;

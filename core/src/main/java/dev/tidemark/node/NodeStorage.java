@@ -29,11 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The part of storage that all data shards of a node share. Its life is: {@link #prepare}, then
- * each {@link ShardStorage} is opened, then each is stopped, then {@link #markClean}. Owned by
- * shard 0, except where a method says otherwise.
- */
+/** The storage state that all data shards of a node share. The order of calls is: {@link #prepare}, open each {@link ShardStorage}, stop each, {@link #markClean}. Owned by shard 0, except where a method says otherwise. */
 final class NodeStorage {
   private static final Logger LOG = LoggerFactory.getLogger(NodeStorage.class);
 
@@ -47,9 +43,11 @@ final class NodeStorage {
   private volatile @Nullable Prepared prepared;
 
   /**
-   * @param image what the directories were checked against, so every shard opens its logs by it
-   * @param deleted directories of deleted topics, which shard 0 removes later
-   */
+ * The result of {@link #prepare}.
+ *
+ * @param image the image that the directories were checked against; every shard opens its logs from it
+ * @param deleted directories of deleted topics, which shard 0 removes later
+ */
   record Prepared(MetadataImage image, List<StrayDirectories.Renamed> deleted) {}
 
   NodeStorage(
@@ -67,10 +65,10 @@ final class NodeStorage {
   }
 
   /**
-   * Stores the new broker epoch and sets stray directories aside, in the background.
-   *
-   * @param view that of shard 0, which holds this incarnation's registration
-   */
+ * Stores the new broker epoch and sets stray directories aside, in the background.
+ *
+ * @param view shard 0's view, which holds this incarnation's registration
+ */
   void prepare(MetadataView view, Runnable done, Consumer<Throwable> onFailure) {
     first.requireCurrent();
     if (!config.cluster().isAlone()) {
@@ -128,7 +126,7 @@ final class NodeStorage {
               },
               (marked, failure) -> {
                 if (failure != null) {
-                  LOG.error("The folders could not be marked as clean: {}", failure.getMessage());
+                  LOG.error("Failed to write the clean shutdown marker: {}", failure.getMessage());
                 }
                 if (--left[0] == 0) {
                   done.run();
@@ -182,7 +180,7 @@ final class NodeStorage {
     }
   }
 
-  /** Passes on to the other shards that the shard with this index has found a directory failed. */
+  /** Notifies the other shards that shard {@code index} has detected a log directory failure. */
   void onDirectoryFailed(int index, LogDirectory folder, String why) {
     for (int other = 0; other < shards.size(); other++) {
       ShardStorage storage = storages.get(other);

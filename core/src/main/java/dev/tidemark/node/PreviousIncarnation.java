@@ -16,10 +16,9 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 
 /**
- * What the log directories still hold of the broker's previous incarnation. By this the controller
- * decides which replicas stay eligible (KIP-966).
+ * Determines how much of the previous incarnation's data the log directories still hold. The controller uses this to decide which replicas stay eligible (KIP-966).
  *
- * @param metadataEndOffset where the local metadata log ended before this node fetched anything
+ * @param metadataEndOffset the end offset of the local metadata log before this node fetched anything
  */
 record PreviousIncarnation(
     List<LogDirectory> folders, long metadataEndOffset, BrokerConfig settings)
@@ -28,7 +27,7 @@ record PreviousIncarnation(
   public void describe(
       BrokerRegistration previous, MetadataImage image, BrokerRegistrationRequestData request) {
     if (settings.cluster().isAlone()) {
-      // A standalone broker stores no epoch, and begins new leader epochs after every crash.
+      // A standalone broker stores no epoch, and starts new leader epochs after every crash.
       if (folders.stream().allMatch(LogDirectory::cleanStop)) {
         request.setPreviousBrokerEpoch(previous.epoch());
       }

@@ -22,11 +22,11 @@ import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.image.MetadataImage;
 
-/** The APIs for SASL, its users and their quotas, on listeners for clients and for controllers. */
+/** Registers the APIs for SASL, SCRAM users and client quotas, on client listeners and on the controller listener. */
 final class SecurityHandlers {
   private SecurityHandlers() {}
 
-  /** {@code deciding} wraps a handler so that its requests go to the active controller. */
+  /** {@code forwarding} wraps a handler so that its requests go to the active controller. */
   static void register(
       HandlerRegistry registry,
       Supplier<MetadataImage> image,

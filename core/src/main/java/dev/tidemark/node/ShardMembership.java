@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** The broker's {@link Membership}, which is on shard 0, as any data shard reaches it. */
+/** Gives any data shard access to the broker's {@link Membership}, which is on shard 0. */
 final class ShardMembership implements ControllerChannel, LeadershipProof {
   private final ShardCalls<Membership> membership;
   private final Shard shard;
@@ -78,7 +78,7 @@ final class ShardMembership implements ControllerChannel, LeadershipProof {
     return proof.needsRound(asked);
   }
 
-  /** Shard 0 has passed on the round's metadata before, so they arrive ahead of the callback. */
+  /** Shard 0 has already forwarded the round's metadata, so it arrives before the callback. */
   @Override
   public void startRound(Object owner, Consumer<Boolean> done) {
     membership.call(

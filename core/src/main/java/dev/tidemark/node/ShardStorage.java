@@ -54,12 +54,12 @@ final class ShardStorage {
   private boolean stopped;
   private volatile List<LogDirectory> closedCleanly = List.of();
 
-  /** What storage needs of the rest of its shard; called on that shard. */
+  /** Callbacks to the rest of the shard; called on that shard. */
   interface Owner {
-    /** A partition no longer serves. */
+    /** A partition has gone offline. */
     void wentOffline(LogId id);
 
-    /** The node must be stopped; {@code why} is one line. */
+    /** The node must be stopped; {@code reason} is one line. */
     void cannotGoOn(String why);
 
     /** The controller waits for {@link #replicaReports}; send a heartbeat in a later event. */
@@ -67,11 +67,11 @@ final class ShardStorage {
   }
 
   /**
-   * Adds the listener that applies roles to {@code view}.
-   *
-   * @param partitions their share says which shard this is
-   * @param dialer reaches other brokers from this shard
-   */
+ * Adds the listener that applies roles to {@code view}.
+ *
+ * @param partitions this shard's partitions; their share gives the shard index
+ * @param dialer connects to other brokers from this shard
+ */
   ShardStorage(
       NodeStorage node,
       MetadataView view,
@@ -151,17 +151,16 @@ final class ShardStorage {
     return reporter == null ? List.of() : reporter.reports();
   }
 
-  /** How often periodic work has looked at a partition. */
+  /** The number of partition visits by periodic work. */
   long maintenanceVisits() {
     return maintenance.visits() + cleaner.visits();
   }
 
   /**
-   * Opens this shard's logs in the background and starts their periodic work. To be called after
-   * {@link NodeStorage#prepare}. Neither callback runs after {@link #stop}.
-   *
-   * @param onFailure also gets what {@code done} throws
-   */
+ * Opens this shard's logs in the background and starts their periodic work. Call after {@link NodeStorage#prepare}. Neither callback runs after {@link #stop}.
+ *
+ * @param onFailure also gets any exception from {@code done}
+ */
   void open(Runnable done, Consumer<Throwable> onFailure) {
     shard.requireCurrent();
     Runnable onOpened =
@@ -185,7 +184,7 @@ final class ShardStorage {
     openIfCaughtUp();
   }
 
-  /** An older view would take the partitions of newer topics for deleted ones. */
+  /** With an older view, the partitions of newer topics would look deleted. */
   private void openIfCaughtUp() {
     Runnable opening = whenViewCaughtUp;
     if (opening != null && view.image().offset() >= node.prepared().image().offset()) {
@@ -215,12 +214,11 @@ final class ShardStorage {
   }
 
   /**
-   * Stops the replicas, syncs and closes their logs, and writes this shard's last checkpoint. Shard
-   * 0 must keep running events until every shard is done.
-   *
-   * @param beforeRolesEnd runs once metadata is no longer applied
-   * @param done runs on this shard, also if something could not be closed
-   */
+ * Stops the replicas, syncs and closes their logs, and writes this shard's last checkpoint. Shard 0 must keep running events until every shard is done.
+ *
+ * @param beforeRolesEnd runs after metadata updates have stopped, and before the replicas stop
+ * @param done runs on this shard, even if a log could not be closed
+ */
   void stop(Runnable beforeRolesEnd, Runnable done) {
     shard.requireCurrent();
     boolean wasOpen = logs.isOpen();

@@ -1,4 +1,4 @@
 package dev.tidemark.partition;
 
-/** A batch, and who receives its outcome. */
+/** A batch and the listener for its outcome. */
 public record Append(ProduceBatch batch, AppendListener listener) {}

@@ -13,21 +13,16 @@ public interface AppendListener {
    */
   void onResult(PartitionProduceResponse result, boolean awaitsAck);
 
-  /**
-   * The batch is as durable as {@code acks} requires ({@code NONE}), or that cannot be promised.
-   */
+  /** The batch is as durable as {@code acks} requires ({@code NONE}), or that cannot be guaranteed. */
   void onAcknowledged(Errors error);
 
   /** Replaces {@link #onResult} if the append throws after the router's method has returned. */
   void onFailure(RuntimeException cause);
 
-  /**
-   * The batch may be in the log, whatever error follows. Comes before {@link #onResult}, and only
-   * to a caller on the partition's own shard.
-   */
+  /** The batch may be in the log, whatever error follows. Called before {@link #onResult}, and only for a caller on the partition's own shard. */
   default void onMayBeWritten() {}
 
-  /** Another shard has worked so long on the batch; comes before {@link #onResult}. */
+  /** Reports the time that another shard spent on the batch. Called before {@link #onResult}. */
   default void onRemoteWork(long ns) {}
 
   /** True once the client is gone. A batch in background validation is then dropped. */

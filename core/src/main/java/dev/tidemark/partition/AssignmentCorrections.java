@@ -12,15 +12,11 @@ import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Has cluster metadata name the folders where partitions were found, of which it named others.
- * Without that a later start without their disk would make them anew where they never were. One
- * after the other, so that thousands hold up nobody. Owned by the data shard.
- */
+/** Corrects the directory assignment in the metadata for partitions that were found in a different log directory. Otherwise a later startup without that disk would recreate them empty in the assigned directory. Corrections are sent one at a time, so that thousands of them delay nothing else. Owned by the data shard. */
 final class AssignmentCorrections {
   private static final Logger LOG = LoggerFactory.getLogger(AssignmentCorrections.class);
 
-  /** After a failure; twice as long after each further one, up to the longest. */
+  /** The backoff after a failure. It doubles with each further failure, up to the maximum. */
   static final long FIRST_PAUSE_MS = 500;
 
   static final long LONGEST_PAUSE_MS = 30_000;
@@ -35,21 +31,21 @@ final class AssignmentCorrections {
 
   private record Found(LogId id, LogDirectory folder) {}
 
-  /** {@code moves} is true of a partition that moves, which says itself where it lies. */
+  /** {@code isMoving} identifies partitions that are being moved, which report their own directory. */
   AssignmentCorrections(LedPartitionCalls calls, Predicate<LogId> moves, Timers timers) {
     this.calls = calls;
     this.moves = moves;
     this.timers = timers;
   }
 
-  /** Notes where a partition lies, if that is not where metadata says. */
+  /** Queues a correction if the partition is not in the log directory that the metadata names. */
   void found(AssignedLog assigned, LogDirectory folder) {
     if (!folder.directoryId().equals(assigned.directoryId())) {
       waiting.add(new Found(assigned.id(), folder));
     }
   }
 
-  /** Tells the controller of what was noted, without waiting. */
+  /** Sends the queued corrections to the controller, without waiting. */
   void tell() {
     if (busy || stopped) {
       return;
@@ -71,7 +67,7 @@ final class AssignmentCorrections {
         new Reply<>() {
           @Override
           public void succeed(Uuid directoryId) {
-            LOG.info("{} is assigned to {} now", one.id(), one.folder().directory().path());
+            LOG.info("Assigned {} to log directory {}", one.id(), one.folder().directory().path());
             pauseMs = FIRST_PAUSE_MS;
             goOn();
           }
@@ -79,7 +75,7 @@ final class AssignmentCorrections {
           @Override
           public void fail(Throwable cause) {
             LOG.warn(
-                "{} was not assigned to {}, where it lies; again in {} ms: {}",
+                "Failed to assign {} to its log directory {}; retrying in {} ms: {}",
                 one.id(),
                 one.folder().directory().path(),
                 pauseMs,
@@ -91,7 +87,7 @@ final class AssignmentCorrections {
         });
   }
 
-  /** Nothing more is told; the next start finds the same. */
+  /** Stops sending. The next startup finds the remaining corrections again. */
   void stop() {
     stopped = true;
   }

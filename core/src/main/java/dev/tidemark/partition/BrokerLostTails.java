@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The lost tails of all data shards. Owned by shard 0. */
 public final class BrokerLostTails implements LostTailAccess {
-  /** More are not told in one answer. */
+  /** The limit on entries per response. */
   private static final int MAX_TOLD = 10_000;
 
   private static final int MAX_UNREAD_TOLD = 100;

@@ -32,7 +32,7 @@ public record ConsumerFetch(
     return new ConsumerFetch(reader, some, itsMinBytes, maxBytes, itsMaxWaitMs, mayExceed, true);
   }
 
-  /** The partitions from {@code index} on, to be read at once within the bytes that are left. */
+  /** The partitions from {@code index} on, to be read immediately within the remaining bytes. */
   ConsumerFetch rest(int index, int bytesLeft) {
     return new ConsumerFetch(
         reader, partitions.subList(index, partitions.size()), 0, bytesLeft, 0, false, partial);

@@ -17,7 +17,7 @@ import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** Serves consumer fetches from one shard's replicas, at once or after a {@link DelayedFetch}. */
+/** Serves consumer fetches from one shard's replicas, immediately or after a {@link DelayedFetch}. */
 final class ConsumerReads {
   private final Shard shard;
   private final Partitions partitions;

@@ -19,17 +19,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replicas that are damaged or missing, until each is copied anew from its leader
- * (docs/decisions/0020-a-damaged-replica-is-copied-anew.md). Owned by the data shard.
+ * Tracks damaged or missing replicas until each is copied again from its leader (docs/decisions/0020-a-damaged-replica-is-copied-anew.md). Owned by the data shard.
  *
- * <p>A replica begins anew only while another broker leads and {@link ReplicaWithdrawals} has taken
- * it out of ISR and ELR. Until then its files may be the best there are.
+ * <p>A replica is recreated only while another broker leads and after {@link ReplicaWithdrawals} has removed it from ISR and ELR. Until then its files may be the best copy.
  */
 final class DamagedReplicas {
   private static final Logger LOG = LoggerFactory.getLogger(DamagedReplicas.class);
   private static final long LOOK_MS = 500;
 
-  /** Each takes syncs. */
+  /** The limit on repairs started per check, since each needs syncs. */
   private static final int AT_ONCE = 8;
 
   private final Timers timers;
@@ -38,7 +36,7 @@ final class DamagedReplicas {
   private final ReplicaWithdrawals withdrawals;
   private final Set<LogId> damaged = new LinkedHashSet<>();
 
-  /** Those whose log directory was removed from {@code log.dirs}. They may be intact there. */
+  /** Replicas whose log directory was removed from {@code log.dirs}. They may be intact there. */
   private final Set<LogId> detached = new HashSet<>();
 
   private final Set<String> settingAside = new HashSet<>();
@@ -52,13 +50,13 @@ final class DamagedReplicas {
     this.withdrawals = withdrawals;
   }
 
-  /** It is offline because its files are damaged or gone. */
+  /** Adds a replica that is offline because its files are damaged or missing. */
   void add(LogId id) {
     damaged.add(id);
     schedule();
   }
 
-  /** It is offline because its log directory is no longer configured. */
+  /** Adds a replica that is offline because its log directory is no longer configured. */
   void addDetached(LogId id) {
     detached.add(id);
     add(id);
@@ -80,13 +78,13 @@ final class DamagedReplicas {
     }
   }
 
-  /** It is deleted, or others have it now. */
+  /** Removes a replica that was deleted or reassigned. */
   void forget(LogId id) {
     detached.remove(id);
     damaged.remove(id);
   }
 
-  /** Does what the metadata allow, and looks again for as long as one is left. */
+  /** Starts the repairs that the metadata allows, and checks again while damaged replicas remain. */
   void repair() {
     if (!logs.isOpen() || damaged.isEmpty()) {
       return;
@@ -170,7 +168,7 @@ final class DamagedReplicas {
     settingAside.remove(id.folderName());
     if (failure != null) {
       logs.suspectFolders();
-      LOG.debug("The damaged files of {} are not set aside yet: {}", id, failure.getMessage());
+      LOG.debug("Failed to set aside the damaged files of {}; will retry: {}", id, failure.getMessage());
     } else if (mayBeginAnew(id)) {
       beginAnew(id, requireNonNull(logs.roles().state(id)));
     }
@@ -179,7 +177,7 @@ final class DamagedReplicas {
 
   private void beginAnew(LogId id, PartitionRegistration state) {
     Probe.DAMAGED_REPLICA_BEGINS_ANEW.reached();
-    LOG.warn("{} is copied anew from its leader, broker {}", id, state.leader);
+    LOG.warn("{} is being copied again from its leader, broker {}", id, state.leader);
     damaged.remove(id);
     partitions.removeOffline(id);
     logs.makeAnew(id, detached.remove(id) ? DirectoryId.UNASSIGNED : logs.roles().directory(state));

@@ -9,11 +9,7 @@ import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPa
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A DeleteRecords that waits until no living replica has what was deleted (KIP-107), so that no
- * later leader gives it to readers again. What is not known to be gone when its time is over is
- * answered with REQUEST_TIMED_OUT; it goes all the same. Owned by the shard.
- */
+/** A DeleteRecords request that waits until no live replica has the deleted records (KIP-107), so that no later leader serves them again. A partition that has not confirmed the deletion by the timeout gets REQUEST_TIMED_OUT, but the deletion still proceeds. Owned by the shard. */
 final class DelayedDeleteRecords {
   private static final long NO_LOW_WATERMARK = -1;
 
@@ -22,15 +18,13 @@ final class DelayedDeleteRecords {
   private final Runnable answer;
   private Timers.@Nullable Timer timer;
 
-  /**
-   * @param answer called once, maybe within {@link #await}
-   */
+  /** {@code onComplete} is called once, possibly within {@link #await}. */
   DelayedDeleteRecords(Timers timers, Runnable answer) {
     this.timers = timers;
     this.answer = answer;
   }
 
-  /** Waits until all below {@code offset} is gone; {@code result} says how it ended. */
+  /** Waits until the low watermark reaches {@code offset}, and records the outcome in {@code result}. */
   void add(PartitionLeader partition, long offset, DeleteRecordsPartitionResult result) {
     result.setLowWatermark(partition.lowWatermark());
     if (result.lowWatermark() < offset) {
@@ -41,7 +35,7 @@ final class DelayedDeleteRecords {
     }
   }
 
-  /** Begins to wait, after the last {@link #add}. */
+  /** Starts the wait, after the last {@link #add}. */
   void await(int timeoutMs) {
     if (waiting.isEmpty()) {
       answer.run();
@@ -50,7 +44,7 @@ final class DelayedDeleteRecords {
     }
   }
 
-  /** Forgets all that waits: nobody is there any more to be answered. */
+  /** Ends the wait without responding. */
   void cancel() {
     waiting.forEach(part -> part.partition.removeObserver(part));
     waiting.clear();

@@ -9,10 +9,7 @@ import java.util.List;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A fetch that waits for data (long poll). It counts the bytes that become readable on its
- * partitions and is answered when they are enough, or when its time is over.
- */
+/** A consumer fetch that waits for data (long poll). It counts the bytes that become readable on its partitions, and completes when there are enough or when it times out. */
 final class DelayedFetch {
   private final List<Part> parts = new ArrayList<>();
   private final boolean readCommitted;
@@ -61,7 +58,7 @@ final class DelayedFetch {
     }
   }
 
-  /** Forgets the fetch; it is not answered any more. */
+  /** Ends the wait without responding. */
   void cancel() {
     done = true;
     if (timer != null) {
@@ -70,7 +67,7 @@ final class DelayedFetch {
     parts.forEach(Part::end);
   }
 
-  /** One of the partitions, and how far it was readable when it was last looked at. */
+  /** One partition, and the offset up to which its readable bytes have been counted. */
   private final class Part implements HighWatermarkListener {
     private final PartitionReplica partition;
     private long countedTo;
@@ -110,7 +107,7 @@ final class DelayedFetch {
 
     private boolean hasEnough() {
       long end = readableEnd();
-      if (end > countedTo) { // else what came is of a transaction that is open, or behind one
+      if (end > countedTo) { // otherwise an open transaction holds back the new records
         missingBytes -= bytesTo(end);
         countedTo = end;
       }
@@ -121,7 +118,7 @@ final class DelayedFetch {
       try {
         return partition.log().bytesBetween(countedTo, end);
       } catch (IOException e) {
-        return missingBytes; // whoever reads it is told
+        return missingBytes; // completes the fetch, whose read reports the error
       }
     }
   }

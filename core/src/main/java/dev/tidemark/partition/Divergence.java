@@ -7,16 +7,15 @@ import dev.tidemark.protocol.ReceivedRequest;
 import org.apache.kafka.common.message.FetchResponseData.EpochEndOffset;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 
-/** Tells a fetcher whose log has gone another way where its epoch ends here (KIP-595). */
+/** Reports the diverging epoch to a fetcher whose log differs from this one (KIP-595). */
 final class Divergence {
   private Divergence() {}
 
   /**
-   * Fills in the diverging epoch if the fetcher's last epoch ended before its fetch offset. Returns
-   * true if it did: such an answer carries no records.
-   *
-   * @throws OffsetOutOfRange if that epoch is not known here, or the offset is below the log start
-   */
+ * Sets the diverging epoch if the fetcher's last epoch ended below its fetch offset. Returns true if it did; such a response carries no records.
+ *
+ * @throws OffsetOutOfRange if that epoch is unknown here, or the offset is below the log start offset
+ */
   static boolean fill(PartitionFetch wanted, PartitionLog log, PartitionData data)
       throws OffsetOutOfRange {
     EpochEnd end = log.endOffsetForEpoch(wanted.lastFetchedEpoch());

@@ -27,12 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The partitions of one data folder whose log failed or could not be opened, until each is open
- * again; and all of them, when the folder itself has failed. The folder is probed with growing
- * pauses; while it fails, a partition that was open goes on serving reads. Once it answers and has
- * room, its partitions are opened again one after the other in the background, as after an unclean
- * stop; those it leads begin a new leader epoch. Owned by the data shard; costs nothing while
- * nothing has failed.
+ * Tracks and reopens the failed partitions of one log directory: those whose log failed or could not be opened, or all of them if the directory itself has failed.
+ *
+ * <p>The directory is probed with a backoff. While it is full, a partition that was open continues to serve reads. Once a probe succeeds, the partitions are reopened one at a time in the background, as after an unclean shutdown. Those that this broker leads start a new leader epoch. Owned by the data shard; costs nothing while nothing has failed.
  */
 public final class FailedPartitions {
   private static final Logger LOG = LoggerFactory.getLogger(FailedPartitions.class);
@@ -41,7 +38,7 @@ public final class FailedPartitions {
   private static final int MAX_DOUBLINGS = 6;
   private static final String QUEUE = "repair";
 
-  /** How often in a row a folder must fail that the broker cannot do without. */
+  /** The number of consecutive failed probes of the metadata log's directory that stop the broker. */
   private static final int PROBES_BEFORE_THE_END = 3;
 
   private final Shard shard;
@@ -63,42 +60,42 @@ public final class FailedPartitions {
   private boolean busy;
   private boolean stopped;
 
-  /** The logs that were open when the broker gave up on this folder; null before. */
+  /** The logs that were open when the broker gave up on this directory; null until then. */
   private @Nullable List<PartitionLog> abandoned;
 
-  /** Counts up when the folder hangs: what was under way before is not gone on with. */
+  /** Increases when the directory hangs, which invalidates the work in progress. */
   private int hangs;
 
-  /** What this needs of the broker. */
+  /** The broker operations that recovery needs. */
   interface Port {
-    /** Opens a log; runs in the background. Null when its topic is gone. */
+    /** Returns a task that opens the log in the background; null if its topic is gone. */
     @Nullable Opener opener(LogId id, LogOpening opening);
 
-    /** Serves a log that was opened, in the role that the metadata name. */
+    /** Serves an opened log in the role that the metadata assigns. */
     void serve(PartitionLog log);
 
-    /** False when the metadata want no replica here any more. */
+    /** Whether the metadata still assigns a replica to this broker. */
     boolean isAssigned(LogId id);
 
-    /** Whether the metadata name this broker as the leader. */
+    /** Whether the metadata names this broker as the leader. */
     boolean isLed(LogId id);
 
     /** A log cannot be reopened because its files are damaged. */
     void onDamaged(LogId id);
 
-    /** Asks for a new leader epoch for a log that has lost no record. */
+    /** Requests a new leader epoch for a log that has lost no record. */
     void renew(LogId id, Reply<Integer> reply);
 
-    /** A partition that served serves no more. */
+    /** A partition that was serving has gone offline. */
     void wentOffline(LogId id);
 
-    /** Whether the broker cannot do without this folder, since it holds the metadata log. */
+    /** Whether the directory holds the metadata log, without which the broker cannot run. */
     boolean isIndispensable(LogDirectory folder);
 
-    /** The other shards are to take their partitions in this directory offline too. */
+    /** Makes the other shards take their partitions in this directory offline too. */
     void folderFailed(LogDirectory folder, String why);
 
-    /** The broker has to stop, as its owner is told in one line. */
+    /** Stops the broker, with a one-line reason. */
     void cannotGoOn(String why);
   }
 
@@ -108,10 +105,7 @@ public final class FailedPartitions {
     PartitionLog open() throws IOException;
   }
 
-  /**
-   * {@code served} is true of one that was open in this run: it needs a new leader epoch. Others
-   * may count on its log up to {@code expectedEndOffset}.
-   */
+  /** A failed partition. {@code served} is true if it was open in this incarnation, and so needs a new leader epoch. Other brokers may rely on its log up to {@code expectedEndOffset}. */
   private record Failed(LogId id, boolean served, long expectedEndOffset) {}
 
   FailedPartitions(
@@ -129,12 +123,12 @@ public final class FailedPartitions {
     this.port = port;
   }
 
-  /** The slow work on this folder. */
+  /** The background queues of this log directory. */
   public LogDirWork work() {
     return work;
   }
 
-  /** A log takes no more appends. It serves reads for now. */
+  /** Handles a log that has started to reject appends. It still serves reads. */
   void logFailed(PartitionLog log) {
     if (stopped) {
       return;
@@ -144,7 +138,8 @@ public final class FailedPartitions {
       Failed one = withdraw(log.id());
       add(one);
       if (one.expectedEndOffset() > 0) {
-        // In case the process is killed first. A failure is repaired before reopening.
+        // Written now in case the process is killed. If this fails, it is repeated before
+        // reopening.
         work.run(QUEUE, () -> markExpectedEnd(one), (done, failure) -> {});
       }
     }
@@ -153,24 +148,22 @@ public final class FailedPartitions {
   private void tell(PartitionLog log) {
     LogId id = log.id();
     if (Shortage.FILE_DESCRIPTORS.explains(log.failure()) || log.hasFailedUnexpectedly()) {
-      LOG.error("{} takes no writes until it is reopened: {}", id, log.failure());
+      LOG.error("{} rejects writes until it is reopened: {}", id, log.failure());
     } else if (log.isDamaged()) {
       LOG.error(
-          "{} takes no more writes: {}. It is recovered now, or copied again from its leader",
+          "{} rejects writes: {}. It will be recovered, or copied again from its leader",
           id,
           log.failure());
     } else {
       LOG.error(
-          "{} takes no more writes: {}. Reads go on. Free some space on the volume of {}, for"
-              + " example by lowering retention.ms or retention.bytes, or repair"
-              + " it: the partition is then opened again without a restart",
+          "{} rejects writes: {}. Reads continue. Free some space on the volume of {}, for example by lowering retention.ms or retention.bytes, or repair it. The partition then reopens without a restart",
           id,
           log.failure(),
           folder.directory().path());
     }
   }
 
-  /** Others may be able to write while this disk is not, and must not count on this replica. */
+  /** Withdraws the replica from ISR and ELR, since the others may still be able to write and must not rely on it. */
   private Failed withdraw(LogId id) {
     PartitionReplica role = partitions.role(id.topicId(), id.partition());
     if (role == null) {
@@ -186,14 +179,14 @@ public final class FailedPartitions {
     return one;
   }
 
-  /** A log of this folder could not be opened; the partition is offline. */
+  /** Handles a log that could not be opened. Its partition is offline. */
   void openingFailed(LogId id) {
     if (!stopped && !isKnown(id)) {
       add(new Failed(id, false, 0));
     }
   }
 
-  /** A partition that served until a moment ago is to be opened again from this folder. */
+  /** Schedules a partition that has just stopped serving to be reopened from this directory. */
   void interrupted(LogId id) {
     if (!stopped && !isKnown(id)) {
       add(new Failed(id, true, 0));
@@ -207,19 +200,19 @@ public final class FailedPartitions {
 
   private void add(Failed one) {
     if (failed.isEmpty() && shard.clock().monotonicMs() - lastEmptyMs > 2 * MAX_PAUSE_MS) {
-      attempts = 0; // otherwise the disk fails again and again, and is asked less and less often
+      attempts = 0; // a disk that keeps failing keeps its longer backoff
     }
     failed.put(one.id().folderName(), one);
     schedule();
   }
 
-  /** Something failed that may be the folder's fault: it is probed soon. */
+  /** Schedules a probe, after a failure that the directory may have caused. */
   void suspect() {
     suspected = true;
     schedule();
   }
 
-  /** True once the folder failed, until it answers again. */
+  /** True from the directory's failure until it responds to a probe again. */
   boolean isFolderFailed() {
     return folderFailed;
   }
@@ -255,14 +248,14 @@ public final class FailedPartitions {
         });
   }
 
-  /** A sync or a probe does not come back. */
+  /** A sync or a probe has timed out. */
   private void onHang() {
     failAtOnce(
-        "it hangs, a sync or a probe has taken more than %d s".formatted(LogDirWork.MAX_MS / 1000),
+        "its I/O hangs (a sync or a probe has taken more than %d s)".formatted(LogDirWork.MAX_MS / 1000),
         true);
   }
 
-  /** {@code isFirst} is false if another shard has found the failure. */
+  /** Fails the directory without probing. {@code isFirst} is false if another shard found the failure. */
   void failAtOnce(String why, boolean isFirst) {
     if (stopped || folderFailed) {
       return;
@@ -292,7 +285,7 @@ public final class FailedPartitions {
       folderFailed = false;
       isOffline = false;
       LOG.warn(
-          "Data folder {} answers again; its partitions are opened", folder.directory().path());
+          "Log directory {} has recovered; reopening its partitions", folder.directory().path());
     }
     if (failure == null) {
       openNext(new ArrayDeque<>(failed.values()));
@@ -311,7 +304,7 @@ public final class FailedPartitions {
         if (isFirst) {
           port.folderFailed(folder, why);
           port.cannotGoOn(
-              "data folder %s failed, and it holds the metadata log: %s. Repair the disk and start again"
+              "log directory %s failed, and it holds the metadata log: %s. Repair the disk and restart the broker"
                   .formatted(path, why));
         }
         return;
@@ -329,12 +322,11 @@ public final class FailedPartitions {
       port.folderFailed(folder, why);
     }
     LOG.error(
-        "Data folder {} failed: {}. Its {} partitions are offline, those of other folders serve."
-            + " Repair or mount the disk; they are opened again without a restart",
+        "Log directory {} failed: {}. Its {} partitions are offline; other log directories are unaffected. Repair or mount the disk, and the partitions reopen without a restart",
         path,
         why,
         failed.size());
-    // While it hangs nothing comes back here, and nothing more is tried.
+    // While the directory hangs, these tasks do not complete, so nothing more is attempted.
     work.run(
         PartitionReplica.SYNCS,
         () -> open,
@@ -354,7 +346,7 @@ public final class FailedPartitions {
       open.addAll(takeOffline(one.id()));
       withdrawOffline(one);
       partitions.addOffline(
-          one.id(), "data folder %s failed: %s".formatted(folder.directory().path(), why));
+          one.id(), "log directory %s failed: %s".formatted(folder.directory().path(), why));
     }
     isOffline = true;
     return open;
@@ -386,7 +378,7 @@ public final class FailedPartitions {
     opening = one.id();
     List<PartitionLog> old = takeOffline(one.id());
     int before = hangs;
-    // What syncs are still under way have to be told before the files change hands.
+    // Running syncs must complete before the files are reopened.
     work.run(
         PartitionReplica.SYNCS,
         () -> old,
@@ -399,7 +391,7 @@ public final class FailedPartitions {
         });
   }
 
-  /** Ends the partition's service if it has not ended; returns its log, or nothing. */
+  /** Stops serving the partition, if it is still served. Returns its log, or an empty list. */
   private List<PartitionLog> takeOffline(LogId id) {
     List<PartitionLog> old = new ArrayList<>(1);
     HostedReplica replica = partitions.replica(id.topicId(), id.partition());
@@ -410,7 +402,7 @@ public final class FailedPartitions {
       if (log.hasDirectory()) {
         folder.remember(LogDirCheckpoint.Entry.of(replica, null));
       }
-      partitions.takeOffline(id, log.failure() + "; it is being opened again");
+      partitions.takeOffline(id, log.failure() + "; it is being reopened");
       port.wentOffline(id);
     }
     return old;
@@ -473,7 +465,7 @@ public final class FailedPartitions {
   }
 
   private void openFailed(Failed one, String why) {
-    LOG.debug("{} could not be opened again: {}", one.id(), why);
+    LOG.debug("Failed to reopen {}: {}", one.id(), why);
     if (failed.containsValue(one)) {
       partitions.addOffline(one.id(), why);
       if (one.served()) {
@@ -484,7 +476,7 @@ public final class FailedPartitions {
     }
   }
 
-  /** One that led needs a new epoch: its log may have lost what was not synced. */
+  /** Serves a reopened log. A leader first needs a new epoch, because its log may have lost unsynced records. */
   private void lead(Failed one, PartitionLog log, Runnable next) {
     try {
       withdrawals.admit(log);
@@ -531,7 +523,7 @@ public final class FailedPartitions {
       return;
     }
     port.serve(log);
-    LOG.warn("{} takes writes again, from offset {} on", one.id(), log.logEndOffset());
+    LOG.warn("{} accepts writes again, from offset {}", one.id(), log.logEndOffset());
   }
 
   private void opened() {
@@ -543,16 +535,13 @@ public final class FailedPartitions {
     }
   }
 
-  /** True while the folder that would be this partition's is being opened for a deleted one. */
+  /** True while a deleted partition with the same directory name is being opened. */
   boolean occupies(LogId id) {
     LogId other = opening;
     return other != null && other.folderName().equals(id.folderName()) && !other.equals(id);
   }
 
-  /**
-   * Forgets a partition whose topic is deleted, then runs {@code andThen}: at once, or when the
-   * opening that is under way has ended, because that would bring the folder back.
-   */
+  /** Forgets a deleted partition, then runs {@code andThen}. If the partition is being opened, that waits until the opening ends, because it would recreate the partition directory. */
   void forget(LogId id, Runnable andThen) {
     if (isKnown(id)) {
       failed.remove(id.folderName());
@@ -564,9 +553,7 @@ public final class FailedPartitions {
     }
   }
 
-  /**
-   * Nothing is opened any more. Returns the logs that failed and are open; they are offline now.
-   */
+  /** Stops reopening. Takes the failed logs that are still open offline, and returns them. */
   List<PartitionLog> stop() {
     stopped = true;
     if (timer != null) {

@@ -19,12 +19,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One pass over the partitions of a fetch: what can be answered right now. The first batch is given
- * even if it is larger than the limits, so that a reader always gets on; after it the limits hold.
- */
+/** One pass over the partitions of a consumer fetch, which reads what is available now. The first batch is returned even if it exceeds the size limits, so that the consumer always makes progress. The limits apply to the rest. */
 final class FetchAttempt {
-  /** One partition's part of the answer. */
+  /** One partition's part of the response. */
   record Part(PartitionData data, @Nullable PartitionReplica partition) {}
 
   private final Partitions partitions;
@@ -60,7 +57,7 @@ final class FetchAttempt {
     return bytes;
   }
 
-  /** True if something (an error, a divergence) must not wait for more data. */
+  /** Whether the response must not wait for more data, as after an error or a divergence. */
   boolean answerNow() {
     return answerNow;
   }
@@ -85,7 +82,7 @@ final class FetchAttempt {
     }
   }
 
-  /** Gives back what was found and is not sent. */
+  /** Releases the records of an attempt that is not sent. */
   void release() {
     for (Part part : parts) {
       if (part.data().records() instanceof FileRecords records) {
@@ -180,7 +177,7 @@ final class FetchAttempt {
     LogRead read = partition.log().read(wanted.fetchOffset(), limit, mayExceed && bytes == 0, end);
     data.setLogStartOffset(read.logStartOffset())
         .setAbortedTransactions(reader.readCommitted() ? abortedIn(read, partition) : null);
-    // Whoever leaves committed records behind for want of room does not wait for more to come.
+    // A fetch that the size limits cut short of the committed records does not wait for more.
     answerNow |= read.nextOffset() < end && (read.slice() != null || bytes > 0);
     if (read.slice() == null) {
       data.setRecords(ReceivedRequest.NO_RECORDS);
@@ -200,7 +197,7 @@ final class FetchAttempt {
         : ReplicaSelector.HERE;
   }
 
-  /** It reads on there, so it gets nothing here. */
+  /** A response without records that redirects the consumer to its preferred read replica. */
   private static PartitionData sentTo(
       int broker, PartitionFetch wanted, PartitionReplica partition) {
     return new PartitionData()
@@ -213,7 +210,7 @@ final class FetchAttempt {
         .setRecords(ReceivedRequest.NO_RECORDS);
   }
 
-  /** What was read is given back when they cannot be told, for nothing may be read without them. */
+  /** Releases the records if the aborted transactions cannot be read, since they must not be served without them. */
   private static List<AbortedTransaction> abortedIn(LogRead read, PartitionReplica partition)
       throws IOException {
     try {

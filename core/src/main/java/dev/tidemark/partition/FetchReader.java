@@ -6,11 +6,11 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who fetches, and what it can deal with.
+ * The consumer behind a fetch, and what it supports.
  *
- * @param readCommitted it wants nothing of transactions that are open
- * @param version of its Fetch request
- * @param rack where it is, empty when it does not say
+ * @param readCommitted whether it reads only up to the last stable offset
+ * @param version the version of its Fetch request
+ * @param rack its rack; empty if it sent none
  * @param urgent whether it waits for particular records, as the client library does
  */
 public record FetchReader(boolean readCommitted, short version, String rack, boolean urgent) {
@@ -29,15 +29,12 @@ public record FetchReader(boolean readCommitted, short version, String rack, boo
     return version >= FIRST_VERSION_WITH_TOPIC_ID;
   }
 
-  /**
-   * Whether an error alone may not move it to the leader. librdkafka 2.0, which sends this version,
-   * retries at its preferred read replica for five minutes unless the response names another.
-   */
+  /** Whether the consumer may stay at a follower despite an error. librdkafka 2.0, which sends this version, retries at its preferred read replica for five minutes unless the response names another. */
   boolean mayStayAtFollower() {
     return version == FIRST_VERSION_WITH_RACK && !rack.isEmpty();
   }
 
-  /** Whether it may read from a follower, and be redirected to one (KIP-392). */
+  /** Whether the consumer may read from a follower, and be redirected to one (KIP-392). */
   boolean readsFollowers() {
     return version >= FIRST_VERSION_WITH_RACK;
   }

@@ -14,13 +14,9 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.requests.FetchMetadata;
 
 /**
- * The sessions of other brokers that follow partitions of this one: one for each of their
- * connections, and it ends with that. Owned by the data shard.
+ * The fetch sessions of the brokers that follow this broker's partitions. Each connection has one session, which ends with it. Owned by the data shard.
  *
- * <p>Of each of a broker's shards only the session counts that began last. A follower tells where
- * it is only when that changes, so a fetch that comes late over a connection it gave up would stand
- * uncorrected. If the late one begins a session, the follower loses its own, begins anew and tells
- * all again.
+ * <p>Only the newest session of each follower shard is valid. A follower sends its position only when it changes, so a late request on an abandoned connection would otherwise never be corrected. If the late request starts a session, the follower loses its current one, starts another and sends all positions again.
  */
 final class FollowerSessions {
   private final Supplier<ServedSession> newSession;

@@ -117,10 +117,7 @@ public final class HostedLogs implements MetadataListener {
     }
   }
 
-  /**
-   * Metadata is no longer followed: the logs are about to be closed. Returns those that cannot be
-   * closed cleanly; their partitions are offline now.
-   */
+  /** Stops applying metadata, before the logs are closed. Returns the logs that cannot be closed cleanly, whose partitions are then offline. */
   public List<PartitionLog> stop() {
     open = false;
     stopped = true;
@@ -135,31 +132,31 @@ public final class HostedLogs implements MetadataListener {
     return unclean;
   }
 
-  /** Moves between the folders. */
+  /** The moves between log directories. */
   public LogDirMoves moves() {
     return moves;
   }
 
-  /** Whom the broker tells of what its disks do. */
+  /** Receives this shard's storage failures. */
   public interface Owner {
-    /** A partition that served serves no more. */
+    /** A partition that was serving has gone offline. */
     void wentOffline(LogId id);
 
     /** This shard has found that a log directory failed; see {@link #onFailedElsewhere}. */
     void folderFailed(LogDirectory folder, String why);
 
-    /** The broker has to stop; why, in one line. */
+    /** The broker must stop, for the given one-line reason. */
     void cannotGoOn(String why);
   }
 
-  /** Metadata could not be written: is it the folder's fault? */
+  /** Probes the metadata log's directory, after a failed metadata write. */
   public void suspectMetadataFolder() {
     if (open) {
       failedIn(folders.get(0)).suspect();
     }
   }
 
-  /** Something failed that concerns them all: is it their fault? */
+  /** Probes all log directories, after a failure that any of them may have caused. */
   public void suspectFolders() {
     if (open) {
       failed.values().forEach(FailedPartitions::suspect);
@@ -199,22 +196,22 @@ public final class HostedLogs implements MetadataListener {
     return open;
   }
 
-  /** The folder that has the partition, or null. */
+  /** The log directory that holds the partition, or null. */
   @Nullable LogDirectory holding(LogId id) {
     return folders.holding(id);
   }
 
-  /** What a topic's partitions go by now. */
+  /** A topic's current log config. */
   public LogSettings settings(String topic) {
     return topicConfigs.of(view.image(), topic).log();
   }
 
-  /** The roles that the metadata name. */
+  /** The roles that the metadata assigns. */
   public ReplicaRoles roles() {
     return roles;
   }
 
-  /** Serves a log that was opened for a partition of this node. */
+  /** Starts serving an opened log. */
   HostedReplica serve(PartitionLog log, long knownHighWatermark) {
     withdrawals.forget(log.id());
     log.onFailure(failureListener);
@@ -225,7 +222,7 @@ public final class HostedLogs implements MetadataListener {
     return replica;
   }
 
-  /** Makes an empty log in the place of one that was set aside. */
+  /** Creates an empty log to replace one that was set aside. */
   void makeAnew(LogId id, Uuid directoryId) {
     partitions.await(new AssignedLog(id, directoryId, settings(id.topic())));
     newLogs.makeAwaited();
@@ -235,14 +232,14 @@ public final class HostedLogs implements MetadataListener {
     return damaged.isDamaged(id);
   }
 
-  /** An offline replica is damaged: no waiting heals it, but a copy from its leader does. */
+  /** An offline replica is damaged, and can be repaired only by a copy from its leader. */
   void onDamaged(LogId id) {
     if (replication.hasOthers()) {
       damaged.add(id);
     }
   }
 
-  /** Frees the space of a folder that has no partition's name any more. */
+  /** Schedules the deletion of a partition directory that has been renamed. */
   public void deleteLater(LogDirectory folder, String name) {
     deletionIn(folder).deleteLater(name, LogSettings.defaults().fileDeleteDelayMs());
   }
@@ -251,7 +248,7 @@ public final class HostedLogs implements MetadataListener {
     return folders.all();
   }
 
-  /** The folders as clients may ask for them. */
+  /** The status of each log directory, for admin requests. */
   public List<LogDirStatus> logDirs() {
     return folders.all().stream()
         .map(
@@ -269,15 +266,12 @@ public final class HostedLogs implements MetadataListener {
     return failedIn(folder).isOffline();
   }
 
-  /** The folders that answer. */
+  /** The log directories that have not failed. */
   public List<LogDirectory> onlineFolders() {
     return folders.all().stream().filter(folder -> !failedIn(folder).isFolderFailed()).toList();
   }
 
-  /**
-   * Runs {@code then} when the shard has heard of the end of each sync and rename. Those of a
-   * folder that failed are not waited for.
-   */
+  /** Runs {@code then} once all queued syncs and renames have completed on the shard. Failed log directories are skipped. */
   public void afterSyncs(Runnable then) {
     List<LogDirectory> online = onlineFolders();
     int[] left = {online.size()};
@@ -294,11 +288,7 @@ public final class HostedLogs implements MetadataListener {
     }
   }
 
-  /**
-   * Opens the logs that {@code image} assigns to this shard, applies what the view has gained
-   * since, then calls {@code done} on the shard. Logs that are known to be as they were left are
-   * not looked at; new ones are made when there is time.
-   */
+  /** Opens the logs that {@code image} assigns to this shard, applies any newer metadata, then calls {@code done} on the shard. Logs that are known to be unchanged are not read, and new logs are created lazily. */
   public void openAll(MetadataImage image, Runnable done) {
     long beganMs = shard.clock().monotonicMs();
     List<AssignedLog> assigned =
@@ -346,9 +336,7 @@ public final class HostedLogs implements MetadataListener {
         });
   }
 
-  /**
-   * Formatting a new directory says that the old one is gone; merely omitting it may be a mistake.
-   */
+  /** A newly formatted log directory means that the old one is gone; merely omitting the old one may be a mistake. */
   private void onMissingDirectory(AssignedLog assigned, MissingLogDirectoryException why) {
     LogId id = assigned.id();
     if (!replication.hasOthers() || folders.isAnyLeftOut()) {
@@ -400,10 +388,10 @@ public final class HostedLogs implements MetadataListener {
             : new IOException(String.valueOf(failure), failure));
   }
 
-  /** One that is damaged needs another replica; all else may heal by itself. */
+  /** A damaged log needs another replica; any other failure may be transient. */
   private void wentOffline(LogId id, IOException why) {
     LOG.error(
-        "{} cannot be opened and stays offline, other partitions serve: {}", id, why.getMessage());
+        "{} cannot be opened and stays offline; other partitions are unaffected: {}", id, why.getMessage());
     partitions.addOffline(id, String.valueOf(why.getMessage()));
     withdrawals.onOffline(id);
     LogDirectory folder = folders.holding(id);
@@ -414,7 +402,7 @@ public final class HostedLogs implements MetadataListener {
     }
   }
 
-  /** What making new logs takes of this. */
+  /** The operations that {@link NewLogs} needs. */
   private final class Creation implements NewLogs.Port {
     @Override
     public boolean isOpen() {
@@ -463,7 +451,7 @@ public final class HostedLogs implements MetadataListener {
     }
   }
 
-  /** Told within a call of the log, so what follows is an event of its own. */
+  /** Called from within the log, so the failure is handled in a separate event. */
   private final class Failures implements PartitionLog.FailureListener {
     @Override
     public void onFailed(PartitionLog log) {
@@ -490,7 +478,7 @@ public final class HostedLogs implements MetadataListener {
   public void onMetadataUpdate(MetadataDelta delta, MetadataImage image) {
     TopicConfigs.Changed changed = topicConfigs.onMetadataUpdate(delta);
     if (!open) {
-      return; // openAll takes the image as it is then
+      return; // openAll catches up with the latest image
     }
     if (delta.topicsDelta() != null) {
       updates.applyTopics(image, delta.topicsDelta());

@@ -21,11 +21,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The lost tails of one shard's partitions: those of its own logs stand in the partitions' folders,
- * also in those that partitions have left behind; those of others that it took over from in {@link
- * OpenLosses}. Files are read and written in the background. Owned by the data shard.
- */
+/** The lost tails of one shard's partitions. Tails of its own logs are in the partition directories, including those left by removed replicas. Tails of the leaders that it replaced are in {@link OpenLosses}. Files are read and written in the background. Owned by the data shard. */
 public final class HostedLostTails {
   private static final int MAX_READ_BYTES = 1 << 20;
 
@@ -48,7 +44,7 @@ public final class HostedLostTails {
     this.losses = losses;
   }
 
-  /** What a broker lists, and where it could not look. */
+  /** The entries that were found, and an error for each location that could not be read. */
   record Found(List<LostTailEntry> entries, List<String> unread) {
     Found() {
       this(new ArrayList<>(), new ArrayList<>());
@@ -112,7 +108,7 @@ public final class HostedLostTails {
     return String.valueOf(failure == null ? null : failure.getMessage());
   }
 
-  /** The folders of the partitions that lie there, of those too that are offline. */
+  /** The partition directories in a log directory, including those of offline partitions. */
   private List<LostTailDirectory> hostedIn(LogDirStatus dir) {
     List<LogId> ids = new ArrayList<>(partitions.offline());
     partitions.forEachReplica(replica -> ids.add(replica.log().id()));
@@ -124,7 +120,7 @@ public final class HostedLostTails {
         .toList();
   }
 
-  /** In the background. What cannot be read keeps nobody from the rest. */
+  /** Runs in the background. An unreadable list is reported and does not hide the others. */
   private Found listedIn(LogDirStatus dir, List<LostTailDirectory> hosted, @Nullable String topic)
       throws IOException {
     Found found = new Found();
@@ -153,7 +149,7 @@ public final class HostedLostTails {
     return all;
   }
 
-  /** What is asked of one lost tail, in the background. */
+  /** A background operation on one lost tail. */
   @FunctionalInterface
   private interface Use {
     byte[] on(LostTailDirectory folder, LostTail tail) throws IOException;
@@ -184,7 +180,7 @@ public final class HostedLostTails {
     return dirs.get().stream().filter(LogDirStatus::online).toList();
   }
 
-  /** Looks into one data folder after the other until one lists it. */
+  /** Searches the log directories in turn until one lists the tail. */
   private void useFirst(Place place, Use use, List<LogDirStatus> left, Answer answer) {
     if (left.isEmpty()) {
       answer.onDone(null, "broker %d lists no lost tail %s".formatted(nodeId, place));
@@ -198,7 +194,7 @@ public final class HostedLostTails {
             () -> useIn(withLeft(dir, hosted), place, use),
             (used, failure) -> {
               if (used == null) {
-                answer.onDone(null, place + " cannot be used: " + text(failure));
+                answer.onDone(null, place + " cannot be accessed: " + text(failure));
               } else if (used.isEmpty()) {
                 useFirst(place, use, left.subList(1, left.size()), answer);
               } else {
@@ -207,7 +203,7 @@ public final class HostedLostTails {
             });
   }
 
-  /** Empty where it is not listed. */
+  /** Returns empty if no directory lists the tail. */
   private static Optional<byte[]> useIn(List<LostTailDirectory> folders, Place place, Use use)
       throws IOException {
     for (LostTailDirectory folder : folders) {

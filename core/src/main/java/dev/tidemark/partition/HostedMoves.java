@@ -11,7 +11,7 @@ import dev.tidemark.membership.LedPartitionCalls;
 import dev.tidemark.replica.HostedReplica;
 import java.util.List;
 
-/** What moving a partition between the folders takes of the logs that are hosted. */
+/** Gives {@link LogDirMoves} access to the hosted logs. */
 final class HostedMoves implements LogDirMoves.Port {
   private final HostedLogs logs;
   private final LedPartitionCalls calls;

@@ -14,7 +14,7 @@ import dev.tidemark.metadata.Reply;
 import dev.tidemark.replica.HostedReplica;
 import org.jspecify.annotations.Nullable;
 
-/** What opening a failed partition again takes of the logs that are hosted. */
+/** Gives {@link FailedPartitions} access to the hosted logs. */
 final class HostedRepair implements FailedPartitions.Port {
   private final HostedLogs logs;
   private final LedPartitionCalls epochs;
@@ -41,7 +41,7 @@ final class HostedRepair implements FailedPartitions.Port {
     LogOpening checked =
         roles.isReplicated(id) ? opening.upToLeaderEpoch(roles.lastLedEpoch(id)) : opening;
     return () -> {
-      folder.directory().sync(); // or a power loss takes the name that a move has just given it
+      folder.directory().sync(); // or a power loss could undo the rename of a move that has just ended
       return LogOpener.openChecked(assigned, directory, checked, clock);
     };
   }

@@ -12,10 +12,7 @@ import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The partitions of one topic that this broker hosts. New ones may be awaited: they are made when
- * they are asked for, or when there is time.
- */
+/** The partitions of one topic that this broker hosts. A new partition is pending until its log is created, on first access or in a later event. */
 public final class HostedTopic {
   private final String name;
   private final Uuid id;
@@ -52,7 +49,7 @@ public final class HostedTopic {
     awaited.put(log.id().partition(), log);
   }
 
-  /** Forgets an awaited partition, if it is one. */
+  /** Removes a partition from the pending ones, if it is pending. */
   void awaitNoMore(int index) {
     if (awaited != null && awaited.remove(index) != null && awaited.isEmpty()) {
       awaited = null;
@@ -63,13 +60,13 @@ public final class HostedTopic {
     return awaited != null;
   }
 
-  /** Makes an awaited partition; null if it is not awaited or cannot be made. */
+  /** Creates a pending partition; null if it is not pending or cannot be created. */
   @Nullable HostedReplica make(int index, Function<AssignedLog, @Nullable HostedReplica> maker) {
     AssignedLog log = awaited == null ? null : awaited.remove(index);
     return log == null ? null : made(maker.apply(log));
   }
 
-  /** Makes the first awaited partition, if any. */
+  /** Creates the first pending partition, if any. */
   void makeNext(Function<AssignedLog, @Nullable HostedReplica> maker) {
     if (awaited != null && !awaited.isEmpty()) {
       HostedReplica unused = made(maker.apply(awaited.pollFirstEntry().getValue()));
@@ -97,7 +94,7 @@ public final class HostedTopic {
     }
   }
 
-  /** Visits the hosted partitions; {@code look} must host and remove none. */
+  /** Visits the hosted partitions. {@code visitor} must not add or remove any. */
   void lookAtEach(Consumer<HostedReplica> look) {
     for (HostedReplica partition : partitions) {
       if (partition != null) {
@@ -106,7 +103,7 @@ public final class HostedTopic {
     }
   }
 
-  /** The hosted partitions, gaps left out. */
+  /** The hosted partitions, in index order. */
   public List<HostedReplica> hosted() {
     List<HostedReplica> hosted = new ArrayList<>(partitions.length);
     lookAtEach(hosted::add);

@@ -18,10 +18,7 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Resigns leaderships that are stuck below min ISR because too few followers reach this broker,
- * while enough others reach the controller to go on without it. Owned by the data shard.
- */
+/** Resigns leaderships that are stuck under min ISR because too few followers reach this broker, while enough of them reach the controller to continue without it. Owned by the data shard. */
 public final class IsolatedLeaders {
   private static final Logger LOG = LoggerFactory.getLogger(IsolatedLeaders.class);
   private static final int CHECKS_PER_TIMEOUT = 10;
@@ -70,7 +67,7 @@ public final class IsolatedLeaders {
     isolatedSinceMs = isolated;
     if (!resigning.isEmpty()) {
       LOG.warn(
-          "Too few followers have fetched from this broker for {} ms, though they reach the controller. It resigns as the leader of {} partitions; check the network between the brokers",
+          "Too few followers have fetched from this broker for {} ms, although they reach the controller. Resigning as the leader of {} partitions; check the network between the brokers",
           timeoutMs,
           resigning.size());
       calls.withdraw(resigning, irreplaceable -> {});
@@ -105,7 +102,8 @@ public final class IsolatedLeaders {
       isolated.put(id, sinceMs);
       // The second half of the timeout gives a follower that has just started time to connect.
       if (nowMs - sinceMs >= timeoutMs / 2) {
-        // A follower on this side would be elected first, and be just as stuck.
+        // A follower on this side of the network partition would be elected first, and be just as
+        // stuck.
         List<Integer> peers =
             Arrays.stream(state.replicas)
                 .filter(

@@ -25,14 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One partition on its way to another data folder. While it is copied the move may end at any time,
- * and the partition stays where it is. From the pause on it goes to its end, in one folder or the
- * other; a deletion of the topic waits for that. Owned by the data shard.
+ * The move of one partition to another log directory. During the copy, the move can be aborted at any time, and the partition stays where it is. Once the partition has paused, the move runs to its end in one directory or the other, and a deletion of the topic waits for that. Owned by the data shard.
  *
- * <p>The metadata names the new folder before anything is there that the old one has not got. If
- * the move ends without that, the old folder is named again, and only then the copy goes: as long
- * as it lies there, no start takes the partition for a new one (see {@code
- * LogDirectorySet.locate}).
+ * <p>The metadata names the new directory before it holds any record that the old one lacks. If the move is aborted after that, the old directory is assigned again before the copy is deleted. While the copy exists, no startup mistakes the partition for a new one (see {@code LogDirectorySet.locate}).
  */
 final class LogDirMove {
   private static final Logger LOG = LoggerFactory.getLogger(LogDirMove.class);
@@ -80,7 +75,7 @@ final class LogDirMove {
     return to;
   }
 
-  /** What clients are told of the copy; null when there is none. */
+  /** The future replica that clients see; null if there is no copy. */
   @Nullable FutureReplica future() {
     if (copy == null || hasLeft) {
       return null;
@@ -89,22 +84,19 @@ final class LogDirMove {
     return new FutureReplica(id.topic(), id.partition(), to.directory().path(), copiedBytes, lag);
   }
 
-  /** True from the pause on, until it is served again. */
+  /** True once the partition has paused for the switch to the copy. */
   boolean isReplacing() {
     return replacing;
   }
 
-  /** The partition stays where it is; without effect once it has paused. */
+  /** Aborts the move. Does nothing once the partition has paused. */
   void cancel() {
     if (!replacing) {
       end();
     }
   }
 
-  /**
-   * Has {@code delete} told at the end of the move which folders hold the partition; false when
-   * that is as it was before the move, and may be done at once.
-   */
+  /** Defers a deletion to the end of the move, when {@code delete} is called for each log directory that holds the partition. Returns false if the partition has not paused, so that it can be deleted immediately. */
   boolean deferDeletion(Consumer<LogDirectory> delete) {
     if (replacing) {
       deletion = delete;
@@ -119,14 +111,14 @@ final class LogDirMove {
   // --- copying ---
 
   void begin() {
-    LOG.info("{} moves to {}", id, to.directory().path());
+    LOG.info("Moving {} to {}", id, to.directory().path());
     LogSettings settings = port.settings(id.topic());
     long start = replica.log().logStartOffset();
     PartitionLog source = replica.log();
     inBackground(
         () -> {
           if (!source.hasDirectory()) {
-            source.folder().create(); // or it might appear after the partition has left
+            source.folder().create(); // or it might be created after the partition has moved away
           }
           return FutureLog.begin(
               id, to.directory(), settings, start, shard.inApplicationTime().clock());
@@ -223,7 +215,7 @@ final class LogDirMove {
     }
   }
 
-  /** Before anything is written to the new folder alone, the metadata has to say so. */
+  /** The metadata must name the new directory before any record is written only there. */
   private void assign(FutureLog into, CopySource attempt) {
     assigned = true;
     port.calls()
@@ -246,7 +238,7 @@ final class LogDirMove {
             });
   }
 
-  // --- ending early ---
+  // --- aborting ---
 
   private boolean isOver() {
     if (!over && (all.isStopped() || replica.log().failure() != null || !all.isHosted(replica))) {
@@ -258,7 +250,7 @@ final class LogDirMove {
   private void fail(@Nullable Throwable cause) {
     if (!over) {
       LOG.error(
-          "{} does not move to {}, it goes on where it is: {}",
+          "Failed to move {} to {}; it stays in its current log directory: {}",
           id,
           to.directory().path(),
           cause == null ? "" : cause.getMessage());
@@ -278,10 +270,7 @@ final class LogDirMove {
     all.ended(this);
   }
 
-  /**
-   * Has the metadata name the old folder again if it may name the new one; the copy goes then. That
-   * is asked for here and now: a later move of the partition asks after it.
-   */
+  /** Assigns the old directory again if the metadata may name the new one, and then deletes the copy. The request is sent immediately, so that it precedes that of any later move of the partition. */
   private void restore() {
     if (!assigned) {
       discard();
@@ -312,10 +301,7 @@ final class LogDirMove {
             });
   }
 
-  /**
-   * A call that failed may have reached the disk of the metadata log, and be found there by the
-   * next start. Only what is written after it settles that; a new leader epoch always is.
-   */
+  /** A failed assignment may still have reached the metadata log's disk, where the next startup would find it. Only a later record resolves that, and a new leader epoch always writes one. */
   private void restoreLater() {
     shard.timers().schedule(RESTORE_AGAIN_MS, this::restoreAgain);
   }
@@ -349,7 +335,7 @@ final class LogDirMove {
     }
   }
 
-  /** The copy goes, unless another one is made in its place. */
+  /** Deletes the copy, unless a newer move to the same directory is replacing it. */
   private void discard() {
     FutureLog unneeded = copy;
     if (unneeded == null) {
@@ -366,7 +352,7 @@ final class LogDirMove {
         },
         (done, failure) -> {
           if (failure != null) {
-            LOG.debug("A copy stays until the next start: {}", failure.getMessage());
+            LOG.debug("Failed to delete the copy of an aborted move; it stays until the next startup: {}", failure.getMessage());
           }
         });
   }
@@ -380,7 +366,7 @@ final class LogDirMove {
           },
           (done, failure) -> {
             if (failure != null) {
-              LOG.debug("A copy was not closed in order: {}", failure.getMessage());
+              LOG.debug("Failed to close the copy of an aborted move: {}", failure.getMessage());
             }
           });
     }
@@ -395,7 +381,7 @@ final class LogDirMove {
     from.remember(knownIn(from));
     LogDirCheckpoint.Entry entry = knownIn(to);
     to.remember(entry);
-    all.takeOffline(id, "it moves to " + to.directory().path());
+    all.takeOffline(id, "it is moving to " + to.directory().path());
     // Only the checkpoint has the log start offset, so it is written before the copy is renamed.
     port.checkpoint(to)
         .add(
@@ -458,7 +444,7 @@ final class LogDirMove {
 
   private void stays(@Nullable Throwable failure) {
     LOG.warn(
-        "{} stays in its old folder too; it is tried again: {}",
+        "Failed to remove {} from its old log directory; will retry: {}",
         id,
         failure == null ? "" : failure.getMessage());
     all.leaveLater(id, from);
@@ -510,7 +496,7 @@ final class LogDirMove {
     finish();
     if (deletion == null) {
       port.serve(log, replica.highWatermark());
-      if (!all.isStopped()) { // else it stays offline, and the last checkpoint needs its entry
+      if (!all.isStopped()) { // otherwise it stays offline, and the last checkpoint needs its entry
         to.forget(id);
       }
       LOG.info("{} has moved to {}", id, to.directory().path());
@@ -520,7 +506,7 @@ final class LogDirMove {
     }
   }
 
-  /** Of two folders with the partition's name only {@code home} counts, also at the next start. */
+  /** Handles a failure after the pause. If both log directories hold the partition, only {@code home} is valid, also at the next startup. */
   private void interrupted(LogDirectory home, @Nullable Throwable cause) {
     finish();
     if (home.equals(from)) {
@@ -531,7 +517,7 @@ final class LogDirMove {
       delete(home);
       return;
     }
-    LOG.error("The move of {} failed at its end: {}", id, String.valueOf(cause));
+    LOG.error("The move of {} failed in its final step: {}", id, String.valueOf(cause));
     if (!home.equals(from) && !hasLeft) {
       all.leaveLater(id, from);
     }
@@ -539,7 +525,7 @@ final class LogDirMove {
     port.interrupted(home, id);
   }
 
-  /** The old folder may still have it too, when its disk failed. */
+  /** The old log directory may still hold the partition too, if its disk failed. */
   private void delete(LogDirectory home) {
     Consumer<LogDirectory> delete = deletion;
     if (delete != null) {

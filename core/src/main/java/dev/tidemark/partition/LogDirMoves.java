@@ -20,17 +20,11 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Moves partitions to other data folders while they serve (KIP-113). A copy under the suffix
- * -future is brought up to the log in the background; then the new folder is noted in the cluster's
- * metadata, the partition pauses for the last few records, and the copy takes its name and place in
- * a new leader epoch. After a crash before that, the copy goes and the old folder serves. Owned by
- * the data shard.
- */
+/** Moves partitions to other log directories while they serve (KIP-113). A copy with the suffix -future catches up with the log in the background. The new directory is then recorded in the cluster metadata, the partition pauses for the last few records, and the copy replaces the log in a new leader epoch. After a crash before that, the copy is deleted and the old log serves. Owned by the data shard. */
 public final class LogDirMoves implements LogDirMoveAccess {
   private static final Logger LOG = LoggerFactory.getLogger(LogDirMoves.class);
 
-  /** The background queue of all that makes, renames and removes copies. */
+  /** The background queue for creating, renaming and deleting copies. */
   static final String QUEUE = "move";
 
   private static final long LEAVE_AGAIN_MS = 10_000;
@@ -41,13 +35,13 @@ public final class LogDirMoves implements LogDirMoveAccess {
   private final Map<LogId, LogDirMove> moves = new LinkedHashMap<>();
   private boolean stopped;
 
-  /** What a move needs of the broker. */
+  /** The broker operations that a move needs. */
   interface Port {
     List<LogDirectory> folders();
 
     boolean isOnline(LogDirectory folder);
 
-    /** The slow work on a folder. */
+    /** The background queues of a log directory. */
     LogDirWork work(LogDirectory folder);
 
     ShardCheckpoint checkpoint(LogDirectory folder);
@@ -56,22 +50,22 @@ public final class LogDirMoves implements LogDirMoveAccess {
 
     LedPartitionCalls calls();
 
-    /** False when the metadata want no replica here any more. */
+    /** Whether the metadata still assigns a replica to this broker. */
     boolean isAssigned(LogId id);
 
-    /** Whether the metadata name this broker as the leader. */
+    /** Whether the metadata names this broker as the leader. */
     boolean isLed(LogId id);
 
-    /** A partition that served serves no more. */
+    /** A partition that was serving has gone offline. */
     void wentOffline(LogId id);
 
-    /** Serves a log that was opened. */
+    /** Starts serving an opened log. */
     void serve(PartitionLog log, long knownHighWatermark);
 
-    /** The partition is to be opened again from where it lies. */
+    /** Schedules the partition to be reopened from this log directory. */
     void interrupted(LogDirectory folder, LogId id);
 
-    /** A folder that is not needed any more goes after a while. */
+    /** Schedules the deletion of an unused partition directory. */
     void deleteLater(LogDirectory folder, String name);
   }
 
@@ -81,7 +75,7 @@ public final class LogDirMoves implements LogDirMoveAccess {
     this.port = port;
   }
 
-  /** Moves end; the next start removes their copies. */
+  /** Ends all moves. The next startup deletes their copies. */
   void stop() {
     stopped = true;
   }
@@ -145,10 +139,7 @@ public final class LogDirMoves implements LogDirMoveAccess {
     return all;
   }
 
-  /**
-   * Has {@code delete} told, once a move has come to its end, which folders hold the partition
-   * then. Returns false when nothing moves that must not be disturbed.
-   */
+  /** See {@link LogDirMove#deferDeletion}. Also returns false if the partition is not moving. */
   boolean deferDeletion(LogId id, Consumer<LogDirectory> delete) {
     LogDirMove move = moves.get(id);
     return move != null && move.deferDeletion(delete);
@@ -164,10 +155,7 @@ public final class LogDirMoves implements LogDirMoveAccess {
     return false;
   }
 
-  /**
-   * Removes copies that an earlier run has left, but for those of partitions that are offline: they
-   * tell that a partition lies in a folder that is not here.
-   */
+  /** Deletes the copies left by an earlier incarnation. Those of offline partitions stay, because they show that the partition is in a missing log directory. */
   void removeLeftCopies(List<AssignedLog> assigned) {
     for (LogDirectory folder : port.folders()) {
       for (String name : takeCopies(folder, assigned)) {
@@ -181,7 +169,7 @@ public final class LogDirMoves implements LogDirMoveAccess {
                 },
                 (done, failure) -> {
                   if (failure != null) {
-                    LOG.warn("A copy stays until the next start: {}", failure.getMessage());
+                    LOG.warn("Failed to delete the copy of an earlier move; it stays until the next startup: {}", failure.getMessage());
                   }
                 });
       }
@@ -201,10 +189,7 @@ public final class LogDirMoves implements LogDirMoveAccess {
     return taken;
   }
 
-  /**
-   * Frees, as soon as it can be, the name in a folder that a partition has left: who found it there
-   * without the new folder would take it for the partition. Not before that one serves.
-   */
+  /** Retries removing a moved partition from its old log directory, where a startup without the new directory would mistake it for the current log. Waits until the partition serves from the new directory. */
   void leaveLater(LogId id, LogDirectory old) {
     shard.timers().schedule(LEAVE_AGAIN_MS, () -> leave(id, old));
   }
@@ -236,7 +221,7 @@ public final class LogDirMoves implements LogDirMoveAccess {
     return moves.containsKey(id);
   }
 
-  // --- for the moves ---
+  // --- called by LogDirMove ---
 
   boolean isHosted(HostedReplica replica) {
     return replica.role() != null && replica.equals(partitions.replicaOf(replica.log()));

@@ -2,12 +2,12 @@ package dev.tidemark.partition;
 
 import org.jspecify.annotations.Nullable;
 
-/** The lost tails on this broker. On the data shard; answers come on it, at once or later. */
+/** Access to this broker's lost tails. Called on the data shard, where the callbacks also run, immediately or later. */
 public interface LostTailAccess {
-  /** Begins a line that tells what could not be read, and why. */
+  /** The prefix of a line that reports a location that could not be read, and the cause. */
   String UNREAD = "! ";
 
-  /** Which one, by its entry's name. */
+  /** Identifies a lost tail by partition and entry name. */
   record Place(String topic, int partition, String name) {
     @Override
     public String toString() {
@@ -15,29 +15,28 @@ public interface LostTailAccess {
     }
   }
 
-  /** Takes an answer; exactly one of the two is not null. */
+  /** Receives the result of a call. */
   @FunctionalInterface
   interface Answer {
     /**
-     * The end of one call.
-     *
-     * @param content what was asked for
-     * @param refusal why there is no answer
-     */
+ * Exactly one of the arguments is non-null.
+ *
+ * @param content the requested data
+ * @param refusal why the call failed
+ */
     void onDone(byte @Nullable [] content, @Nullable String refusal);
   }
 
   /**
-   * The entries, a line each; before them a line with their number, which may be more than are
-   * listed; behind them lines that begin with {@link #UNREAD}.
-   *
-   * @param topic only of that one; null for all
-   */
+ * Lists the entries, one per line. The first line is the total count, which may exceed the number listed. Lines that start with {@link #UNREAD} follow the entries.
+ *
+ * @param topic the topic to list, or null for all
+ */
   void list(@Nullable String topic, Answer answer);
 
-  /** What is kept of one from {@code position} on, a part at a time; nothing at its end. */
+  /** Reads the next chunk of a tail's kept bytes from {@code position}; empty at the end. */
   void read(Place place, long position, Answer answer);
 
-  /** Forgets one. */
+  /** Deletes a lost tail. */
   void drop(Place place, Answer answer);
 }

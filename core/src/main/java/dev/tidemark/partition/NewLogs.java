@@ -24,10 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Makes the logs of partitions that are new on this broker: when they are asked for, or in slices.
- * Each serves at once, and gets its directory in the background. Owned by the data shard.
- */
+/** Creates the logs of partitions that are new on this broker, on first access or in slices. Each log serves immediately, and its directory is created in the background. Owned by the data shard. */
 final class NewLogs {
   private static final Logger LOG = LoggerFactory.getLogger(NewLogs.class);
 
@@ -43,7 +40,7 @@ final class NewLogs {
   private final AssignmentCorrections corrections;
   private final Port port;
 
-  /** Those whose name a deleted one has that still moves, or is being opened. */
+  /** Logs whose directory name is still in use, as by a deleted partition that is being moved or opened. */
   private final List<AssignedLog> delayed = new ArrayList<>(0);
 
   /** Directory names that are being freed. */
@@ -56,26 +53,26 @@ final class NewLogs {
 
   private record Made(PartitionLog log, LogDirectory folder) {}
 
-  /** What this needs of the logs that are hosted. */
+  /** The operations on the hosted logs that creation needs. */
   interface Port {
-    /** False before and after the broker follows the metadata. */
+    /** True while the broker applies metadata to its logs. */
     boolean isOpen();
 
-    /** Whether the folder that would be its own is in use by a deleted partition of that name. */
+    /** Whether a deleted partition of the same name still uses the partition directory. */
     boolean isOccupied(LogId id);
 
-    /** Whether this broker is still to have it. */
+    /** Whether the metadata still assigns a replica to this broker. */
     boolean isAssigned(LogId id);
 
-    /** The current configs, which may have changed while the log was awaited. */
+    /** The current config, which may have changed while the log was pending. */
     LogSettings settings(String topic);
 
     LogDirWork work(LogDirectory folder);
 
-    /** Serves it from now on. */
+    /** Starts serving the log. */
     HostedReplica serve(PartitionLog log);
 
-    /** The log is not to be served any more, if it was. */
+    /** Takes the partition offline, whether or not it was serving. */
     void wentOffline(LogId id, IOException why);
   }
 
@@ -92,7 +89,7 @@ final class NewLogs {
     this.port = port;
   }
 
-  /** Makes some awaited partitions, and the others in later events. */
+  /** Creates one slice of the pending partitions now, and the rest in later events. */
   void makeAwaited() {
     boolean more = port.isOpen() && !isSliceQueued;
     for (int i = 0; i < SLICE && more; i++) {
@@ -137,7 +134,7 @@ final class NewLogs {
     }
   }
 
-  /** A folder's name is free again, which may be awaited. */
+  /** Retries the delayed logs after a directory name has been freed. */
   void retryDelayed() {
     List<AssignedLog> late = List.copyOf(delayed);
     delayed.clear();
@@ -145,7 +142,7 @@ final class NewLogs {
     makeAwaited();
   }
 
-  /** Makes one; null if it has to wait or cannot be made. */
+  /** Creates a log; null if it must wait or cannot be created. */
   @Nullable HostedReplica make(AssignedLog assigned) {
     LogId id = assigned.id();
     if (port.isOccupied(id) || leftovers.contains(id.folderName())) {
@@ -182,7 +179,7 @@ final class NewLogs {
     }
   }
 
-  /** A new log inherits no records, and its name must lead to one log directory only. */
+  /** Sets aside a leftover partition directory. A new log must inherit no records, and its name must exist in only one log directory. */
   private void setAsideLeftover(LogDirectory holder, AssignedLog assigned) {
     LogId id = assigned.id();
     delayed.add(assigned);
@@ -206,7 +203,7 @@ final class NewLogs {
             });
   }
 
-  /** Queues the directories of the logs made so far; whatever renames one must come after this. */
+  /** Queues the creation of the directories of all new logs. Any rename of one must be queued after this. */
   void createDirectories() {
     if (made.isEmpty()) {
       return;
@@ -227,7 +224,7 @@ final class NewLogs {
     }
   }
 
-  /** In the background. Returns why a directory could not be created. */
+  /** Runs in the background. Returns the error for each directory that could not be created. */
   private static Map<LogId, String> create(List<PartitionLog> logs) {
     Map<LogId, String> errors = new HashMap<>();
     for (PartitionLog log : logs) {

@@ -181,15 +181,12 @@ final class OffsetLookups {
     } catch (UnknownTimestampException e) {
       return failed(asked, Errors.UNSUPPORTED_VERSION);
     } catch (IOException e) {
-      partition.log().faults().tell("Look-up by time " + asked.timestamp(), e);
+      partition.log().faults().tell("Offset lookup for timestamp " + asked.timestamp(), e);
       return failed(asked, Errors.KAFKA_STORAGE_ERROR);
     }
   }
 
-  /**
-   * A new leader may know of less that is committed than readers were told of before; what it would
-   * tell of the end, or not find, may be wrong until it has caught up with that (KIP-207).
-   */
+  /** A new leader's high watermark may be below an offset that clients have already seen. Until it catches up, a result that depends on the end of the log may be wrong (KIP-207). */
   private static Errors notYet(
       PartitionReplica partition, OffsetQuery query, TimestampedOffset found) {
     boolean atTheEnd = dependsOnEnd(query, found);
@@ -264,7 +261,7 @@ final class OffsetLookups {
         .setOffset(NO_OFFSET);
   }
 
-  /** A special timestamp that has no meaning. */
+  /** A negative timestamp that has no defined meaning. */
   private static final class UnknownTimestampException extends Exception {
     private static final long serialVersionUID = 1L;
   }

@@ -34,7 +34,7 @@ final class PartialFetch {
     return this::cancel;
   }
 
-  /** Stops waiting for records and reads what there is, unless it has a result already. */
+  /** Stops waiting and reads the available records, unless there is already a result. */
   void hurry() {
     Runnable read = readNow;
     if (read != null) {

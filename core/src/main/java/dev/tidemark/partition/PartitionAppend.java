@@ -31,10 +31,10 @@ import org.slf4j.LoggerFactory;
 final class PartitionAppend implements WaitingAcknowledgement {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionAppend.class);
 
-  /** One queue: of all that is to be checked in the background, one batch is at a time. */
+  /** A single queue, so that only one batch at a time is validated in the background. */
   private static final String VALIDATION = "validation";
 
-  /** Errors with which Kafka does not tell where the log starts. */
+  /** Errors for which Kafka does not report the log start offset. */
   private static final Set<Errors> WITHOUT_LOG_START =
       EnumSet.of(Errors.CORRUPT_MESSAGE, Errors.MESSAGE_TOO_LARGE, Errors.RECORD_LIST_TOO_LARGE);
 
@@ -77,7 +77,7 @@ final class PartitionAppend implements WaitingAcknowledgement {
       leader.produced(false);
       fail(
           Errors.UNSUPPORTED_COMPRESSION_TYPE,
-          "zstd needs version 7 of Produce: readers as old as this client could not read it");
+          "zstd needs version 7 of Produce: consumers as old as this client could not read it");
     } else if (transaction != null && transaction.verification() != Errors.NONE) {
       leader.produced(false);
       failBeforeRetry(transaction.verification(), whyUnverified(transaction.verification()));
@@ -182,16 +182,16 @@ final class PartitionAppend implements WaitingAcknowledgement {
     if (listener.isCancelled()) {
       fail(Errors.NETWORK_EXCEPTION, "the client has disconnected");
     } else if (validation == null) {
-      LOG.error("A batch for {} could not be checked", leader.log().id(), failure);
+      LOG.error("Failed to validate a batch for {}", leader.log().id(), failure);
       leader.produced(false);
-      fail(Errors.UNKNOWN_SERVER_ERROR, "the batch could not be checked");
+      fail(Errors.UNKNOWN_SERVER_ERROR, "the batch could not be validated");
     } else if (validation.rejection() != null) {
       onRejected(leader, validation.rejection());
     } else if (leader.isStopped()) {
       leader.produced(false);
       failBeforeRetry(
           Errors.NOT_LEADER_OR_FOLLOWER,
-          leader.log().id() + " is not served by this broker any more");
+          leader.log().id() + " is no longer served by this broker");
     } else {
       append(leader, parsed);
     }

@@ -30,15 +30,12 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The partitions of which this broker has a replica, by topic name and topic id, and what cluster
- * metadata says of those it has none of. Owned by the data shard.
- */
+/** A shard's replicas, indexed by topic name and topic id. It also derives from the metadata the error for a partition that is not served here. Owned by the data shard. */
 public final class Partitions implements LedPartitions {
-  /** Logs of all shards that have files open at once; of further ones some close theirs. */
+  /** The limit on logs with open files, across all shards. Beyond it, some logs close their files. */
   private static final int MAX_OPEN_LOGS = 2000;
 
-  /** So many that have changed are no longer told apart from the others. */
+  /** Beyond this many changed partitions, all partitions count as changed. */
   private static final int MANY = 1000;
 
   private final Share share;
@@ -57,10 +54,10 @@ public final class Partitions implements LedPartitions {
   private final MetadataView view;
   private BooleanSupplier mayServe = () -> true;
 
-  /** A partition that should be here and cannot be served, and why. */
+  /** An assigned partition that cannot be served, and the reason. */
   private record Offline(LogId id, String why) {}
 
-  /** {@code view} tells of topics that are hosted elsewhere. */
+  /** {@code view} supplies the topics that are hosted elsewhere. */
   public Partitions(MetadataView view, Share share) {
     this.view = view;
     this.share = share;
@@ -81,25 +78,25 @@ public final class Partitions implements LedPartitions {
     return share.owns(id.topic(), id.partition());
   }
 
-  /** The leader of a partition, or null if it is not here. */
+  /** The partition's leader role, or null if this shard does not lead it. */
   public @Nullable PartitionLeader find(String topic, int partition) {
     HostedReplica replica = replica(topic, partition);
     return replica == null ? null : replica.leader();
   }
 
-  /** The leader of a partition, or null if it is not here. */
+  /** The partition's leader role, or null if this shard does not lead it. */
   @Override
   public @Nullable PartitionLeader find(Uuid topicId, int partition) {
     HostedReplica replica = replica(topicId, partition);
     return replica == null ? null : replica.leader();
   }
 
-  /** The leader of a partition, or null if it is not here. */
+  /** The partition's leader role, or null if this shard does not lead it. */
   public @Nullable PartitionLeader find(TopicPartition partition) {
     return find(partition.topic(), partition.partition());
   }
 
-  /** From now on clients find leaders here only while {@code lease} says so. */
+  /** Lets leaders serve clients only while {@code lease} is true. */
   public void serveWhile(BooleanSupplier lease) {
     mayServe = lease;
   }
@@ -109,12 +106,12 @@ public final class Partitions implements LedPartitions {
     return mayServe.getAsBoolean();
   }
 
-  /** The leader that a client asks for, or null if it is not here or may not serve now. */
+  /** The leader role for a client request; null if this shard does not lead the partition or lacks the lease. */
   public @Nullable PartitionLeader serving(String topic, int partition) {
     return mayServe() ? find(topic, partition) : null;
   }
 
-  /** The leader that a client asks for, or null if it is not here or may not serve now. */
+  /** The leader role for a client request; null if this shard does not lead the partition or lacks the lease. */
   public @Nullable PartitionLeader serving(Uuid topicId, int partition) {
     return mayServe() ? find(topicId, partition) : null;
   }
@@ -148,7 +145,7 @@ public final class Partitions implements LedPartitions {
     return found == null && topic.awaitsAny() ? topic.make(partition, maker) : found;
   }
 
-  /** The replica to which a log belongs; null when the partition has another one now, or none. */
+  /** The replica that owns a log; null if the partition has a different log by now, or none. */
   public @Nullable HostedReplica replicaOf(PartitionLog log) {
     HostedReplica found = replica(log.id().topicId(), log.id().partition());
     return found == null || found.log() != log ? null : found;
@@ -164,7 +161,7 @@ public final class Partitions implements LedPartitions {
     afterCreation.accept(action);
   }
 
-  /** Notes a new partition, which is made when it is asked for or by {@link #makeNextAwaited}. */
+  /** Adds a pending partition, which is created on first access or by {@link #makeNextAwaited}. */
   void await(AssignedLog log) {
     HostedTopic topic = topic(log.id());
     topic.await(log);
@@ -173,7 +170,7 @@ public final class Partitions implements LedPartitions {
     }
   }
 
-  /** Makes an awaited partition; false when there is none. */
+  /** Creates the next pending partition. Returns false if there is none. */
   boolean makeNextAwaited() {
     HostedTopic topic = awaiting.peek();
     while (topic != null && !topic.awaitsAny()) {
@@ -202,10 +199,7 @@ public final class Partitions implements LedPartitions {
     return elsewhere == null ? null : elsewhere.name();
   }
 
-  /**
-   * Why {@link #find} finds nothing: a partition is offline, led elsewhere or by nobody, or there
-   * is none.
-   */
+  /** The error for a partition that {@link #find} does not find, because it is offline, is not led here or does not exist. */
   public Errors missing(String topic, int partition) {
     if (isOffline(topic, partition)) {
       return Errors.KAFKA_STORAGE_ERROR;
@@ -217,10 +211,7 @@ public final class Partitions implements LedPartitions {
     return exists ? Errors.NOT_LEADER_OR_FOLLOWER : Errors.UNKNOWN_TOPIC_OR_PARTITION;
   }
 
-  /**
-   * The same for who knows a leader epoch, -1 for none: if it is not the one known here, that comes
-   * first, as whoever asks the wrong broker need not have the wrong epoch (KAFKA-14078).
-   */
+  /** The same for a request with a current leader epoch, or -1. An epoch mismatch takes precedence, because a request to the wrong broker need not have the wrong epoch (KAFKA-14078). */
   public Errors missing(String topic, int partition, int leaderEpoch) {
     PartitionReplica role = role(topic, partition);
     Errors wrongEpoch = role == null ? Errors.NONE : role.checkEpoch(leaderEpoch);
@@ -233,7 +224,7 @@ public final class Partitions implements LedPartitions {
     return topic == null ? Errors.UNKNOWN_TOPIC_ID : missing(topic, partition, leaderEpoch);
   }
 
-  /** What to tell a client that {@link #find} finds nothing for. */
+  /** The error message for a partition that {@link #find} does not find. */
   public String whyMissing(String topic, int partition) {
     Offline one = offline.get(topic + "-" + partition);
     return one == null
@@ -246,7 +237,7 @@ public final class Partitions implements LedPartitions {
     return isOffline(topic, partition) ? whyMissing(topic, partition) : null;
   }
 
-  /** True if the partition should be here and cannot be served. */
+  /** Whether the partition is assigned to this broker but cannot be served. */
   public boolean isOffline(String topic, int partition) {
     return !offline.isEmpty() && offline.containsKey(topic + "-" + partition);
   }
@@ -267,7 +258,7 @@ public final class Partitions implements LedPartitions {
     }
   }
 
-  /** The logs of hosted partitions that periodic work has to look at. */
+  /** The logs of hosted partitions that periodic work must visit. */
   public ActiveLogs activeLogs() {
     return activeLogs;
   }
@@ -276,7 +267,7 @@ public final class Partitions implements LedPartitions {
     return producerLimit;
   }
 
-  /** What a checkpoint tells of a partition has changed: it came, went or was written to. */
+  /** Marks a partition's checkpoint entry as changed, because it was added, removed or written to. */
   public void noteChanged(LogId id) {
     if (changed.size() >= MANY) {
       noteAllChanged();
@@ -290,13 +281,13 @@ public final class Partitions implements LedPartitions {
     return checkpointRequests;
   }
 
-  /** All that a checkpoint tells may have changed. */
+  /** Marks all checkpoint entries as changed. */
   public void noteAllChanged() {
     allChanged = true;
     changed.clear();
   }
 
-  /** The partitions that have changed since this was last asked; null when all may have. */
+  /** The partitions that have changed since the previous call; null if all may have. */
   public @Nullable List<LogId> takeChanged() {
     List<LogId> taken = allChanged ? null : List.copyOf(changed);
     allChanged = false;
@@ -309,18 +300,18 @@ public final class Partitions implements LedPartitions {
     return one != null && one.id().equals(id);
   }
 
-  /** The partitions that should be here and cannot be served, by folder name. */
+  /** The assigned partitions that cannot be served, ordered by directory name. */
   public Collection<LogId> offline() {
     return offline.values().stream().map(Offline::id).toList();
   }
 
-  /** A hosted partition serves no more, until it is hosted again. */
+  /** Takes a hosted partition offline until it is hosted again. */
   void takeOffline(LogId id, String why) {
     HostedReplica unused = remove(id);
     addOffline(id, why);
   }
 
-  /** Forgets a partition, also one that is awaited; returns what was hosted of it, or null. */
+  /** Removes a hosted or pending partition. Returns its replica, or null. */
   @Nullable HostedReplica remove(LogId id) {
     HostedTopic hosted = byId.get(id.topicId());
     if (hosted == null) {
@@ -336,7 +327,7 @@ public final class Partitions implements LedPartitions {
     return partition;
   }
 
-  /** Takes a partition in, which serves in its role from now on. */
+  /** Adds a replica, which then serves in its role. */
   public void host(HostedReplica partition) {
     removeOffline(partition.log().id());
     HostedTopic hosted = topic(partition.log().id());
@@ -355,7 +346,7 @@ public final class Partitions implements LedPartitions {
     return topic;
   }
 
-  /** Forgets a topic; returns what was hosted of it, or null. */
+  /** Removes a topic. Returns its hosted partitions, or null. */
   @Nullable HostedTopic removeTopic(Uuid topicId) {
     HostedTopic hosted = byId.remove(topicId);
     if (hosted != null) {
@@ -369,17 +360,17 @@ public final class Partitions implements LedPartitions {
     return hosted;
   }
 
-  /** What is written and read on this node. */
+  /** The read and write counters for all topics. */
   public Traffic traffic() {
     return traffic;
   }
 
-  /** The topics hosted here that follow {@code name}, by name; all of them after null. */
+  /** The hosted topics whose names sort after {@code name}, in order; all of them for null. */
   public Collection<HostedTopic> topicsAfter(@Nullable String name) {
     return name == null ? byName.values() : byName.tailMap(name, false).values();
   }
 
-  /** A topic's partitions, by partition; none if it is not hosted here. */
+  /** Visits a topic's hosted replicas in partition order. */
   public void forEachOf(String topic, Consumer<HostedReplica> action) {
     HostedTopic hosted = byName.get(topic);
     if (hosted != null) {
@@ -387,19 +378,19 @@ public final class Partitions implements LedPartitions {
     }
   }
 
-  /** All replicas, by topic name and partition. */
+  /** Visits all replicas, ordered by topic name and partition. */
   public void forEachReplica(Consumer<HostedReplica> action) {
     for (HostedTopic hosted : byName.values()) {
       hosted.hosted().forEach(action);
     }
   }
 
-  /** The same without a copy; {@code look} must host and remove none. */
+  /** Like {@link #forEachReplica} without a copy. {@code visitor} must not add or remove replicas. */
   public void lookAtEachReplica(Consumer<HostedReplica> look) {
     byName.values().forEach(topic -> topic.lookAtEach(look));
   }
 
-  /** The roles of this broker in all partitions, by topic name and partition. */
+  /** Visits the roles of all replicas, ordered by topic name and partition. */
   public void forEach(Consumer<PartitionReplica> action) {
     forEachReplica(
         replica -> {
@@ -410,7 +401,7 @@ public final class Partitions implements LedPartitions {
         });
   }
 
-  /** All that are led here, by topic name and partition. */
+  /** Visits all leaders, ordered by topic name and partition. */
   public void forEachLeader(Consumer<PartitionLeader> action) {
     forEachReplica(
         replica -> {

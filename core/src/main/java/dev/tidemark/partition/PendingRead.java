@@ -83,7 +83,7 @@ final class PendingRead implements ReadWait.Attempt {
       replica.log().faults().tell("Read at " + read.offset(), e);
       return new Rejected(
           Errors.KAFKA_STORAGE_ERROR,
-          "The log of %s cannot be read here. Retry, or ask another broker.".formatted(name()));
+          "The log of %s cannot be read on this broker. Retry, or try another broker.".formatted(name()));
     }
   }
 
@@ -171,7 +171,7 @@ final class PendingRead implements ReadWait.Attempt {
   private @Nullable RecordResult redirectOrWait(ReadWait wait, boolean mayRedirect) {
     TopicImage topic = gates.image().topics().getTopic(read.topic());
     PartitionRegistration state = topic == null ? null : topic.partitions().get(read.partition());
-    if (state == null) { // its metadata may be on the way
+    if (state == null) { // the partition's metadata may not have arrived yet
       return wait.isRedirectDue()
           ? Rejected.unknownPartition(read.topic(), read.partition())
           : null;
@@ -188,7 +188,7 @@ final class PendingRead implements ReadWait.Attempt {
     return state.hasLeader()
         ? new Rejected(
             Errors.OFFSET_NOT_AVAILABLE,
-            "This broker could not prove within %d ms that it has all committed records of %s. Retry, or ask another broker."
+            "This broker could not prove within %d ms that it has all committed records of %s. Retry, or try another broker."
                 .formatted(read.timeoutMs(), name()))
         : new Rejected(
             Errors.LEADER_NOT_AVAILABLE, name() + " has no leader. Retry after the election.");

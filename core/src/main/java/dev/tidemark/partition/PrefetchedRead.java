@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Starts a client's read once its data is in the page cache, which usually is at once. */
+/** Starts a client's read once its data is in the page cache, which is usually immediately. */
 final class PrefetchedRead {
   private final Background background;
   private final Supplier<Prefetch> plan;
@@ -17,9 +17,11 @@ final class PrefetchedRead {
   private @Nullable Runnable cancelRead;
 
   /**
-   * @param plan is asked anew in each round, since roles and logs may have changed
-   * @param read starts the read; returns what cancels it, or null if it has completed
-   */
+ * Creates a read that {@link #start} runs.
+ *
+ * @param plan called again in each round, since roles and logs may have changed
+ * @param read starts the read; returns an action that cancels it, or null if it has completed
+ */
   PrefetchedRead(
       Background background,
       Supplier<Prefetch> plan,

@@ -6,10 +6,7 @@ import dev.tidemark.replica.PartitionLeader;
 import java.util.Optional;
 import org.apache.kafka.metadata.BrokerRegistration;
 
-/**
- * Sends consumers to a replica in their rack: to the leader if it is there, otherwise to the
- * in-sync follower there that has most of the log. Where there is none the leader serves.
- */
+/** Selects a replica in the consumer's rack: the leader if it is in that rack, otherwise the in-sync follower there with the highest log end offset. Without one, the leader serves. */
 public final class RackAwareSelector implements ReplicaSelector {
   private final MetadataView view;
   private final int nodeId;

@@ -12,15 +12,11 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The batches of idempotent producers (KIP-98) that were refused here and have not come again. A
- * log takes any sequence of a producer that it does not know, for it may have forgotten it. Where a
- * producer's first batches are on their way and only the first of them is refused, because the
- * in-sync replicas were too few then or the leader was not yet elected, the next one would be taken
- * for the beginning, and the first one would be written after it. So that one is refused as well;
- * producers send both again, in order.
+ * Remembers the rejected batches of idempotent producers (KIP-98) until they are retried, to keep later batches from overtaking them.
  *
- * <p>Keeps the newest {@value #CAPACITY} and forgets older ones, as Kafka's brokers forget all.
- * Belongs to one shard.
+ * <p>A log accepts any sequence from an unknown producer, because it may have expired that producer's state. Suppose that a producer's first batches are in flight and only the first is rejected, because the partition was under min ISR or had no leader yet. The second would be accepted as the producer's start, and the retried first batch would be written after it. So the second is rejected too, and the producer resends both in order.
+ *
+ * <p>Keeps only the newest {@value #CAPACITY} entries; Kafka's brokers keep none. Owned by one shard.
  */
 final class RejectedSequences {
   static final int CAPACITY = 1_000;
@@ -35,24 +31,21 @@ final class RejectedSequences {
   private final BatchHeader header = new BatchHeader();
 
   /**
-   * Who wrote where.
-   *
-   * @param topic a name or an id, as the producer's requests have it
-   */
+ * Identifies a producer's writes to a partition.
+ *
+ * @param topic the name or the id, whichever the producer's requests use
+ */
   private record Key(Object topic, int partition, long producerId, short epoch) {}
 
-  /** A batch was not appended, and may come again. */
+  /** Records a rejected batch that may be retried. */
   void refused(Object topic, int partition, @Nullable ByteBuffer records, int at) {
     if (!isOfProducer(records, at) || (topic instanceof String name && !Topic.isValid(name))) {
-      return; // what can be no topic is not kept: its name may be long
+      return; // an invalid topic name may be arbitrarily long
     }
     remember(key(topic, partition), header.baseSequence());
   }
 
-  /**
-   * The same as {@link #refused} for another shard, which must not touch the batch's buffer. Null
-   * if the batch has no producer id.
-   */
+  /** Like {@link #refused}, for another shard, which must not touch the batch's buffer. Null if the batch has no producer id. */
   static @Nullable Consumer<RejectedSequences> rejectionOf(ProduceBatch batch) {
     ByteBuffer records = batch.records();
     BatchHeader header = new BatchHeader();
@@ -65,10 +58,7 @@ final class RejectedSequences {
     return sequences -> sequences.remember(key, sequence);
   }
 
-  /**
-   * What to run if a batch that was appended is not acknowledged after all. A producer's first one
-   * counts as refused then: it may be cut off, and the log forgets the producer with it.
-   */
+  /** Returns the action to run if an appended batch is not acknowledged. A producer's first batch then counts as rejected, because a truncation may remove it together with the producer's state. */
   Runnable ifUnacknowledged(Object topic, int partition, @Nullable ByteBuffer records, int at) {
     if (!isOfProducer(records, at) || header.baseSequence() != 0) {
       return () -> {};
@@ -84,7 +74,7 @@ final class RejectedSequences {
     }
   }
 
-  /** Why the log must not take this batch as the first one of its producer; null if it may. */
+  /** Returns the rejection if the log must not accept this batch as its producer's first; otherwise null. */
   @Nullable RefusedAppend checkOrder(
       Object topic, int partition, @Nullable ByteBuffer records, int at, PartitionLeader leader) {
     if (!isOfProducer(records, at)
@@ -98,7 +88,7 @@ final class RejectedSequences {
           Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
           "An earlier batch of this producer for "
               + leader.log().id()
-              + " was refused and has not come again.");
+              + " was rejected and has not been retried yet.");
     }
     // Clients retry a batch only after all earlier ones, so a second attempt is in order.
     if (refused > header.baseSequence() && leader.tookOverWithin(IN_FLIGHT_MS)) {
@@ -111,7 +101,7 @@ final class RejectedSequences {
     return null;
   }
 
-  /** A batch was appended, or had been before. */
+  /** Records that a batch was appended or was a duplicate. */
   void appended(Object topic, int partition, @Nullable ByteBuffer records, int at) {
     if (!lowest.isEmpty() && isOfProducer(records, at)) {
       lowest.remove(key(topic, partition));

@@ -13,10 +13,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Appends the batches of connections that are on other shards. Those connections go on sending, so
- * a batch that is validated in the background holds back its connection's later batches here.
- */
+/** Appends batches from connections on other shards. Those connections keep sending, so a batch that is validated in the background holds back its connection's later batches here. */
 final class RemoteAppends {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteAppends.class);
 
@@ -97,7 +94,7 @@ final class RemoteAppends {
 
       @Override
       public void onResult(PartitionProduceResponse result, boolean awaitsAck) {
-        long workedNs = draining ? clock.monotonicNs() - startedNs : 0; // else in the background
+        long workedNs = draining ? clock.monotonicNs() - startedNs : 0; // 0 if validated in the background
         outbox.add(
             () -> {
               append.listener().onRemoteWork(workedNs);
@@ -113,7 +110,7 @@ final class RemoteAppends {
       public void onAcknowledged(Errors error) {
         Runnable acknowledge = () -> append.listener().onAcknowledged(error);
         if (draining) {
-          outbox.add(acknowledge); // behind its result
+          outbox.add(acknowledge); // after its result
         } else {
           caller.execute(acknowledge);
         }

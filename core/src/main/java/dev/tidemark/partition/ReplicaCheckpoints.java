@@ -16,7 +16,7 @@ record ReplicaCheckpoints(ShardCheckpoint file, Partitions partitions)
         log.id(),
         endOffset,
         failure -> {
-          partitions.noteChanged(log.id()); // also if the truncation is cancelled
+          partitions.noteChanged(log.id()); // even if the truncation is canceled
           done.accept(failure);
         });
   }

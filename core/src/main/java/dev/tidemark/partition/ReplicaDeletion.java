@@ -53,7 +53,7 @@ final class ReplicaDeletion {
     this.damaged = damaged;
   }
 
-  /** The partition has other replicas now: what is here of it goes, as when it is deleted. */
+  /** Deletes the replica of a partition that was reassigned to other brokers. */
   void deleteUnassigned(LogId id) {
     HostedReplica replica = partitions.remove(id);
     if (replica != null) {
@@ -115,7 +115,7 @@ final class ReplicaDeletion {
     }
   }
 
-  /** A partition that could not be opened leaves its folder and its name as well. */
+  /** Deletes an offline partition, which frees its directory and its name too. */
   private void deleteOffline(LogId id) {
     if (partitions.isOffline(id)) {
       partitions.removeOffline(id);
@@ -130,13 +130,13 @@ final class ReplicaDeletion {
     try {
       partition.log().close(false);
     } catch (IOException e) {
-      LOG.warn("The log of {} was not closed in order before its deletion", id, e);
+      LOG.warn("Failed to close the log of {} before deleting it", id, e);
     }
     forgetAndDelete(
         id, partition.log().isFlushing(), partition.log().settings().fileDeleteDelayMs());
   }
 
-  /** Files in a folder that is not here are found as strays when it is back. */
+  /** Files in a missing log directory are found as strays when it returns. */
   private void forgetAndDelete(LogId id, boolean isSyncing, long delayMs) {
     withdrawals.forget(id);
     LogDirectory folder = logs.holding(id);
@@ -149,7 +149,7 @@ final class ReplicaDeletion {
     }
   }
 
-  /** Deletes what nothing holds up any more; its name may be awaited. */
+  /** Deletes the partition directory once no move or reopening uses it. A new log may be waiting for its name. */
   private void deleteLate(LogDirectory folder, LogId id, boolean isSyncing, long delayMs) {
     boolean isLeft = view.image().topics().getTopic(id.topicId()) != null;
     logs.deletionIn(folder).delete(new DirectoryDeletion.Deletion(id, isLeft, isSyncing, delayMs));

@@ -22,20 +22,17 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Gathers the {@link ReplicaReport}s for this broker's heartbeats, by which the controller elects
- * when no replica is in sync or eligible, or under quorum commit. Owned by the data shard.
- */
+/** Collects the {@link ReplicaReport}s for this broker's heartbeats. The controller elects by them under quorum commit, or when ISR and ELR are empty. Owned by the data shard. */
 public final class ReplicaReporter implements MetadataListener {
   private final HostedLogs logs;
   private final Partitions partitions;
   private final Runnable heartbeat;
 
-  /** Replicas whose report the controller needed when they were last looked at. */
+  /** Replicas whose report the controller needed at the last check. */
   private final Set<LogId> awaited =
       new TreeSet<>(Comparator.comparing(LogId::topicId).thenComparingInt(LogId::partition));
 
-  /** To be created once the logs are open. {@code heartbeat} sends one in a later event. */
+  /** Must be created after the logs are open. {@code heartbeat} sends a heartbeat in a later event. */
   public ReplicaReporter(
       HostedLogs logs, Partitions partitions, MetadataImage image, Runnable heartbeat) {
     this.logs = logs;

@@ -19,11 +19,9 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Gives the replicas on this broker the roles that cluster metadata name. Owned by the data shard.
- */
+/** Gives this broker's replicas the roles that the cluster metadata assigns. Owned by the data shard. */
 public final class ReplicaRoles {
-  /** Of a partition that is not in the metadata any more: it follows nobody. */
+  /** The leaderless state used for a partition that is no longer in the metadata. */
   private static final CommittedPartition GONE =
       new CommittedPartition(-1, -1, -1, List.of(), List.of());
 
@@ -42,12 +40,12 @@ public final class ReplicaRoles {
     this.itself = List.of(nodeId);
   }
 
-  /** What the metadata say of a partition; null when it is not there. */
+  /** The partition's state in the metadata; null if it does not exist. */
   @Nullable PartitionRegistration state(LogId id) {
     return view.partition(id.topicId(), id.partition());
   }
 
-  /** Whether this broker is to have a replica. */
+  /** Whether the metadata assigns a replica to this broker. */
   boolean isAssigned(LogId id) {
     PartitionRegistration state = state(id);
     return state != null && isAssigned(state);
@@ -57,7 +55,7 @@ public final class ReplicaRoles {
     return Replicas.contains(state.replicas, nodeId);
   }
 
-  /** The data folder to which this broker's replica is assigned. */
+  /** The id of the log directory to which this broker's replica is assigned. */
   Uuid directory(PartitionRegistration state) {
     return state.directory(nodeId);
   }
@@ -77,13 +75,13 @@ public final class ReplicaRoles {
     return state.hasLeader() ? state.leaderEpoch : state.leaderEpoch - 1;
   }
 
-  /** Whether this broker is to lead. */
+  /** Whether the metadata names this broker as the leader. */
   boolean isLed(LogId id) {
     PartitionRegistration state = state(id);
     return state != null && state.leader == nodeId;
   }
 
-  /** A replica over a log that was opened, in the role that the metadata name now. */
+  /** Creates a replica for an opened log, in the role that the metadata assigns. */
   HostedReplica begin(PartitionLog log, long knownHighWatermark, ReplicaContext context) {
     HostedReplica replica = new HostedReplica(log, knownHighWatermark, context, followers);
     apply(replica);
@@ -95,7 +93,7 @@ public final class ReplicaRoles {
     handovers = planned;
   }
 
-  /** Gives a replica the role that the metadata name, unless a planned handover delays that. */
+  /** Gives a replica the role that the metadata assigns, unless a planned handover delays that. */
   void apply(HostedReplica replica) {
     PartitionRegistration state = state(replica.log().id());
     if (handovers == null
@@ -120,7 +118,7 @@ public final class ReplicaRoles {
   private CommittedPartition committed(PartitionRegistration state, CommitConfig commit) {
     List<Integer> replicas = list(state.replicas);
     List<Integer> isr =
-        Arrays.equals(state.isr, state.replicas) ? replicas : list(state.isr); // as nearly always
+        Arrays.equals(state.isr, state.replicas) ? replicas : list(state.isr); // the common case
     // A 0.1.0 controller counts adding replicas. The high watermark must not pass the ELR it keeps.
     int minIsrCap =
         Math.max(
@@ -138,7 +136,7 @@ public final class ReplicaRoles {
             : null);
   }
 
-  /** One list for the many partitions that have no other replica. */
+  /** Shares one list among the many partitions that have no other replica. */
   private List<Integer> list(int[] brokers) {
     return brokers.length == 1 && brokers[0] == nodeId ? itself : Replicas.toList(brokers);
   }

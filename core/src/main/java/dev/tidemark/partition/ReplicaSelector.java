@@ -2,7 +2,7 @@ package dev.tidemark.partition;
 
 import dev.tidemark.replica.PartitionLeader;
 
-/** Where a consumer had better read from ({@code replica.selector.class}, KIP-392). */
+/** Selects a consumer's preferred read replica ({@code replica.selector.class}, KIP-392). */
 @FunctionalInterface
 public interface ReplicaSelector {
   /** Always the leader. */

@@ -28,9 +28,7 @@ import org.apache.kafka.metadata.PartitionRegistration;
 /**
  * Applies committed assignments, roles and topic configs to one shard's replicas.
  *
- * <p>Whatever ends a role or concerns a leader is applied at once, because the broker acknowledges
- * the metadata offset next. Followers take up a new leader, or become one, in slices: to the rest
- * of the protocol that is metadata arriving late.
+ * <p>A change that ends a role or affects a leader is applied immediately, because the broker acknowledges the metadata offset next. Followers switch to a new leader, or become the leader, in slices. To the rest of the protocol, that looks like metadata arriving late.
  */
 final class ReplicaUpdates {
   /** Role changes of followers per event. */
@@ -79,7 +77,7 @@ final class ReplicaUpdates {
                 applyPartition(image, new LogId(topic.name(), index, topic.id()), partition));
   }
 
-  /** Takes in what has become of the metadata since {@code before}, while logs were opened. */
+  /** Applies the metadata changes since {@code before}, which arrived while the logs were being opened. */
   void catchUp(MetadataImage before, MetadataImage now) {
     if (now.provenance().equals(before.provenance())) {
       return;
@@ -124,7 +122,8 @@ final class ReplicaUpdates {
   }
 
   private void applyRole(HostedReplica replica, PartitionRegistration state) {
-    // An election awaits the reports of leaderless replicas, and coordinators look for their role.
+    // An election awaits the reports of leaderless replicas, and coordinators check their role
+    // immediately.
     boolean mayWait =
         replica.role() instanceof PartitionFollower
             && state.hasLeader()
@@ -175,7 +174,7 @@ final class ReplicaUpdates {
     if (role instanceof PartitionLeader leader) {
       leader.onMinInSyncReplicas(settings.minInsyncReplicas());
     } else if (role != null && roles.isLed(partition.log().id())) {
-      roles.apply(partition); // it leads after a truncation, with this min ISR
+      roles.apply(partition); // it becomes leader after a truncation, and must use this min ISR
     }
   }
 }

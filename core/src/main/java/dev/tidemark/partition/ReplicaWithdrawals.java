@@ -15,11 +15,7 @@ import java.util.Map;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Takes replicas out of ISR and ELR that cannot serve or may have lost records, and keeps them
- * offline until the metadata show it. An offline replica can harm nobody even if it is named leader
- * meanwhile. Owned by the data shard. See docs/decisions/0022-which-replicas-stay-eligible.md.
- */
+/** Removes replicas that cannot serve or may have lost records from ISR and ELR, and keeps them offline until the metadata shows the removal. An offline replica does no harm even if it is elected meanwhile. Owned by the data shard. See docs/decisions/0022-which-replicas-stay-eligible.md. */
 final class ReplicaWithdrawals {
   private static final long RETRY_MS = 500;
   private static final int MAX_PER_REQUEST = 5_000;
@@ -39,15 +35,13 @@ final class ReplicaWithdrawals {
     /** The leader of this epoch may remember the replica as caught up. */
     int fetchedEpoch = -1;
 
-    /** It cannot serve reads either, so it withdraws even if no other replica is eligible. */
+    /** The replica cannot serve reads either, so it withdraws even if no other replica is eligible. */
     boolean isOffline;
 
-    /** The controller keeps it, because it would elect no other. */
+    /** The controller keeps the replica eligible, because it would elect no other. */
     boolean isIrreplaceable;
 
-    /**
-     * It failed while open, so its end is known, and nothing shows yet that it has lost records.
-     */
+    /** The log failed while open, so its end offset is known, and there is no sign yet that it has lost records. */
     boolean mayBeIntact;
   }
 
@@ -58,7 +52,7 @@ final class ReplicaWithdrawals {
     this.calls = calls;
   }
 
-  /** The replica's log takes no more appends, and may reopen shorter. */
+  /** The replica's log rejects appends, and may be shorter when it is reopened. */
   void onFailed(LogId id, int leaderEpoch) {
     boolean isFirst = !pending.containsKey(id);
     Withdrawal withdrawal = add(id);
@@ -76,13 +70,13 @@ final class ReplicaWithdrawals {
     add(id).mayBeIntact = mayBeIntact;
   }
 
-  /** Whether the replica leads under quorum commit and, once admitted, has all that it held. */
+  /** Whether the replica leads under quorum commit and, once admitted, has lost no records. */
   boolean mayBeIntact(LogId id) {
     Withdrawal withdrawal = pending.get(id);
     return withdrawal != null && withdrawal.mayBeIntact && roles.isLed(id);
   }
 
-  /** Asks for the next leader epoch of a reopened log that may have lost records. */
+  /** Requests the next leader epoch for a reopened log that may have lost records. */
   void renewAfterLoss(LogId id, Reply<Integer> reply) {
     calls.renewAfterLoss(id, reply);
   }
@@ -131,7 +125,7 @@ final class ReplicaWithdrawals {
     if (isSuspect && !isIrreplaceable && roles.isReplicated(log.id()) && !isWithdrawn(log.id())) {
       Probe.INCOMPLETE_REPLICA_HELD_BACK.reached();
       throw new IOException(
-          "its log ends at offset %d and may have lost records; it rejoins by itself once the controller has taken it out of ISR and ELR"
+          "its log ends at offset %d and may have lost records; it rejoins automatically once the controller has removed it from ISR and ELR"
               .formatted(log.logEndOffset()));
     }
     if (expectedEnd > 0) {
@@ -139,7 +133,7 @@ final class ReplicaWithdrawals {
     }
   }
 
-  /** Whether neither the controller nor the leader counts on the replica's records any more. */
+  /** Whether neither the controller nor the leader still relies on the replica's records. */
   boolean isWithdrawn(LogId id) {
     PartitionRegistration state = roles.state(id);
     Withdrawal withdrawal = pending.get(id);
@@ -150,7 +144,7 @@ final class ReplicaWithdrawals {
             || state.leaderEpoch > withdrawal.fetchedEpoch);
   }
 
-  /** A request holds for one partition epoch only, so it may have to be repeated. */
+  /** A withdrawal request is valid for one partition epoch only, so it may have to be repeated. */
   void onPartitionChanged(LogId id) {
     Withdrawal withdrawal = pending.get(id);
     if (withdrawal != null) {

@@ -96,7 +96,7 @@ public final class ShardPartitions {
     return cancel == null ? () -> {} : cancel;
   }
 
-  /** Counts what a {@link SplitFetch} has sent of each partition; -1 stands for an error. */
+  /** Counts the bytes that a {@link SplitFetch} has sent of each partition; -1 means an error. */
   void countFetched(List<PartitionFetch> fetched, int[] bytes) {
     for (int i = 0; i < bytes.length; i++) {
       FetchAttempt.count(

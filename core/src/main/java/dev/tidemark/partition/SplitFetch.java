@@ -19,16 +19,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A consumer's fetch whose partitions belong to several shards. Runs on the connection's shard.
  *
- * <p>In each round every owner waits for its share of the missing bytes; the total cannot be
- * reached before one of them has its share. The first result ends the others' waits. Then the fetch
- * completes, or the records are released and the next round begins.
+ * <p>In each round every owner waits for its share of the missing bytes; the total cannot be reached before one of them has its share. The first result ends the others' waits. Then the fetch completes, or the records are released and the next round starts.
  *
- * <p>Each owner reads as if it had all of the fetch's bytes. From the first partition whose records
- * do not fit, the partitions are read again within the bytes that are left, by a fetch of their
- * own.
+ * <p>Each owner reads up to the whole fetch's size limit. From the first partition whose records do not fit, a separate fetch reads the partitions again within the remaining bytes.
  */
 final class SplitFetch {
-  /** Each leaves less than a batch unused, so a further one rarely adds anything. */
+  /** Each reread leaves less than a batch of the limit unused, so a further one rarely adds anything. */
   private static final int MAX_REREADS = 4;
 
   private final ShardCalls<ShardPartitions> shards;
@@ -104,7 +100,7 @@ final class SplitFetch {
     }
   }
 
-  /** This shard's own result may come within a leader's notification, or within the loop above. */
+  /** This shard's own result may arrive within a leader's notification, or within the loop above. */
   private void afterEvent(Part part, Runnable step) {
     if (part.owner != shards.here()) {
       step.run();

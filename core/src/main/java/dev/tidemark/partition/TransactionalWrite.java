@@ -5,10 +5,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of a batch in a Produce request that has a transactional id.
+ * The verification state of a batch in a Produce request that has a transactional id.
  *
- * @param guard null if the coordinator was not asked
- * @param verification the coordinator's verdict; {@code NONE} if it was not asked
+ * @param guard null if the coordinator was not queried
+ * @param verification the coordinator's verdict; {@code NONE} if it was not queried
  * @param version2 whether the producer uses transaction version 2
  */
 public record TransactionalWrite(

@@ -1,4 +1,4 @@
-/** The replicas of one data shard: opens, fails, moves and deletes them as the metadata require. */
+/** The replicas of one data shard: opens, fails, moves and deletes them as the metadata requires. */
 @NullMarked
 package dev.tidemark.partition;
 

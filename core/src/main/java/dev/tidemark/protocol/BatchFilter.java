@@ -17,48 +17,42 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes records out of stored batches. What stays keeps its offset, so batches get gaps; a batch
- * from which records went is written anew with its own codec. A batch that keeps tombstones, or the
- * marker of an empty transaction, gets its delete horizon in the base timestamp (KIP-534).
+ * Removes records from stored batches for compaction. Retained records keep their offsets, so batches can have gaps, and a batch that loses records is rewritten with its own codec. A batch that retains tombstones, or the marker of an empty transaction, gets its delete horizon in the base timestamp (KIP-534).
  *
- * <p>The first batch of each leader epoch always leaves a header. Followers and recovery learn from
- * batches where an epoch starts. With a later start, a leader would miss that a replica has
- * diverged; with an earlier one, it would truncate committed records and call their tokens lost.
+ * <p>The header of each leader epoch's first batch is always retained, because followers and recovery derive an epoch's start offset from the batches. With a later start, a leader would miss that a replica has diverged; with an earlier one, it would truncate committed records and report their tokens as lost.
  */
 public final class BatchFilter {
   private final Rules rules;
   private ByteBuffer target;
   private int lastLeaderEpoch = RecordBatch.NO_PARTITION_LEADER_EPOCH;
 
-  /** Decides what stays. Asked about a batch first, then about each of its records. */
+  /** Decides what to retain. Called first for a batch, then for each of its records. */
   public interface Rules {
-    /** What becomes of a batch. */
     Fate fateOf(Batch batch);
 
-    /** True when a record stays. */
     boolean keeps(Batch batch, long offset, @Nullable ByteBuffer key, boolean isTombstone);
   }
 
-  /** What becomes of a batch. */
+  /** Whether a batch is deleted or retained. */
   public enum Fate {
-    /** It goes with all its records. */
+    /** Deletes the batch with all its records. */
     GOES,
-    /** It goes when no record stays. */
+    /** Deletes the batch if no record is retained. */
     GOES_IF_EMPTY,
-    /** Its header stays when no record does. */
+    /** Retains the header even if no record is retained. */
     STAYS_IF_EMPTY,
-    /** The marker of a transaction without records: it stays, and its time to go begins. */
+    /** Retains the marker of an empty transaction, and sets its delete horizon. */
     STAYS_AS_EMPTY_MARKER,
-    /** The same, of a batch whose header is to stay for ever. */
+    /** Like {@code RETAIN_MARKER}, and also retains the header once the marker is deleted. */
     STAYS_IF_EMPTY_AS_EMPTY_MARKER
   }
 
   /**
-   * Facts of a batch.
-   *
-   * @param commit of a transaction marker whether it commits; null for all other batches
-   * @param deleteHorizonMs when its tombstones or its marker may go, wall clock
-   */
+ * The header fields that the rules need.
+ *
+ * @param commit whether a transaction marker is a commit; null for all other batches
+ * @param deleteHorizonMs when its tombstones or its marker may be deleted, on the wall clock
+ */
   public record Batch(
       long baseOffset,
       long lastOffset,
@@ -69,18 +63,18 @@ public final class BatchFilter {
       @Nullable Boolean commit,
       OptionalLong deleteHorizonMs) {}
 
-  /** {@code bufferBytes}: what the filtered batches usually need. */
+  /** {@code bufferBytes} is the initial size of the output buffer. */
   public BatchFilter(Rules rules, int bufferBytes) {
     this.rules = rules;
     this.target = ByteBuffer.allocate(bufferBytes);
   }
 
   /**
-   * Filters whole batches, which follow those of the previous call.
-   *
-   * @param deleteRetentionMs how long from now tombstones stay
-   * @return what stays, valid until the next call
-   */
+ * Filters complete batches, which must follow those of the previous call.
+ *
+ * @param deleteRetentionMs how long from now tombstones are retained
+ * @return the retained batches, valid until the next call
+ */
   public ByteBuffer filter(ByteBuffer batches, long nowMs, long deleteRetentionMs) {
     target.clear();
     Adapter adapter = new Adapter(nowMs, deleteRetentionMs);
@@ -93,7 +87,7 @@ public final class BatchFilter {
     return target;
   }
 
-  /** A header that stays only for its epoch must keep no producer or transaction alive. */
+  /** A header that is retained only for its epoch must not keep a producer or transaction alive. */
   private static void dropProducers(ByteBuffer batches, Set<Long> baseOffsets) {
     if (baseOffsets.isEmpty()) {
       return;
@@ -143,10 +137,10 @@ public final class BatchFilter {
   }
 
   private final class Adapter extends RecordFilter {
-    /** Base offsets of the batches whose headers the rules would not keep. */
+    /** Base offsets of the batches whose headers the rules would not retain. */
     final Set<Long> keptForEpoch = new HashSet<>();
 
-    /** The batch whose records are being filtered; null if none of them stays. */
+    /** The batch whose records are being filtered; null if all of them are deleted. */
     private @Nullable Batch current;
 
     Adapter(long nowMs, long deleteRetentionMs) {

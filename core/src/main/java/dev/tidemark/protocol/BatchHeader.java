@@ -3,25 +3,20 @@ package dev.tidemark.protocol;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/**
- * A view of the 61-byte header of a record batch, format v2 (KIP-98), at a place in a big-endian
- * buffer. It is moved from batch to batch with {@link #wrap} instead of being created anew, and
- * never moves the buffer's position for good. Base offset and leader epoch lie outside what the CRC
- * covers, which is why a broker may set them in place.
- */
+/** A view of the 61-byte header of a record batch in format v2 (KIP-98), at a position in a big-endian buffer. One instance is reused for many batches through {@link #wrap}, and it leaves the buffer's position unchanged. The CRC does not cover the base offset and the leader epoch, so a broker may set them in place. */
 public final class BatchHeader {
   /** Bytes before the first record. */
   public static final int SIZE = 61;
 
-  /** Bytes that the batch's own length field does not count: base offset and that field. */
+  /** The size of the base offset and length fields, which the length does not include. */
   public static final int LENGTH_OVERHEAD = 12;
 
-  /** Where the magic byte stands: the first byte that tells the format, in all formats. */
+  /** The position of the magic byte, which is the same in all formats. */
   public static final int MAGIC_AT = 16;
 
   public static final byte MAGIC_V2 = 2;
 
-  /** Where the bytes begin that the CRC covers, up to the end of the batch. */
+  /** The CRC covers the bytes from this position to the end of the batch. */
   public static final int CRC_COVERS_FROM = 21;
 
   private static final int LENGTH_AT = 8;
@@ -46,14 +41,14 @@ public final class BatchHeader {
   private ByteBuffer buffer = ByteBuffer.allocate(0);
   private int at;
 
-  /** Moves this view to the batch that begins at {@code position}, an absolute index. */
+  /** Moves this view to the batch that starts at {@code position}, an absolute index. */
   public BatchHeader wrap(ByteBuffer newBuffer, int position) {
     buffer = newBuffer;
     at = position;
     return this;
   }
 
-  /** Where the batch begins in its buffer. */
+  /** Where the batch starts in its buffer. */
   public int position() {
     return at;
   }
@@ -62,7 +57,7 @@ public final class BatchHeader {
     return buffer.getLong(at);
   }
 
-  /** The whole batch in bytes, header included; any value in a damaged batch. */
+  /** The size of the batch including its header; arbitrary if the batch is corrupt. */
   public long sizeInBytes() {
     return (long) LENGTH_OVERHEAD + buffer.getInt(at + LENGTH_AT);
   }
@@ -108,7 +103,7 @@ public final class BatchHeader {
     return buffer.getInt(at + BASE_SEQUENCE_AT);
   }
 
-  /** Sequence of the last record; sequences go on at 0 after the largest int. */
+  /** Sequence of the last record; sequences wrap around to 0 after the largest int. */
   public int lastSequence() {
     int base = baseSequence();
     return base < 0 ? base : (base + lastOffsetDelta()) & Integer.MAX_VALUE;
@@ -123,7 +118,7 @@ public final class BatchHeader {
     return attributes() & COMPRESSION_MASK;
   }
 
-  /** True when the broker's time stands in the max timestamp and holds for all records. */
+  /** True if the max timestamp is the broker's append time, and applies to all records. */
   public boolean isLogAppendTime() {
     return (attributes() & LOG_APPEND_TIME_FLAG) != 0;
   }
@@ -136,7 +131,7 @@ public final class BatchHeader {
     return (attributes() & CONTROL_FLAG) != 0;
   }
 
-  /** True when compaction has set the time at which its tombstones or its marker may go. */
+  /** True if compaction has set the time at which the tombstones or the marker may be deleted. */
   public boolean hasDeleteHorizon() {
     return (attributes() & DELETE_HORIZON_FLAG) != 0;
   }
@@ -153,7 +148,7 @@ public final class BatchHeader {
     buffer.putInt(at + LEADER_EPOCH_AT, epoch);
   }
 
-  /** Sets the max timestamp and who gave it, and the CRC that then holds, if anything changes. */
+  /** Sets the max timestamp and the timestamp type, and updates the CRC if either changes. */
   public void setMaxTimestamp(boolean logAppendTime, long timestampMs) {
     if (isLogAppendTime() == logAppendTime && maxTimestampMs() == timestampMs) {
       return;
@@ -172,7 +167,7 @@ public final class BatchHeader {
     return buffer.getInt(at + CRC_AT);
   }
 
-  /** True when the stored CRC-32C matches the whole batch, which must lie in the buffer. */
+  /** True if the stored CRC-32C matches the batch, all of which must be in the buffer. */
   public boolean crcMatches() {
     return crc() == computeCrc();
   }

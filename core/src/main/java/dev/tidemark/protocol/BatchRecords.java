@@ -13,24 +13,24 @@ import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 import org.apache.kafka.common.utils.internals.CloseableIterator;
 import org.jspecify.annotations.Nullable;
 
-/** The single records inside a batch that was checked before, for the rare cases that need them. */
+/** Reads the individual records of a validated batch, for the rare cases that need them. */
 public final class BatchRecords {
   private static final int CONTROL_KEY_BYTES = 4;
   private static final int MARKER_VALUE_BYTES = 6;
 
   private BatchRecords() {}
 
-  /** A record's time and place. */
+  /** A record's timestamp and offset. */
   public record Found(long timestampMs, long offset) {}
 
   /**
-   * The end of a transaction as its coordinator wrote it.
-   *
-   * @param commit false for an abort
-   */
+ * A transaction's commit or abort marker.
+ *
+ * @param commit false for an abort
+ */
   public record EndMarker(boolean commit, int coordinatorEpoch) {}
 
-  /** The first record at or after both bounds in the batch that begins at {@code position}. */
+  /** Returns the first record at or after both bounds in the batch at {@code position}, or null. */
   public static @Nullable Found firstAtOrAfter(
       ByteBuffer buffer, int position, long timestampMs, long startOffset) throws IOException {
     BatchHeader header = new BatchHeader().wrap(buffer, position);
@@ -50,14 +50,14 @@ public final class BatchRecords {
     return null;
   }
 
-  /** Hears of a record's key. */
+  /** Receives a record's key. */
   @FunctionalInterface
   public interface KeyVisitor {
     /** {@code key} is null for a record without one. */
     void onKey(long offset, @Nullable ByteBuffer key);
   }
 
-  /** Visits the keys of the batch that begins at {@code position}; it must be whole and valid. */
+  /** Visits the keys of the batch at {@code position}, which must be complete and valid. */
   public static void forEachKey(ByteBuffer buffer, int position, KeyVisitor visitor) {
     forEachRecord(
         buffer, position, (offset, timestampMs, key, value, headers) -> visitor.onKey(offset, key));
@@ -74,7 +74,7 @@ public final class BatchRecords {
         Header[] headers);
   }
 
-  /** As {@link #forEachKey}, with the whole records. */
+  /** Like {@link #forEachKey}, but visits whole records. */
   public static void forEachRecord(ByteBuffer buffer, int position, RecordVisitor visitor) {
     BatchHeader header = new BatchHeader().wrap(buffer, position);
     ByteBuffer one =
@@ -95,7 +95,7 @@ public final class BatchRecords {
         : header.baseTimestampMs() + cursor.timestampDelta();
   }
 
-  /** The transaction marker in a control batch, or null when it controls something else. */
+  /** Returns the batch's transaction marker, or null if it is any other kind of batch. */
   public static @Nullable EndMarker endMarker(ByteBuffer buffer, int position) {
     BatchHeader header = new BatchHeader().wrap(buffer, position);
     if (!header.isControl() || header.recordCount() < 1) {
@@ -120,10 +120,7 @@ public final class BatchRecords {
     return new EndMarker(type == 1, value.getInt(value.position() + 2));
   }
 
-  /**
-   * Encodes a checked batch again, with consecutive offsets and with the topic's codec, if it has
-   * one.
-   */
+  /** Re-encodes a validated batch with consecutive offsets, and with the topic's codec if it has one. */
   public static ByteBuffer rebuild(ByteBuffer records, BatchRules rules) {
     BatchHeader header = new BatchHeader().wrap(records, records.position());
     int compressionId = rules.compressionId() < 0 ? header.compressionId() : rules.compressionId();

@@ -1,15 +1,15 @@
 package dev.tidemark.protocol;
 
 /**
- * What a topic asks of the batches that clients send.
+ * The topic configs that apply to produced batches.
  *
  * @param partition the partition's name, for messages
  * @param keysRequired true on a compacted topic
  * @param maxMessageBytes the largest batch
- * @param logAppendTime true when the broker's time replaces the producer's
- * @param timestampBeforeMaxMs how far a record's time may lie in the past
- * @param timestampAfterMaxMs how far it may lie in the future
- * @param compressionId the codec batches are stored with, -1 = as they come
+ * @param logAppendTime true if the broker's time replaces the producer's
+ * @param timestampBeforeMaxMs how far a record's timestamp may be in the past
+ * @param timestampAfterMaxMs how far it may be in the future
+ * @param compressionId the codec for stored batches; -1 keeps the producer's
  * @param maxDecompressedRecordBytes the largest record in a compressed batch, without its length
  */
 public record BatchRules(

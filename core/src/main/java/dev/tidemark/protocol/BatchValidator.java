@@ -6,14 +6,9 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Checks what a client sends for one partition before any of it reaches a log, as strictly as
- * Kafka's broker: exactly one batch of format v2, whole, with a valid CRC, whose header and records
- * agree. The cost is one pass for the CRC and a few bytes per record; keys and values are not
- * looked at. A batch that passes is changed in place only where the topic's rules ask for it.
- */
+/** Validates a client's records for one partition before they are appended, as strictly as Kafka does. They must be exactly one complete batch in format v2, with a valid CRC and a header that matches its records. The cost is one pass for the CRC and a few bytes per record; keys and values are skipped. A valid batch is modified in place only if the topic's rules require it. */
 public final class BatchValidator {
-  /** More faulty records than these are not listed: an answer stays small. */
+  /** Limits the listed records, to keep the response small. */
   private static final int MAX_RECORD_ERRORS = 100;
 
   private static final int SHOWN_RECORD_ERRORS = 3;
@@ -26,15 +21,12 @@ public final class BatchValidator {
   private long inflatedBytes;
   private boolean irregular;
 
-  /**
-   * Checks {@code records}, from position to limit; null means that they are good and that the
-   * timestamps in the header are what the topic asks for.
-   */
+  /** Validates {@code records} from position to limit. Returns null if they are valid, after setting the header's timestamp as the topic requires. */
   public @Nullable BatchViolation check(ByteBuffer records, BatchRules rules, long nowMs) {
     return check(records, rules, nowMs, InflationBudget.of(InflationBudget.MAX_OF_BATCH));
   }
 
-  /** The same; {@link BatchViolation#INFLATES_TOO_FAR} when the budget does not suffice. */
+  /** Also returns {@link BatchViolation#INFLATES_TOO_FAR} if the budget is exhausted. */
   public @Nullable BatchViolation check(
       ByteBuffer records, BatchRules rules, long nowMs, InflationBudget budget) {
     inflatedBytes = 0;
@@ -60,7 +52,7 @@ public final class BatchValidator {
     return irregular;
   }
 
-  /** What the batch that was checked last becomes when it is decompressed; 0 if it is not. */
+  /** The decompressed size of the last validated batch; 0 if it is uncompressed. */
   public long inflatedBytes() {
     return inflatedBytes;
   }
@@ -68,26 +60,26 @@ public final class BatchValidator {
   private @Nullable BatchViolation checkFrame(ByteBuffer records, BatchRules rules) {
     int remaining = records.remaining();
     if (remaining <= BatchHeader.MAGIC_AT) {
-      return invalid(rules, "holds no record batch, one is required");
+      return invalid(rules, "is missing; exactly one is required");
     }
     header.wrap(records, records.position());
     long size = header.sizeInBytes();
     if (size < BatchHeader.LENGTH_OVERHEAD + SMALLEST_LEGACY_LENGTH) {
-      return corrupt(rules, "states the length " + size);
+      return corrupt(rules, "has the invalid length " + size);
     }
     byte magic = header.magic();
     if (magic < 0 || magic > BatchHeader.MAGIC_V2) {
-      return corrupt(rules, "states the magic value " + magic);
+      return corrupt(rules, "has the invalid magic value " + magic);
     }
     if (magic != BatchHeader.MAGIC_V2) {
       return invalid(rules, "has the magic value " + magic + ", only 2 is accepted");
     }
     if (size > remaining) {
       return invalid(
-          rules, "is cut off: it states " + size + " bytes and " + remaining + " have come");
+          rules, "is truncated: its length is " + size + " bytes, but only " + remaining + " were received");
     }
     if (size < BatchHeader.SIZE) {
-      return corrupt(rules, "states the length " + size + ", less than its header");
+      return corrupt(rules, "has the length " + size + ", which is less than its header");
     }
     if (size > rules.maxMessageBytes()) {
       return new BatchViolation(
@@ -101,7 +93,7 @@ public final class BatchValidator {
               + ".");
     }
     if (remaining - size >= BatchHeader.LENGTH_OVERHEAD) {
-      return invalid(rules, "is not alone: exactly one record batch per partition is accepted");
+      return invalid(rules, "is followed by another; exactly one record batch per partition is accepted");
     }
     records.limit(records.position() + (int) size); // drops padding, as Kafka does
 
@@ -117,12 +109,12 @@ public final class BatchValidator {
     }
     int count = header.recordCount();
     if (count <= 0) {
-      return invalid(rules, "states " + count + " records");
+      return invalid(rules, "has an invalid count of " + count + " records");
     }
     if (header.lastOffsetDelta() != count - 1) {
       return invalid(
           rules,
-          "states " + count + " records and the last offset delta " + header.lastOffsetDelta());
+          "has " + count + " records, which does not match its last offset delta " + header.lastOffsetDelta());
     }
     if (header.isControl()) {
       return invalid(rules, "is a control batch, which clients must not write");
@@ -145,7 +137,7 @@ public final class BatchValidator {
   private @Nullable BatchViolation checkProducer(BatchRules rules) {
     if (!header.hasProducerId()) {
       return header.isTransactional()
-          ? invalid(rules, "is transactional but names no producer id")
+          ? invalid(rules, "is transactional but has no producer id")
           : null;
     }
     if (header.baseSequence() < 0) {
@@ -205,7 +197,7 @@ public final class BatchValidator {
         }
         if (checkTime && timestampMs != NO_TIMESTAMP && outOfRange(timestampMs, rules, nowMs)) {
           timeError = true;
-          if (errors.size() < MAX_RECORD_ERRORS) { // the text costs more than the check
+          if (errors.size() < MAX_RECORD_ERRORS) { // building the message costs more than the check
             errors = add(errors, i, timestampText(timestampMs, rules, nowMs));
           }
         }
@@ -264,7 +256,7 @@ public final class BatchValidator {
     }
     return new BatchViolation(
         timeError ? Errors.INVALID_TIMESTAMP : Errors.INVALID_RECORD,
-        errors.size() + " records for " + rules.partition() + " were refused." + shown,
+        errors.size() + " records for " + rules.partition() + " were rejected." + shown,
         errors);
   }
 

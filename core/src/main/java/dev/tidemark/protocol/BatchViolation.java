@@ -4,21 +4,21 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Why a batch is not accepted.
+ * The reason why a batch is rejected.
  *
- * @param records the records at fault, when single ones are
+ * @param records the invalid records, if the error is specific to some
  */
 public record BatchViolation(Errors error, String message, List<AtRecord> records) {
-  /** The batch becomes more than the budget when it is decompressed; nothing else is known. */
+  /** Decompressing the batch would exceed the budget. It may or may not be valid otherwise. */
   public static final BatchViolation INFLATES_TOO_FAR =
-      new BatchViolation(Errors.MESSAGE_TOO_LARGE, "The record batch inflates too far.");
+      new BatchViolation(Errors.MESSAGE_TOO_LARGE, "The record batch is too large when decompressed.");
 
   public BatchViolation {
     records = List.copyOf(records);
   }
 
   /** True for {@link #INFLATES_TOO_FAR}. */
-  @SuppressWarnings("ReferenceEquality") // there is one of it
+  @SuppressWarnings("ReferenceEquality") // a singleton
   public boolean inflatesTooFar() {
     return this == INFLATES_TOO_FAR;
   }
@@ -28,9 +28,9 @@ public record BatchViolation(Errors error, String message, List<AtRecord> record
   }
 
   /**
-   * A record at fault.
-   *
-   * @param index its place in the batch, from 0
-   */
+ * An invalid record.
+ *
+ * @param index its position in the batch, from 0
+ */
   public record AtRecord(int index, String message) {}
 }

@@ -13,7 +13,7 @@ final class Codecs {
   static final int HIGHEST_ID = 4;
   static final int SNAPPY_ID = 2;
 
-  /** Work buffers of the codecs are kept per thread: they are used within one call only. */
+  /** The codecs' work buffers, which can be per thread because each is used within one call. */
   private static final ThreadLocal<BufferSupplier> BUFFERS =
       ThreadLocal.withInitial(BufferSupplier::create);
 
@@ -52,7 +52,7 @@ final class Codecs {
     try {
       stream.close();
     } catch (IOException e) {
-      throw new UncheckedIOException("Closing a decompressor over memory failed", e);
+      throw new UncheckedIOException("Failed to close an in-memory decompression stream", e);
     }
   }
 }

@@ -3,7 +3,7 @@ package dev.tidemark.protocol;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.common.message.BrokerHeartbeatResponseData;
 
-/** The tagged field that makes a heartbeat a confirmation round, for which reads are waiting. */
+/** The tagged field that marks a heartbeat as a confirmation round, for which reads are waiting. */
 public final class ConfirmationField {
   private static final int TAG = 10_060;
 
@@ -17,7 +17,7 @@ public final class ConfirmationField {
     return TaggedLong.get(request, TAG, 0) != 0;
   }
 
-  /** Adds the last committed metadata offset, if the request asks for it. */
+  /** Adds the last committed metadata offset if the request has the field. */
   public static void respond(
       BrokerHeartbeatRequestData request,
       BrokerHeartbeatResponseData response,

@@ -6,11 +6,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Readable;
 
-/**
- * Reads a large request and counts its fields. A field that takes one byte of a request takes some
- * dozens in memory, and many more in the answer, so the number of fields is bounded as well as the
- * size. Announced lengths of arrays are held against what is left of the number.
- */
+/** Reads a large request and limits the number of its fields. A field of one byte takes dozens of bytes on the heap and many more in the response, so a limit on the size is not enough. Declared array lengths are checked against the number of fields that remain. */
 final class CountedReadable implements Readable {
   /** Smaller requests cannot hold enough fields to matter. */
   static final int FROM_BYTES = 2 * KeyHashes.MAX_EQUAL;
@@ -18,7 +14,7 @@ final class CountedReadable implements Readable {
   /** Fewer fields cannot hold too many equal keys, so most requests are read only once. */
   private static final int UNCHECKED_FIELDS = 2 * KeyHashes.MAX_EQUAL;
 
-  /** A fetch of 100,000 partitions has 900,000. */
+  /** A Fetch request for 100,000 partitions has 900,000 fields. */
   static final int MAX_FIELDS = 1_500_000;
 
   private final ByteBufferAccessor bytes;
@@ -36,7 +32,7 @@ final class CountedReadable implements Readable {
 
   private static int checkedAfterFields(ApiKeys api) {
     if (RequestShape.of(api).isOfBrokers()) {
-      return Integer.MAX_VALUE; // brokers send them, and the limit on fields bounds their entries
+      return Integer.MAX_VALUE; // only brokers send these, and MAX_FIELDS bounds their entries
     }
     return RepeatedKeys.KEYED_APIS.contains(api) ? UNCHECKED_FIELDS : RepeatedKeys.MAX_ENTRIES;
   }
@@ -97,7 +93,7 @@ final class CountedReadable implements Readable {
     return RequestText.encodable(Readable.super.readString(length));
   }
 
-  /** True if {@link RequestText#excess} can find something in what was read. */
+  /** True if the fields read so far could exceed the limit of {@link RequestText#excess}. */
   boolean mayRepeatLongText() {
     return longestText > RequestText.ORDINARY_LENGTH && MAX_FIELDS - left > UNCHECKED_FIELDS;
   }
@@ -126,7 +122,7 @@ final class CountedReadable implements Readable {
     return bytes.readVarlong();
   }
 
-  /** Generated readers compare the length of an array with it before they make room. */
+  /** Kafka's generated readers check an array's length against this before they allocate it. */
   @Override
   public int remaining() {
     return Math.min(bytes.remaining(), left);

@@ -6,11 +6,7 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 
-/**
- * Keeps a Produce request's records in its frame while the rest is copied and cut into slices. A
- * frame may be larger than what the heap has to spare. In the copy, each partition has the position
- * and the length of its records in their place.
- */
+/** Leaves a Produce request's records in its frame while the rest is copied and sliced, since a frame may be larger than the free heap. In the copy, each partition's records are replaced by their position and length. */
 final class DetachedRecords {
   private static final int REFERENCE_BYTES = 2 * Integer.BYTES;
 
@@ -42,7 +38,7 @@ final class DetachedRecords {
     rest.put(frame.slice(copied, body.end() - copied)).flip();
   }
 
-  /** Advances past a partition's index to its records. Negative if they are null. */
+  /** Skips a partition's index and returns the length of its records, which is negative for null. */
   private static int readLength(ByteBuffer partition, boolean flexible) {
     partition.position(partition.position() + Integer.BYTES);
     return flexible ? ByteUtils.readUnsignedVarint(partition) - 1 : partition.getInt();
@@ -53,7 +49,7 @@ final class DetachedRecords {
     return rest.duplicate();
   }
 
-  /** Gives a slice of {@link #rest} its records, and returns their size. */
+  /** Restores the records of a slice of {@link #rest}, and returns their size. */
   int attachTo(ProduceRequestData slice) {
     int bytes = 0;
     for (var topic : slice.topicData()) {

@@ -2,7 +2,7 @@ package dev.tidemark.protocol;
 
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 
-/** Names the broker that an unclean ElectLeaders request is to elect. Kafka's request cannot. */
+/** The tagged field that names the broker to elect in an unclean ElectLeaders request. */
 public final class ElectionTargetField {
   private static final int TAG = 10_080;
 

@@ -1,6 +1,6 @@
 package dev.tidemark.protocol;
 
-/** Error messages quote their request, whose text may fill a whole string of the protocol. */
+/** Shortens error messages, which may quote request strings of the maximum length. */
 public final class ErrorText {
   public static final int MAX_CHARS = 2_000;
 

@@ -8,22 +8,18 @@ import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What a replica reads and writes in one partition's part of a Fetch answer, beyond Kafka's plain
- * fields: the records as bytes, and the leader's log end offset in a tagged field of our own, which
- * Kafka's brokers and clients skip.
- */
+/** Accessors for a partition in a Fetch response between replicas: the records as bytes, and Tidemark's tagged fields such as the leader's log end offset, which Kafka's brokers and clients skip. */
 public final class FetchedPartitionData {
   /** The tag of the leader's log end offset: eight bytes, big-endian. */
   static final int LOG_END_OFFSET_TAG = 10_000;
 
-  // Flags: the fields are empty.
+  // Flags, whose fields are empty.
   private static final int EPOCH_VERIFIED_TAG = 10_040;
   private static final int FINAL_END_TAG = 10_041;
 
   private FetchedPartitionData() {}
 
-  /** The records of a received answer, null when there are none. */
+  /** Returns the records of a received response, or null if it has none. */
   public static @Nullable ByteBuffer recordsOf(PartitionData data) {
     BaseRecords records = data.records();
     return records == null || records.sizeInBytes() == 0
@@ -31,7 +27,7 @@ public final class FetchedPartitionData {
         : ((MemoryRecords) records).buffer();
   }
 
-  /** Tells the leader's log end offset. */
+  /** Adds the leader's log end offset. */
   public static PartitionData withLogEndOffset(PartitionData data, long logEndOffset) {
     data.unknownTaggedFields()
         .add(
@@ -41,7 +37,7 @@ public final class FetchedPartitionData {
     return data;
   }
 
-  /** The leader's log end offset, -1 when it was not told. */
+  /** Returns the leader's log end offset, or -1 if the field is absent. */
   public static long logEndOffsetOf(PartitionData data) {
     List<RawTaggedField> fields = data.unknownTaggedFields();
     for (RawTaggedField field : fields) {
@@ -52,10 +48,7 @@ public final class FetchedPartitionData {
     return -1;
   }
 
-  /**
-   * Marks that the leader could check the follower's last epoch although it has deleted those
-   * records.
-   */
+  /** Marks that the leader verified the follower's last epoch although it has deleted those records. */
   public static void markEpochVerified(PartitionData data) {
     data.unknownTaggedFields().add(new RawTaggedField(EPOCH_VERIFIED_TAG, new byte[0]));
   }

@@ -11,10 +11,7 @@ import org.apache.kafka.common.record.internal.RecordsSend;
 import org.apache.kafka.common.record.internal.TransferableRecords;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Record batches that stand in a file and are to be sent from there. {@link ResponseEncoder} takes
- * the slice out; Kafka's own way of sending is never used.
- */
+/** Record batches that are sent directly from a file. {@link ResponseEncoder} extracts the file slice; Kafka's own send path is never used. */
 public final class FileRecords implements TransferableRecords {
   private final FileSlice slice;
 
@@ -26,12 +23,12 @@ public final class FileRecords implements TransferableRecords {
     return slice;
   }
 
-  /** Gives the slice back when the records are not sent after all. */
+  /** Releases the file slice of records that will not be sent. */
   public void release() {
     slice.release();
   }
 
-  /** Gives back all file records of a response that is not sent. */
+  /** Releases all file records of a response that will not be sent. */
   public static void releaseAll(ApiMessage response) {
     if (response instanceof FetchResponseData fetched) {
       fetched
@@ -58,6 +55,6 @@ public final class FileRecords implements TransferableRecords {
 
   @Override
   public int writeTo(TransferableChannel channel, int position, int length) throws IOException {
-    throw new IllegalStateException("file records leave by ResponseEncoder only");
+    throw new IllegalStateException("file records must be sent through ResponseEncoder");
   }
 }

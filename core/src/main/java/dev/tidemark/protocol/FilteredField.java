@@ -4,11 +4,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.protocol.Message;
 
-/**
- * Says whether ACLs hide entries of a listing from the caller, in a tagged field of Metadata (for
- * all topics, whichever are requested) and ListTransactions. The response has it only if the
- * request does and the node has an authorizer.
- */
+/** The tagged field of Metadata and ListTransactions that reports whether ACLs hide entries from the caller. For Metadata it covers all topics, not only the requested ones. A response has the field only if the request does and the node has an authorizer. */
 public final class FilteredField {
   private static final int TAG = 10_100;
 
@@ -23,14 +19,14 @@ public final class FilteredField {
     return isFiltered(request).isPresent();
   }
 
-  /** Adds the field to {@code response} if {@code request} asks for it. */
+  /** Adds the field to {@code response} if {@code request} has it. */
   public static void respond(Message request, Message response, BooleanSupplier isFiltered) {
     if (isAsked(request)) {
       TaggedLong.put(response, TAG, isFiltered.getAsBoolean() ? 1 : 0);
     }
   }
 
-  /** Empty if the broker does not say. */
+  /** Empty if the response lacks the field. */
   public static Optional<Boolean> isFiltered(Message response) {
     long value = TaggedLong.get(response, TAG, -1);
     return value < 0 ? Optional.empty() : Optional.of(value > 0);

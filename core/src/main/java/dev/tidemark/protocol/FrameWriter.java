@@ -10,7 +10,7 @@ import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.UnalignedMemoryRecords;
 
-/** Writes a message into one buffer, and notes where file slices stand between its bytes. */
+/** Serializes a message into one buffer, which it splits wherever zero-copy data is inserted. */
 final class FrameWriter implements Writable {
   private final ByteBuffer buffer;
   private final ByteBufferAccessor accessor;
@@ -22,11 +22,11 @@ final class FrameWriter implements Writable {
     this.accessor = new ByteBufferAccessor(buffer);
   }
 
-  /** The parts in their order; the writer is spent. */
+  /** Returns the parts in order. The writer cannot be used afterwards. */
   List<OutboundFrame.Part> finish() {
     if (buffer.hasRemaining()) {
       throw new IllegalStateException(
-          "a response was announced " + buffer.remaining() + " bytes longer than it is");
+          "the computed size of a response is " + buffer.remaining() + " bytes too large");
     }
     cut();
     return parts;
@@ -93,7 +93,7 @@ final class FrameWriter implements Writable {
 
   @Override
   public void writeByteBuffer(ByteBuffer value) {
-    if (value.hasRemaining()) { // its bytes are not counted: what Kafka calls zero-copy
+    if (value.hasRemaining()) { // Kafka treats it as zero-copy, so the buffer has no space for it
       cut();
       parts.add(new OutboundFrame.Bytes(value.duplicate()));
     }

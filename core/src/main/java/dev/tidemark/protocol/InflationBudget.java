@@ -2,22 +2,15 @@ package dev.tidemark.protocol;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * How many bytes the compressed batches of one request may still become while they are checked. A
- * few bytes can stand for gigabytes, so the work that a request asks for is bounded by this and not
- * by its size. Thread-safe, since a request's batches may be on several shards.
- */
+/** Limits the bytes that are decompressed while one request's batches are validated. A few bytes can expand to gigabytes, so the request's size does not bound the work. Thread-safe, since a request's batches may be on several shards. */
 public final class InflationBudget {
-  /**
-   * No batch may become more. Java clients collect at most max.request.size (1 MiB by default)
-   * before they compress it.
-   */
+  /** The limit for one batch. Java clients collect at most max.request.size (1 MiB by default) before they compress. */
   public static final long MAX_OF_BATCH = 128L << 20;
 
-  /** A request may become so many times its size, if that is more than one batch may become. */
+  /** A request may expand by this factor, if that exceeds the limit for one batch. */
   private static final long MAX_GROWTH = 32;
 
-  /** Until the JIT has compiled it, checking a record takes as long as appending so many bytes. */
+  /** Before JIT compilation, validating a record takes as long as appending this many bytes. */
   private static final int BYTES_PER_RECORD = 256;
 
   private static final long RECORD_BYTES_ON_SHARD = 16 << 20;
@@ -30,33 +23,32 @@ public final class InflationBudget {
     this.leftRecordBytes = new AtomicLong(recordBytes);
   }
 
-  /** Also ends after 16 MiB of batches or 65,000 records, whether compressed or not. */
+  /** A budget that also runs out after 16 MiB of batches or 65,000 records, compressed or not. */
   public static InflationBudget onShard(long bytes) {
     return new InflationBudget(bytes, RECORD_BYTES_ON_SHARD);
   }
 
-  /** For a request of that many bytes. */
+  /** The budget for a request of the given size. */
   public static InflationBudget ofRequest(int requestBytes) {
     return of(Math.max(MAX_OF_BATCH, requestBytes * MAX_GROWTH));
   }
 
-  /** At most {@code bytes}. */
   public static InflationBudget of(long bytes) {
     return new InflationBudget(bytes, Long.MAX_VALUE);
   }
 
-  /** What the next batch may become. */
+  /** The most bytes that the next batch may decompress to. */
   public long ofBatch() {
     return Math.min(Math.max(0, leftBytes.get()), MAX_OF_BATCH);
   }
 
-  /** Counts a batch whose records are about to be checked; false if that is too much. */
+  /** Charges for a batch that is about to be validated; false if the budget is exceeded. */
   boolean admit(BatchHeader batch) {
     long cost = batch.sizeInBytes() + (long) batch.recordCount() * BYTES_PER_RECORD;
     return leftRecordBytes.addAndGet(-cost) >= 0;
   }
 
-  /** A batch became so much, or got so far. */
+  /** Charges the bytes decompressed from a batch, even if its validation stopped early. */
   void spend(long bytes) {
     leftBytes.addAndGet(-bytes);
   }

@@ -11,11 +11,7 @@ import org.apache.kafka.common.message.ResponseHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.RequestHeader;
 
-/**
- * Joins the encoded responses to {@link RequestSlices}. Their entries keep their order, and a topic
- * or group that spans slices gets one entry. The other fields are those of the last slice, which
- * has the newest throttle time, or of the first one that failed.
- */
+/** Joins the encoded responses to {@link RequestSlices}. Entries keep their order, and a topic or group that spans slices gets one entry. The other fields come from the first slice that failed, or else from the last slice, which has the latest throttle time. */
 public final class JoinedResponse {
   private final List<JoinedResponse> entries = new ArrayList<>();
   // Clients choose these keys, and a hash map compares colliding buffers one by one.
@@ -27,7 +23,7 @@ public final class JoinedResponse {
     add(first);
   }
 
-  /** Too slow for a shard. {@code frames} have their length prefix and no records. */
+  /** Must run in the background. {@code frames} have their length prefix and no records. */
   public static OutboundFrame of(RequestHeader request, List<ByteBuffer> frames) {
     JoinedResponse joined = new JoinedResponse(outline(request, frames.get(0)));
     frames.subList(1, frames.size()).forEach(frame -> joined.add(outline(request, frame)));
@@ -64,7 +60,7 @@ public final class JoinedResponse {
         earlier.add(child);
       }
     }
-    // Only now, since a request may name something twice, and then gets two entries.
+    // Index them afterwards, since a key that one slice repeats must keep both entries.
     for (JoinedResponse entry : entries.subList(before, entries.size())) {
       if (entry.struct.hasArray()) {
         byHead.put(entry.struct.head(), entry);

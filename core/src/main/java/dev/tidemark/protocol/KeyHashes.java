@@ -6,15 +6,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Bounds the work that one request's keys cause in Kafka's keyed collections, whether they hold the
- * request or its response.
+ * Bounds the work that one request's keys cause in Kafka's keyed collections, in both the request and its response.
  *
- * <p>Those are hash tables with linear probing. They grow by removing each entry, and a removal
- * reseats the rest of its run of occupied slots. A run thus costs the square of its length, or the
- * cube if its keys collide: a few kilobytes would block a shard for minutes.
+ * <p>Those collections are hash tables with linear probing. They grow by removing each entry, and a removal reinserts the rest of its run of occupied slots. A run thus costs the square of its length, or the cube if its keys collide: a few kilobytes would block a shard for minutes.
  */
 final class KeyHashes {
-  /** Entries of one array with the same hash. */
+  /** The limit on entries with the same hash in one array. */
   static final int MAX_EQUAL = 256;
 
   /** Enough for {@link #MAX_EQUAL} equal keys. */
@@ -29,7 +26,7 @@ final class KeyHashes {
 
   private static final int SMALLEST_TABLE = 5;
 
-  /** Each entry pays for itself, so that names whose hashes are equal by chance are accepted. */
+  /** Each entry adds to the allowance, so that names whose hashes collide by chance are accepted. */
   private long equalPairsLeft = (long) MAX_EQUAL * MAX_EQUAL;
 
   private long maxSteps = BASE_STEPS;
@@ -47,12 +44,12 @@ final class KeyHashes {
     this.sizing = sizing;
   }
 
-  /** A reader sizes its table for the array, which still grows once, for the last entry. */
+  /** Kafka's reader sizes the table for the array, but the table still grows for the last entry. */
   static KeyHashes ofRequest() {
     return new KeyHashes(Sizing.EXACT);
   }
 
-  /** A response's table grows from the smallest. */
+  /** A response's table grows from the minimum size. */
   static KeyHashes ofResponse() {
     return new KeyHashes(Sizing.SMALLEST);
   }
@@ -90,7 +87,7 @@ final class KeyHashes {
     }
   }
 
-  /** Fills half of a table and empties it again, as Kafka's does when it grows. */
+  /** Simulates one resize of Kafka's table: fills half of the slots and empties them again. */
   private void charge(String array, int[] hashes, int slots) {
     Table table = fill(array, hashes, slots / 2, slots);
     for (int entry = 0; entry < slots / 2; entry++) {
@@ -141,7 +138,7 @@ final class KeyHashes {
       slotOf[entry] = slot;
     }
 
-    /** Returns the slot that it had. */
+    /** Returns the entry's former slot. */
     int remove(int entry) {
       entries[slotOf[entry]] = 0;
       return slotOf[entry];

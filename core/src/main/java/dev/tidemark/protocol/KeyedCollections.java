@@ -10,7 +10,7 @@ public final class KeyedCollections {
 
   private KeyedCollections() {}
 
-  /** Makes room for {@code total} entries, including those that it has. */
+  /** Resizes the collection for {@code total} entries, including its current ones. */
   public static <E extends ImplicitLinkedHashCollection.Element> void reserve(
       ImplicitLinkedHashCollection<E> collection, int total) {
     List<E> entries = List.copyOf(collection);

@@ -16,19 +16,15 @@ import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps large requests from holding a shard.
+ * Keeps large requests from blocking a shard.
  *
- * <p>A shard parses only small frames; the others are read in the background. If their entries are
- * independent, they are cut into {@link RequestSlices}, which pass the access rule and the handler
- * one after the other, as if the client had sent them so. That also keeps Kafka's hash tables small
- * ({@link KeyHashes}). A request that takes effect as a whole has a lower limit on its entries
- * instead ({@link RequestShape}).
+ * <p>A shard parses only small frames; large ones are parsed in the background. A request with independent entries is split into {@link RequestSlices}, which pass through the access rule and the handler in order, as if the client had sent them separately. This also keeps Kafka's hash tables small ({@link KeyHashes}). A request that takes effect atomically has a lower limit on its entries instead ({@link RequestShape}).
  */
 public final class LargeRequests {
-  /** The background queue. One per shard, so that large requests take one core at most. */
+  /** The background queue for clients. There is one per shard, so it uses at most one core. */
   public static final String QUEUE = "large-requests";
 
-  /** The same for other nodes, so that clients cannot delay replication. */
+  /** A separate queue for other nodes, so that clients cannot delay replication. */
   public static final String QUEUE_OF_NODES = "large-node-requests";
 
   /** After the API key, its version and the correlation id. */
@@ -41,7 +37,7 @@ public final class LargeRequests {
 
   private LargeRequests() {}
 
-  /** True if the frame is for {@link #read}. Looks at no more than a slice's entries. */
+  /** True if the frame must be parsed with {@link #read}. Scans at most one slice's entries. */
   public static boolean isLarge(ByteBuffer frame) {
     if (frame.remaining() < CountedReadable.FROM_BYTES || !isKnown(frame)) {
       return false;
@@ -59,11 +55,11 @@ public final class LargeRequests {
       reader.skipStruct(bodySchema(frame));
       return false;
     } catch (RuntimeException e) {
-      return true; // also if it is malformed, since Kafka's reader may get further
+      return true; // even if it is malformed, since Kafka's reader may get further
     }
   }
 
-  /** Of a frame that {@link #isLarge}; null if it has none, or is malformed. */
+  /** Returns the client id of a large frame, or null if it is absent or malformed. */
   public static @Nullable String clientIdOf(ByteBuffer frame) {
     int at = frame.position() + CLIENT_ID_AT + Short.BYTES;
     int length = frame.getShort(at - Short.BYTES);
@@ -72,10 +68,7 @@ public final class LargeRequests {
         : StandardCharsets.UTF_8.decode(frame.slice(at, length)).toString();
   }
 
-  /**
-   * Throws if the header has too many tagged fields for Kafka's reader. {@link #isLarge} does not
-   * look at the frames of unknown versions.
-   */
+  /** Throws if the header has too many tagged fields for Kafka's reader. This covers unsupported versions, which {@link #isLarge} does not scan. */
   static void checkHeader(ByteBuffer frame) {
     if (frame.remaining() > RequestSlices.MAX_ENTRIES
         && ApiKeys.hasId(frame.getShort(frame.position()))
@@ -95,14 +88,11 @@ public final class LargeRequests {
       reader.skip(bodySchema(frame).get("transactional_id").def.type);
       return fields.getShort() == 0;
     } catch (RuntimeException e) {
-      return false; // it would only have closed the connection
+      return false; // a malformed request would only close the connection
     }
   }
 
-  /**
-   * As {@link ReceivedRequest#parse}, for a frame that {@link #isLarge}. Too slow for a shard. If
-   * the result has slices, its body is that of the first.
-   */
+  /** Like {@link ReceivedRequest#parse}, for a large frame. Must run in the background. If the result has slices, its body is the first slice. */
   public static ReceivedRequest read(ByteBuffer frame) {
     int sizeInBytes = frame.remaining();
     try {
@@ -145,7 +135,7 @@ public final class LargeRequests {
       body = outline(header, frameBody);
     }
     if (!RepeatedKeys.KEYED_APIS.contains(header.apiKey())) {
-      // Across all slices. Reading a request without keys takes only linear time.
+      // Remove duplicates across all slices. A request without keys is parsed in linear time.
       var data = ReceivedRequest.withoutRepetitions(header, frameBody);
       var distinct = MessageUtil.toByteBufferAccessor(data, header.apiVersion()).buffer();
       body = outline(header, distinct);
@@ -163,11 +153,11 @@ public final class LargeRequests {
     long committedIdBytes =
         (long) Utils.utf8Length(committingGroup(first)) * (body.entries() - body.children().size());
     if (first.excess() == null && committedIdBytes > RequestText.MAX_REPEATED_CHARS) {
-      // Now, since the handler would notice it only once it has committed some slices.
+      // Fail up front: the handler would notice only after it has committed some slices.
       slices =
           slices.failingWith(
               Errors.INVALID_COMMIT_OFFSET_SIZE.exception(
-                  "The group id times the offsets exceeds %d bytes. Use a shorter group id or commit fewer offsets."
+                  "The length of the group id times the number of offsets exceeds %d bytes. Use a shorter group id or commit fewer offsets."
                       .formatted(RequestText.MAX_REPEATED_CHARS)));
       first = slices.read(0);
     }
@@ -189,7 +179,7 @@ public final class LargeRequests {
     return data instanceof TxnOffsetCommitRequestData commit ? commit.groupId() : "";
   }
 
-  /** As the controller's; null for an API without that limit. */
+  /** Returns the error that the controller would use, or null for an API without that limit. */
   private static @Nullable Errors errorForTooManyChanges(ApiKeys api) {
     return switch (api) {
       case CREATE_TOPICS,

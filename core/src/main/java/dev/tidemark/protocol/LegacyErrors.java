@@ -3,7 +3,7 @@ package dev.tidemark.protocol;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Replaces error codes that are newer than a request's version with ones its client knows. */
+/** Replaces error codes that are newer than a request's version with ones its client supports. */
 public final class LegacyErrors {
   private static final short FIRST_FETCH_WITH_STORAGE_ERROR = 6;
   private static final short FIRST_METADATA_WITH_LISTENER_ERROR = 6;

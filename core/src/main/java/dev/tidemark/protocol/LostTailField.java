@@ -15,20 +15,17 @@ import org.apache.kafka.common.requests.ResponseHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is asked and told of lost tails: a tagged field of our own, in DescribeLogDirs where
- * something is read and in AlterReplicaLogDirs where something is changed. Kafka's brokers and
- * clients skip it. The request beside it names no folders, so that who skips it changes nothing.
+ * The tagged field that carries lost-tail commands and their results. Reads use DescribeLogDirs and changes use AlterReplicaLogDirs. Kafka's brokers and clients skip the field, and the enclosing request names no log directory, so a broker that skips it changes nothing.
  *
- * <p>The question is text: words with spaces between. The answer is a byte, 0 or 1, and what was
- * asked for or why it is refused.
+ * <p>A command is text: words separated by spaces. A result is a status byte (0 for success, 1 for failure) followed by the requested content or an error message.
  */
 public final class LostTailField {
-  /** The tag, in requests and answers. */
+  /** The same in requests and responses. */
   static final int TAG = 10_000;
 
   private LostTailField() {}
 
-  /** Which of the two requests. */
+  /** The API that carries a command. */
   public enum Call {
     READ(ApiKeys.DESCRIBE_LOG_DIRS, 4),
     CHANGE(ApiKeys.ALTER_REPLICA_LOG_DIRS, 2);
@@ -41,7 +38,7 @@ public final class LostTailField {
       this.version = (short) version;
     }
 
-    /** The whole frame of a question, its length first. */
+    /** Encodes a command as a request frame, including the length prefix. */
     public ByteBuffer frame(String question, String clientId, int correlationId) {
       ApiMessage body =
           this == READ ? new DescribeLogDirsRequestData() : new AlterReplicaLogDirsRequestData();
@@ -50,8 +47,8 @@ public final class LostTailField {
       return ((OutboundFrame.Bytes) frame.parts().get(0)).buffer();
     }
 
-    /** The answer in a frame behind its length; null when it tells nothing of lost tails. */
-    public @Nullable Answer answer(ByteBuffer frame) {
+    /** Parses a response frame without its length prefix. Returns null if it lacks the field. */
+    public @Nullable Answer parseResult(ByteBuffer frame) {
       ResponseHeader unused = ResponseHeader.parse(frame, api.responseHeaderVersion(version));
       return answerIn(
           AbstractResponse.parseResponse(api, new ByteBufferAccessor(frame), version).data());
@@ -59,22 +56,21 @@ public final class LostTailField {
   }
 
   /**
-   * An answer.
-   *
-   * @param content what was asked for, or why it is refused as UTF-8
-   */
+ * The result of a command.
+ *
+ * @param content the requested content, or an error message in UTF-8
+ */
   public record Answer(boolean done, ByteBuffer content) {
     public String text() {
       return StandardCharsets.UTF_8.decode(content.duplicate()).toString();
     }
   }
 
-  /** Puts a question into a request. */
   public static void ask(ApiMessage request, String question) {
     put(request, question.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** The answer in a response; null when it tells nothing of lost tails. */
+  /** Returns null if the response lacks the field. */
   public static @Nullable Answer answerIn(ApiMessage response) {
     byte[] told = of(response);
     return told == null || told.length == 0
@@ -82,13 +78,12 @@ public final class LostTailField {
         : new Answer(told[0] == 0, ByteBuffer.wrap(told, 1, told.length - 1).slice());
   }
 
-  /** The question in a request, null when there is none. */
+  /** Returns null if the request lacks the field. */
   public static @Nullable String questionIn(ApiMessage request) {
     byte[] told = of(request);
     return told == null ? null : new String(told, StandardCharsets.UTF_8);
   }
 
-  /** Puts an answer into a response. */
   public static void answer(ApiMessage response, boolean done, byte[] content) {
     put(
         response,

@@ -4,17 +4,14 @@ import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarkerTopic;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Tagged fields of WriteTxnMarkers that let a leader recognize a request that was delayed until
- * after its retry. Before transaction version 2, its markers would end the next transaction.
- */
+/** Tagged fields of WriteTxnMarkers that let a leader recognize a request that arrives after its own retry. Before transaction version 2, its markers would end the producer's next transaction. */
 public final class MarkerFields {
   private static final int BROKER_ID_TAG = 10_090;
   private static final int BROKER_EPOCH_TAG = 10_091;
   private static final int SEQUENCE_TAG = 10_092;
   private static final int LEADER_EPOCH_TAG = 10_090;
 
-  /** The coordinator that sent a request; {@code sequence} grows with each one. */
+  /** The coordinator that sent a request; {@code sequence} increases with each request. */
   public record Sender(int brokerId, long brokerEpoch, long sequence) {}
 
   private MarkerFields() {}
@@ -41,7 +38,7 @@ public final class MarkerFields {
     TaggedLong.put(topic, LEADER_EPOCH_TAG, leaderEpoch);
   }
 
-  /** Returns -1 if the entry names none. */
+  /** Returns -1 if the entry lacks the field. */
   public static int leaderEpoch(WritableTxnMarkerTopic topic) {
     return (int) TaggedLong.get(topic, LEADER_EPOCH_TAG, -1);
   }

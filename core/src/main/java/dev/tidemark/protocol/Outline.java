@@ -4,12 +4,11 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Where a struct lies in an encoded message, and the entries of the one array at which it can be
- * divided or joined. Positions are absolute in {@code bytes}; ends are exclusive.
+ * The position of a struct in an encoded message, and the entries of the one array at which it can be split or joined. Positions are absolute in {@code bytes}; ends are exclusive.
  *
- * @param arrayStart of the array's length; {@code end} without such an array
+ * @param arrayStart the position of the array's length; {@code end} without such an array
  * @param children empty without such an array
- * @param entries of all arrays within it, and its tagged fields, plus one for itself
+ * @param entries the number of nested array entries and tagged fields, plus one for the struct
  * @param failed whether its own {@code error_code} is set
  */
 record Outline(

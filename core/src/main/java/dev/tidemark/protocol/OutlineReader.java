@@ -11,10 +11,7 @@ import org.apache.kafka.common.protocol.types.Type;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Walks an encoded message by its schema. Unlike Kafka's readers, it fills no hash table, so its
- * work is linear in the bytes. It throws as they do if the message is malformed.
- */
+/** Scans an encoded message by its schema. Unlike Kafka's readers, it fills no hash table, so its work is linear in the size. Like them, it throws if the message is malformed. */
 final class OutlineReader {
   private final ByteBuffer bytes;
   private final int maxEntries;
@@ -23,25 +20,25 @@ final class OutlineReader {
   private int entries;
   private long chars;
 
-  /** Advances {@code bytes}. Beyond either limit, it throws {@link RequestLimitException}. */
+  /** The reader advances {@code bytes}, and throws {@link RequestLimitException} at either limit. */
   OutlineReader(ByteBuffer bytes, int maxEntries, long maxChars) {
     this.bytes = bytes;
     this.maxEntries = maxEntries;
     this.maxChars = maxChars;
   }
 
-  /** Also applies {@link CollidingKeys} to what {@link #skipStruct} passes. */
+  /** Also applies {@link CollidingKeys} to the entries that {@link #skipStruct} skips. */
   OutlineReader checkingKeys() {
     keys = new CollidingKeys();
     return this;
   }
 
-  /** Of all arrays so far, and the tagged fields. */
+  /** The number of array entries and tagged fields so far. */
   int entries() {
     return entries;
   }
 
-  /** The last array of a struct is the one to divide, down to {@code depth} levels. */
+  /** Outlines a struct at its last array, recursively for up to {@code depth} levels. */
   Outline read(Schema schema, int depth) {
     BoundField[] fields = schema.fields();
     int divided = depth == 0 ? -1 : lastArray(fields);
@@ -100,7 +97,7 @@ final class OutlineReader {
     return children;
   }
 
-  /** Returns its first field, if that is a plain value. */
+  /** Skips a struct and returns its first field, if that is a plain value. */
   @Nullable Object skipStruct(Schema schema) {
     Object first = null;
     BoundField[] fields = schema.fields();
@@ -174,7 +171,7 @@ final class OutlineReader {
     }
   }
 
-  /** The length of an array as it is encoded. */
+  /** Encodes the length prefix of an array. */
   static ByteBuffer encodeLength(int length, boolean flexible) {
     ByteBuffer encoded = ByteBuffer.allocate(Integer.BYTES + 1);
     if (flexible) {

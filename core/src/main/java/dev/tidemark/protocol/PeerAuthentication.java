@@ -15,12 +15,12 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** The client's side of SASL on one connection to another node, with renewals (KIP-368). */
+/** The client side of SASL on one connection to another node, with re-authentication (KIP-368). */
 final class PeerAuthentication {
   private static final short HANDSHAKE_VERSION = 1;
   private static final short AUTHENTICATE_VERSION = 2;
 
-  /** Leaves time for requests that the peer has received and not started yet. */
+  /** Leaves time for requests that the peer has received but not yet started. */
   private static final double RENEW_AT_SHARE = 0.8;
 
   /** The connection; it ignores all calls once it has ended. */
@@ -45,7 +45,7 @@ final class PeerAuthentication {
     this.channel = channel;
   }
 
-  /** True if a request may leave now. Otherwise an authentication runs, or is started. */
+  /** Returns true if a request may be sent now. Otherwise starts an authentication, unless one is in progress. */
   boolean ensureAuthenticated() {
     if (!running && dialer.clock().monotonicMs() >= renewAtMs) {
       running = true;
@@ -85,7 +85,7 @@ final class PeerAuthentication {
             });
   }
 
-  /** Empty when the exchange is complete, which for SCRAM includes the proof of the server. */
+  /** Empty when the exchange is complete, which for SCRAM includes verifying the server's proof. */
   private Optional<byte[]> nextToken(byte[] challenge) throws IOException {
     if (client == null) {
       client = dialer.login().newClient(host);

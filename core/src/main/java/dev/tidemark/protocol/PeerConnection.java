@@ -19,12 +19,7 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ResponseHeader;
 import org.jspecify.annotations.Nullable;
 
-/**
- * This node's requests to another node, over one connection that is opened with the first request
- * and again with the next one after it was lost. Answers come in the order of the requests, so one
- * that is late holds up all behind it: with its time-out the connection ends, and all fail. Owned
- * by one shard. With a {@link SaslDialer}, requests wait while the connection authenticates.
- */
+/** Sends this node's requests to another node over one connection, which is opened on the first request and reopened on the next one after a disconnect. Responses arrive in request order, so a late one blocks all others: its timeout closes the connection and fails every request in flight. With a {@link SaslDialer}, requests wait while the connection authenticates. Owned by one shard. */
 public final class PeerConnection implements AutoCloseable {
   private final Dialer dialer;
   private final Timers timers;
@@ -37,34 +32,34 @@ public final class PeerConnection implements AutoCloseable {
   private int correlationId;
   private boolean closed;
 
-  /** Why a request has no answer; whether the peer carried it out is not known. */
+  /** Why a request got no response. The peer may still have executed it. */
   public enum Failure {
-    /** No process serves that port. */
+    /** No process listens on the port. */
     REFUSED,
-    /** The host was not reached. */
+    /** The host could not be reached. */
     UNREACHABLE,
-    /** The connection ended before the answer came. */
+    /** The connection closed before the response arrived. */
     DISCONNECTED,
-    /** The answer did not come in time. */
+    /** The response did not arrive in time. */
     TIMED_OUT,
     /** The response could not be decoded, or the request could not be encoded. */
     UNREADABLE;
 
-    /** Kafka's word for it. */
+    /** The corresponding Kafka error. */
     public Errors error() {
       return this == TIMED_OUT ? Errors.REQUEST_TIMED_OUT : Errors.NETWORK_EXCEPTION;
     }
   }
 
-  /** The end of one request. Exactly one of the methods is called, never within the request. */
+  /** Receives a request's outcome. Exactly one method is called, never from within {@code send}. */
   public interface Answer {
-    /** What the peer said. Records in it lie in memory that is valid during this call only. */
+    /** Receives the response. Its records are valid only during this call. */
     void onResponse(ApiMessage response);
 
     void onFailed(Failure failure);
   }
 
-  /** A connection to come, to be opened when it is needed. */
+  /** Does not connect until the first request is sent. */
   public PeerConnection(Dialer dialer, Timers timers, String clientId, String host, int port) {
     this.dialer = dialer;
     this.timers = timers;
@@ -73,24 +68,21 @@ public final class PeerConnection implements AutoCloseable {
     this.port = port;
   }
 
-  /**
-   * What to do when a connection that stood has ended, also when no request was under way; not when
-   * it is closed here. What has failed with it was told before.
-   */
+  /** Sets the action to run when an established connection is lost, even an idle one, but not when this side closes it. The action runs after the requests in flight have failed. */
   public void whenLost(Runnable action) {
     whenLost = action;
   }
 
-  /** How many requests wait for their answers. */
+  /** The number of requests that await a response. */
   public int unanswered() {
     return unanswered.size();
   }
 
   /**
-   * Sends a request in one version of its API.
-   *
-   * @param timeoutMs from now on, at least 1
-   */
+ * Sends a request in the given API version.
+ *
+ * @param timeoutMs measured from now, at least 1
+ */
   public void send(ApiKeys api, short version, ApiMessage request, long timeoutMs, Answer answer) {
     if (closed) {
       throw new IllegalStateException("The connection to " + host + ":" + port + " is closed");
@@ -115,7 +107,7 @@ public final class PeerConnection implements AutoCloseable {
     }
   }
 
-  /** Its sender waits for one of the two callbacks, so an exception would leave it waiting. */
+  /** Fails the request through its callback, since an exception would leave the sender waiting. */
   private void failUnencodable(Sent sent, RuntimeException cause) {
     sent.written = true;
     unanswered.add(sent);
@@ -126,11 +118,11 @@ public final class PeerConnection implements AutoCloseable {
             failAll(Failure.UNREADABLE);
           }
           throw new ContainedException(
-              "a %s request to %s:%d fails".formatted(sent.api.name, host, port), cause);
+              "could not encode a %s request to %s:%d".formatted(sent.api.name, host, port), cause);
         });
   }
 
-  /** Ends the connection. What has no answer yet gets none. */
+  /** Closes the connection without completing the requests in flight. */
   @Override
   public void close() {
     closed = true;
@@ -140,7 +132,7 @@ public final class PeerConnection implements AutoCloseable {
     hangUp();
   }
 
-  /** The same, but those who wait for an answer are told first that it is disconnected. */
+  /** Closes the connection and fails the requests in flight with {@code DISCONNECTED}. */
   public void failAndClose() {
     closed = true;
     whenLost = () -> {};
@@ -167,7 +159,7 @@ public final class PeerConnection implements AutoCloseable {
     }
   }
 
-  /** Ends the connection first, so that a request made from a failure's callback opens another. */
+  /** Disconnects first, so that a request sent from a failure callback opens a new connection. */
   private void failAll(Failure failure) {
     List<Sent> failed = takeUnanswered();
     boolean stood = line != null && line.stood;
@@ -206,12 +198,12 @@ public final class PeerConnection implements AutoCloseable {
         return null;
       }
       return AbstractResponse.parseResponse(api, new ByteBufferAccessor(frame), version).data();
-    } catch (RuntimeException e) { // Kafka's generated readers throw what the byte brings about
+    } catch (RuntimeException e) { // Kafka's generated readers throw various exceptions on bad input
       return null;
     }
   }
 
-  /** A request on its way. */
+  /** A request that awaits its response. */
   private static final class Sent {
     private final int correlationId;
     private final ApiKeys api;
@@ -236,7 +228,7 @@ public final class PeerConnection implements AutoCloseable {
     }
   }
 
-  /** One connection, from the attempt on; deaf once it is not the current one any more. */
+  /** One connection, starting with the attempt to open it. It ignores events once it is replaced. */
   private final class Line
       implements Dialer.Attempt, Connection.Listener, PeerAuthentication.Channel {
     private final @Nullable PeerAuthentication authentication =
@@ -245,7 +237,7 @@ public final class PeerConnection implements AutoCloseable {
     private @Nullable Consumer<ByteBuffer> onSaslResponse;
     private boolean stood;
 
-    /** What cannot leave yet does once the connection stands and is authenticated. */
+    /** Writes the request, or leaves it queued until the connection is open and authenticated. */
     void send(Sent sent) {
       if (connection != null && (authentication == null || authentication.ensureAuthenticated())) {
         write(sent);
@@ -294,7 +286,7 @@ public final class PeerConnection implements AutoCloseable {
       }
     }
 
-    /** Requests that left before a re-authentication are answered before it. */
+    /** Requests sent before a re-authentication get their responses before it does. */
     private void onResponse(ByteBuffer frame) {
       Consumer<ByteBuffer> sasl = onSaslResponse;
       Sent oldest = unanswered.peek();
@@ -362,7 +354,7 @@ public final class PeerConnection implements AutoCloseable {
 
     @Override
     public void onDrained(Connection from) {
-      // Requests are small, and few are under way.
+      // Requests are small, and few are in flight.
     }
 
     @Override

@@ -2,11 +2,7 @@ package dev.tidemark.protocol;
 
 import java.nio.ByteBuffer;
 
-/**
- * The fast look at an uncompressed batch: one loop over lengths and varints in place, which either
- * finds the records well formed or leaves it to the thorough walk to say what is wrong. It keeps
- * its state in locals on purpose; it runs for every batch that clients produce.
- */
+/** The fast validation path for an uncompressed batch: one loop over the lengths and varints in place. If the records are not well formed, {@link RecordCursor} finds the cause. The state is deliberately kept in locals, since this runs for every produced batch. */
 final class PlainRecords {
   private static final long NO_TIMESTAMP = -1;
   private static final int POSITION_BITS = 32;
@@ -14,7 +10,7 @@ final class PlainRecords {
   private static final int TWO_BYTES = 0x3fff;
   private static final long UNUSUAL = -1;
 
-  /** The size -1, of what is null, as it is encoded. */
+  /** The encoding of the size -1, which means null. */
   private static final byte NULL_SIZE = 1;
 
   private int headRecordEnd;
@@ -24,7 +20,7 @@ final class PlainRecords {
   private long oldestMs;
   private long newestMs;
 
-  /** True when the batch holds exactly the stated records, each whole and numbered in order. */
+  /** True if the batch holds exactly the declared records, complete and with consecutive offsets. */
   boolean areWellFormed(ByteBuffer buffer, BatchHeader header) {
     int start = header.position() + BatchHeader.SIZE;
     int end = header.position() + (int) header.sizeInBytes();
@@ -69,7 +65,8 @@ final class PlainRecords {
       if (at != recordEnd) {
         return false;
       }
-      // The same position, known sooner: the next record is read before this one's sizes are added.
+      // Same value, but available earlier: the CPU reads the next record before it has added these
+      // sizes.
       at = recordEnd;
     }
     oldestMs = oldest;
@@ -77,11 +74,7 @@ final class PlainRecords {
     return at == end;
   }
 
-  /**
-   * A record's length, attributes, timestamp delta and offset delta out of its first eight bytes,
-   * where each number takes at most two: the record's size, the timestamp delta as encoded, and the
-   * bytes taken, from the top down.
-   */
+  /** Decodes a record's length, attributes, timestamp delta and offset delta from its first eight bytes, if each varint takes at most two. The result packs, from the high bits down, the record's size, the encoded timestamp delta and the number of bytes consumed. */
   private static long usualHead(long bigEndian, int index) {
     long word = Long.reverseBytes(bigEndian);
     int length = shortVarint(word);
@@ -99,7 +92,7 @@ final class PlainRecords {
         | taken;
   }
 
-  /** A varint of one or two bytes, as encoded, or -1. */
+  /** Returns a varint of one or two bytes, still zigzag-encoded, or -1 if it is longer. */
   private static int shortVarint(long word) {
     int low = (int) word & 0x7f;
     if ((word & 0x80) == 0) {
@@ -112,7 +105,7 @@ final class PlainRecords {
     return 1 + (int) (word >>> 7 & 1);
   }
 
-  /** Reads the same of any record, byte by byte; where it ends, or -1. */
+  /** Decodes the same fields of any record, byte by byte. Returns the position after them, or -1. */
   private int readHead(ByteBuffer buffer, int start, int end, int index) {
     long read = varint(buffer, start);
     int length = (int) (read >> POSITION_BITS);
@@ -135,7 +128,7 @@ final class PlainRecords {
     return (b < 0 || (int) (read >> POSITION_BITS) != index) ? -1 : (int) read;
   }
 
-  /** Where a record's value ends, or -1; what its sizes lead to may lie beyond the record. */
+  /** Returns the position after the value, which may be beyond the record, or -1. */
   private int skipKeyAndValue(ByteBuffer buffer, int start, int end) {
     byte size = buffer.get(start);
     if (size == NULL_SIZE) {
@@ -143,13 +136,13 @@ final class PlainRecords {
       return skipSized(buffer, start + 1, end);
     }
     if ((size & 1) != 0) {
-      return -1; // negative, in more bytes than it takes or not allowed at all
+      return -1; // a negative size that is invalid or not minimally encoded
     }
     int keyEnd = skipSized(buffer, start, end);
     return keyEnd < 0 ? -1 : skipSized(buffer, keyEnd, end);
   }
 
-  /** Where the bytes end that follow their size, or -1. A size is followed by one byte at least. */
+  /** Returns the position after a size-prefixed field, or -1. At least one byte follows a size. */
   private static int skipSized(ByteBuffer buffer, int at, int end) {
     int two = Short.reverseBytes(buffer.getShort(at));
     if ((two & 0x8081) == 0x80) { // the usual size: two bytes, not negative
@@ -160,7 +153,7 @@ final class PlainRecords {
     return size < -1 || size > end ? -1 : (int) read + Math.max(size, 0);
   }
 
-  /** Where the headers end, or -1. */
+  /** Returns the position after the headers, or -1. */
   private static int skipHeaders(ByteBuffer buffer, int start, int recordEnd) {
     long read = varint(buffer, start);
     int headers = (int) (read >> POSITION_BITS);
@@ -184,7 +177,7 @@ final class PlainRecords {
     return at;
   }
 
-  /** The number at a position, in the upper half, and the position after it, in the lower. */
+  /** Returns the varint's value in the upper 32 bits, and the position after it in the lower ones. */
   private static long varint(ByteBuffer buffer, int start) {
     int at = start;
     byte b = buffer.get(at++);
@@ -199,17 +192,17 @@ final class PlainRecords {
     return ((long) ((raw >>> 1) ^ -(raw & 1)) << POSITION_BITS) | at;
   }
 
-  /** True when all records of the batch looked at last have keys. */
+  /** True if all records of the last batch have keys. */
   boolean allKeyed() {
     return allKeyed;
   }
 
-  /** Their oldest timestamp; the largest long when none has one. */
+  /** The smallest timestamp in the last batch, or {@code Long.MAX_VALUE} if there is none. */
   long oldestMs() {
     return oldestMs;
   }
 
-  /** Their newest timestamp, or -1. */
+  /** The largest timestamp in the last batch, or -1 if there is none. */
   long newestMs() {
     return newestMs;
   }

@@ -7,12 +7,11 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tagged field that makes a partition of a ListOffsets request a follower's request for a read
- * point.
+ * The tagged field with which a follower requests a partition's read point through ListOffsets.
  *
- * @param topicId ListOffsets has only the name, which a later topic may reuse
- * @param round whether the leader must confirm its leadership by a round
- * @param missesBound whether the follower keeps rejecting consumers as too stale
+ * @param topicId needed because ListOffsets has only the name, which a later topic may reuse
+ * @param round whether the leader must confirm its leadership with a confirmation round
+ * @param missesBound whether the follower keeps rejecting consumers because it is too stale
  * @param matchesLeader false until a Fetch response in this epoch has included the partition
  */
 public record ReadPointField(
@@ -48,7 +47,7 @@ public record ReadPointField(
     return null;
   }
 
-  /** The client library cannot send tagged fields, so it asks for read points by its client id. */
+  /** The client library cannot send tagged fields, so it requests read points through its client id. */
   public static boolean isImpliedBy(@Nullable String clientId) {
     return clientId != null && clientId.endsWith("-read-points");
   }

@@ -19,15 +19,12 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request as it came: header and body. The body refers to the frame's memory where it holds
- * records.
+ * A parsed request. Any records in the body refer to the frame's memory.
  *
- * @param unsupportedVersion true for an ApiVersions request of a version we do not know: it is
- *     answered in version 0 with the versions we do know (KIP-35), everything else of that kind is
- *     an {@link UnsupportedVersionException}
- * @param sizeInBytes of the whole frame
- * @param excess the limit that the request exceeds, if it is to get an error response for that
- * @param slices of a request that is handled in several events; {@code body} is then the first
+ * @param unsupportedVersion true for an ApiVersions request in an unsupported version, which gets a version 0 response with the supported versions (KIP-35); for other APIs, parsing throws {@link UnsupportedVersionException}
+ * @param sizeInBytes the size of the whole frame
+ * @param excess the error to respond with if the request exceeds a limit
+ * @param slices set if the request is handled in several events; {@code body} is then the first slice
  */
 public record ReceivedRequest(
     RequestHeader header,
@@ -37,7 +34,7 @@ public record ReceivedRequest(
     @Nullable ApiException excess,
     @Nullable RequestSlices slices) {
 
-  /** For answers without records. */
+  /** For responses without records. */
   public static final BaseRecords NO_RECORDS = MemoryRecords.EMPTY;
 
   /** A request within all limits. */
@@ -47,11 +44,11 @@ public record ReceivedRequest(
   }
 
   /**
-   * Parses a frame without its length prefix.
-   *
-   * @throws InvalidRequestException if the bytes are no request; the peer cannot be answered
-   * @throws UnsupportedVersionException if the version of a known API is not known
-   */
+ * Parses a frame without its length prefix.
+ *
+ * @throws InvalidRequestException if the frame is malformed, so that no response is possible
+ * @throws UnsupportedVersionException if the API is known but the version is not
+ */
   public static ReceivedRequest parse(ByteBuffer frame) {
     int sizeInBytes = frame.remaining();
     RequestHeader header = parseHeader(frame);
@@ -66,7 +63,7 @@ public record ReceivedRequest(
             sizeInBytes);
       }
       throw new UnsupportedVersionException(
-          "version %d of %s is not supported; known are %d to %d"
+          "version %d of %s is not supported; the supported versions are %d to %d"
               .formatted(version, api.name, api.oldestVersion(), api.latestVersion()));
     }
     return parseBody(header, frame, sizeInBytes);
@@ -94,7 +91,7 @@ public record ReceivedRequest(
     }
   }
 
-  /** The message of a request that is about to be sliced. */
+  /** Parses a request that is about to be sliced, and removes its duplicate entries. */
   static ApiMessage withoutRepetitions(RequestHeader header, ByteBuffer body) {
     ApiMessage data = header.apiKey().messageType.newRequest();
     data.read(new CountedReadable(header.apiKey(), header.apiVersion(), body), header.apiVersion());
@@ -129,14 +126,14 @@ public record ReceivedRequest(
             cause);
   }
 
-  /** Kafka's generated readers throw what the byte at hand brings about. */
+  /** Wraps the various exceptions that Kafka's generated readers throw on malformed input. */
   static RuntimeException unreadable(String part, RuntimeException cause) {
     return cause instanceof InvalidRequestException || cause instanceof UnsupportedVersionException
         ? cause
         : new InvalidRequestException(part + " cannot be read: " + cause, cause);
   }
 
-  /** True if these records begin with a batch that is compressed with zstd (KIP-110). */
+  /** True if the first batch is compressed with zstd (KIP-110). */
   public static boolean isZstd(ByteBuffer records) {
     if (records.remaining() < BatchHeader.SIZE) {
       return false;

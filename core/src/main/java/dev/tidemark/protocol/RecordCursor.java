@@ -6,11 +6,7 @@ import java.nio.ByteBuffer;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Walks the records of one batch and checks their structure, keeping nothing of keys and values. An
- * uncompressed batch is walked where it lies; a compressed one passes through a small window, so
- * that memory stays bounded however far it inflates. Nothing is allocated per record.
- */
+/** Iterates over the records of one batch and validates their structure, skipping keys and values. An uncompressed batch is read in place. A compressed one is streamed through a small buffer, so memory use does not depend on its decompressed size. Nothing is allocated per record. */
 final class RecordCursor implements AutoCloseable {
   private static final int WINDOW_BYTES = 8192;
   private static final int MAX_VARINT_SHIFT = 28;
@@ -50,12 +46,12 @@ final class RecordCursor implements AutoCloseable {
     this.consumedBefore = -at;
   }
 
-  /** A walk over the batch under {@code header}, which lies wholly in {@code buffer}. */
+  /** Returns a cursor over the batch at {@code header}, all of which must be in {@code buffer}. */
   static RecordCursor over(ByteBuffer buffer, BatchHeader header) {
     return over(buffer, header, InflationBudget.MAX_OF_BATCH);
   }
 
-  /** The same, which fails when the records are compressed and become more than that. */
+  /** Returns a cursor that fails if the records decompress to more than the given size. */
   static RecordCursor over(ByteBuffer buffer, BatchHeader header, long maxInflatedBytes) {
     int start = header.position() + BatchHeader.SIZE;
     int end = header.position() + (int) header.sizeInBytes();
@@ -67,12 +63,12 @@ final class RecordCursor implements AutoCloseable {
         ByteBuffer.allocate(WINDOW_BYTES), 0, 0, header.compressionId(), payload, maxInflatedBytes);
   }
 
-  /** A record that states a greater length is a fault, before it is decompressed. */
+  /** Rejects any record that declares a greater length, before decompressing it. */
   void limitRecordBytes(int maxBytes) {
     maxRecordBytes = maxBytes;
   }
 
-  /** Goes on to the next record; false when it is not well formed, see {@link #fault}. */
+  /** Advances to the next record. Returns false if it is malformed; see {@link #fault}. */
   boolean next() {
     try {
       return readRecord();
@@ -89,7 +85,7 @@ final class RecordCursor implements AutoCloseable {
       return false;
     }
     if (length < 0) {
-      return fail("a record states the length " + length);
+      return fail("a record has the invalid length " + length);
     }
     if (length > maxRecordBytes) {
       return fail(
@@ -106,14 +102,14 @@ final class RecordCursor implements AutoCloseable {
     skip(readVarint(), true, "value");
     int headers = readVarint();
     if (fault == null && (headers < 0 || headers > length)) {
-      return fail("a record states " + headers + " headers");
+      return fail("a record declares " + headers + " headers");
     }
     for (int i = 0; i < headers && fault == null; i++) {
       skip(readVarint(), false, "header key");
       skip(readVarint(), true, "header value");
     }
     if (fault == null && consumed() - start != length) {
-      fail("a record states " + length + " bytes but has " + (consumed() - start));
+      fail("a record declares " + length + " bytes but has " + (consumed() - start));
     }
     return fault == null;
   }
@@ -124,7 +120,7 @@ final class RecordCursor implements AutoCloseable {
     }
     sawIrregularNull |= size < -1;
     if (size < 0 && !nullable) {
-      fail("a record states the " + what + " length " + size);
+      fail("a record has the invalid " + what + " length " + size);
       return;
     }
     int left = Math.max(size, 0);
@@ -132,7 +128,7 @@ final class RecordCursor implements AutoCloseable {
       left -= end - at;
       at = end;
       if (!refill()) {
-        fail("a record's " + what + " goes beyond the batch");
+        fail("a record's " + what + " extends beyond the batch");
         return;
       }
     }
@@ -155,7 +151,7 @@ final class RecordCursor implements AutoCloseable {
   private @Nullable InputStream stream() throws IOException {
     if (inflated == null && payload != null) {
       if (compressionId == Codecs.SNAPPY_ID && !SnappyLengths.arePossible(payload)) {
-        throw new IOException("a snappy block claims an impossible size");
+        throw new IOException("a snappy block declares an impossible size");
       }
       inflated = Codecs.inflate(compressionId, payload);
     }
@@ -172,7 +168,7 @@ final class RecordCursor implements AutoCloseable {
     end = 0;
     if (consumedBefore >= maxInflatedBytes) {
       inflatesTooFar = true;
-      fail("its records inflate to more than " + maxInflatedBytes + " bytes");
+      fail("its records decompress to more than " + maxInflatedBytes + " bytes");
       return false;
     }
     int read = stream.read(window.array(), window.arrayOffset(), WINDOW_BYTES);
@@ -187,7 +183,7 @@ final class RecordCursor implements AutoCloseable {
   private int readByte() throws IOException {
     if (at == end && !refill()) {
       if (fault == null) {
-        fail("its records end in the middle of one");
+        fail("the batch ends in the middle of a record");
       }
       return 0;
     }
@@ -199,7 +195,7 @@ final class RecordCursor implements AutoCloseable {
     int raw = b & 0x7f;
     for (int shift = 7; b < 0; shift += 7) {
       if (shift > MAX_VARINT_SHIFT) {
-        fail("a number of a record has more than five bytes");
+        fail("a varint has more than five bytes");
         return 0;
       }
       b = readByte();
@@ -213,7 +209,7 @@ final class RecordCursor implements AutoCloseable {
     long raw = b & 0x7f;
     for (int shift = 7; b < 0; shift += 7) {
       if (shift > MAX_VARLONG_SHIFT) {
-        fail("a number of a record has more than ten bytes");
+        fail("a varlong has more than ten bytes");
         return 0;
       }
       b = readByte();
@@ -229,17 +225,17 @@ final class RecordCursor implements AutoCloseable {
     return false;
   }
 
-  /** What is wrong with the batch, or null. */
+  /** Returns why the batch is malformed, or null. */
   @Nullable String fault() {
     return fault;
   }
 
-  /** True when the limit was reached: the records may be good or not. */
+  /** True if decompression stopped at the limit. The records may or may not be valid. */
   boolean inflatesTooFar() {
     return inflatesTooFar;
   }
 
-  /** So much was decompressed so far; 0 when nothing is compressed. */
+  /** The bytes decompressed so far; 0 for an uncompressed batch. */
   long inflatedBytes() {
     return payload == null ? 0 : consumedBefore + end;
   }

@@ -7,13 +7,9 @@ import org.apache.kafka.common.message.AlterPartitionRequestData.PartitionData;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
- * A leader asks the controller, in an AlterPartition request, to begin a new leader epoch, because
- * its log was closed meanwhile and may have lost what was not synced. It is told in a tagged field
- * of our own, which Kafka's controllers skip. With an empty ISR the request comes from any replica
- * that has lost its records, and takes that one out of the ISR and the ELR.
+ * The tagged field of AlterPartition with which a leader requests a new leader epoch, because its log was closed and may have lost unsynced records. Kafka's controllers skip it. With an empty ISR, the request comes from any replica that has lost its records, and removes that replica from the ISR and the ELR.
  *
- * <p>Two more fields qualify the request. A controller that skips them takes more from the sender
- * and less from its followers, which is as safe.
+ * <p>Two more fields qualify the request. A controller that skips them treats the sender's log as incomplete and keeps its followers electable, which is equally safe.
  */
 public final class RenewedLeadership {
   private static final int TAG = 10_000;
@@ -22,21 +18,17 @@ public final class RenewedLeadership {
 
   private RenewedLeadership() {}
 
-  /** The same request, which asks for a new epoch instead of an ISR. */
+  /** Marks the request as one for a new leader epoch rather than an ISR change, and returns it. */
   public static PartitionData ask(PartitionData request) {
     request.unknownTaggedFields().add(new RawTaggedField(TAG, new byte[0]));
     return request;
   }
 
-  /** Whether the request asks for a new epoch. */
   public static boolean isAskedFor(PartitionData request) {
     return has(request, TAG);
   }
 
-  /**
-   * Adds that no record is known to be lost: a renewal's log has reopened complete, and a
-   * withdrawal's may still do so.
-   */
+  /** Marks that no record is known to be lost: for a renewal, the log has reopened complete; for a withdrawal, it still may. */
   public static void markIntact(PartitionData request) {
     request.unknownTaggedFields().add(new RawTaggedField(INTACT_TAG, new byte[0]));
   }
@@ -45,7 +37,7 @@ public final class RenewedLeadership {
     return has(request, INTACT_TAG);
   }
 
-  /** Adds the followers that are isolated together with the leader that withdraws. */
+  /** Adds the followers that are isolated together with the withdrawing leader. */
   public static void putIsolatedPeers(PartitionData request, List<Integer> peers) {
     ByteBuffer ids = ByteBuffer.allocate(peers.size() * Integer.BYTES);
     peers.forEach(ids::putInt);

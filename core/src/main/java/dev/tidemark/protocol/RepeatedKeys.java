@@ -67,12 +67,12 @@ final class RepeatedKeys {
     this.isKeyed = KEYED_APIS.contains(api);
   }
 
-  /** Consumes {@code body}. Throws as a reader would if it is malformed. */
+  /** Consumes {@code body}. Throws as Kafka's reader would if it is malformed. */
   static void check(ApiKeys api, short version, ByteBuffer body) {
     new RepeatedKeys(api, body).skipStruct(api.messageType.requestSchemas()[version]);
   }
 
-  /** Returns the hash of the key: the first field, and the second too after a resource type. */
+  /** Returns the hash of the struct's key: its first field, or its first two if the first is a resource type. */
   private @Nullable Integer skipStruct(Schema schema) {
     BoundField[] all = schema.fields();
     int keyFields = all.length > 1 && all[0].def.type == Type.INT8 ? 2 : 1;
@@ -82,7 +82,7 @@ final class RepeatedKeys {
       hash = i < keyFields ? 31 * hash + Objects.hashCode(value) : hash;
     }
     if (api == ApiKeys.PRODUCE && all.length > 0 && all[0].def.type != Type.UUID) {
-      hash *= 31; // its key is the name and the topic id, of which a version has only one
+      hash *= 31; // the key is the name and the topic id, but each version has only one of them
     }
     return all.length == 0 || all[0].def.type.isArray() ? null : hash;
   }
@@ -118,7 +118,7 @@ final class RepeatedKeys {
     return null;
   }
 
-  /** Kafka's schema would collect them all, however many there are. None has keys. */
+  /** Skips the tagged fields, which have no keys. Kafka's schema would collect them without a limit. */
   private void skipTaggedFields() {
     for (int left = ByteUtils.readUnsignedVarint(body); left > 0; left--) {
       countField();

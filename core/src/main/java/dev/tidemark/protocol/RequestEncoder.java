@@ -5,7 +5,7 @@ import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Turns a request of this node to another one into a frame. */
+/** Encodes a request to another node as a frame. */
 public final class RequestEncoder {
   private RequestEncoder() {}
 

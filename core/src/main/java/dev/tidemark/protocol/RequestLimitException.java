@@ -15,10 +15,7 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A request for which an error in each entry would hold a shard as long as handling it. It gets one
- * error if its response has room for that. Otherwise its connection is closed.
- */
+/** Thrown for a request so large that building an error for each entry would block a shard as long as handling it. The client gets one top-level error if the response has such a field; otherwise its connection is closed. */
 public final class RequestLimitException extends InvalidRequestException {
   private static final long serialVersionUID = 1L;
 
@@ -38,22 +35,22 @@ public final class RequestLimitException extends InvalidRequestException {
         "the request's arrays have more than " + limit + " entries; send several requests");
   }
 
-  /** What to send for a frame that was rejected while it was read; null to close instead. */
+  /** The response to a frame that was rejected during parsing; null to close the connection instead. */
   public @Nullable OutboundFrame response() {
     return response;
   }
 
-  /** The same error for a request that is small enough for its API's usual error response. */
+  /** Converts this to a per-entry error, for a request that is small enough for one. */
   InvalidRequestException forEachEntry() {
     return new InvalidRequestException(getMessage());
   }
 
-  /** The same with a {@link #response}, if one error can stand for the request. */
+  /** Returns a copy with a {@link #response}, if the API has a top-level error. */
   RequestLimitException answering(RequestHeader header) {
     return response == null ? answering(header, asOneError(header)) : this;
   }
 
-  /** The same, or else with an error in each entry, which is too slow for a shard. */
+  /** Falls back to an error in each entry, and must therefore run in the background. */
   RequestLimitException answering(RequestHeader header, Supplier<ReceivedRequest> request) {
     ApiMessage error = asOneError(header);
     if (error != null) {
@@ -64,7 +61,7 @@ public final class RequestLimitException extends InvalidRequestException {
       RequestedKeys.checkErrorResponse(body.data());
       return answering(header, body.getErrorResponse(0, forEachEntry()).data());
     } catch (RuntimeException e) {
-      return this; // it exceeds another limit too
+      return this; // the request exceeds another limit too
     }
   }
 
@@ -77,7 +74,7 @@ public final class RequestLimitException extends InvalidRequestException {
                 header.apiKey(), header.apiVersion(), header.correlationId(), error));
   }
 
-  /** A response without entries; null if it has no error code that clients would heed. */
+  /** Returns a response with only a top-level error, or null if clients would not see one. */
   public @Nullable ApiMessage asOneError(RequestHeader header) {
     ApiKeys api = header.apiKey();
     short version = header.apiVersion();

@@ -5,16 +5,15 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /**
  * How much of an API's request a shard handles in one event.
  *
- * @param sliceDepth how many levels of nested arrays hold independent entries, such as 2 for topics
- *     and their partitions; 0 if the request takes effect as a whole
- * @param sliceEntries how many entries make a request large, and fit a slice
- * @param maxEntries of all arrays, in what cannot be divided
+ * @param sliceDepth how many levels of nested arrays hold independent entries, such as 2 for topics and their partitions; 0 if the request takes effect atomically
+ * @param sliceEntries the most entries in a slice; a request with more is large
+ * @param maxEntries the most array entries in a part that cannot be split
  */
 record RequestShape(int sliceDepth, int sliceEntries, int maxEntries) {
-  /** Kafka's validation takes about 0.1 ms for the configs of each. */
+  /** Kafka takes about 0.1 ms to validate each new topic's configs. */
   private static final int CONFIGURED_PER_SLICE = 250;
 
-  /** Their configs are validated, and applied to logs or groups that exist. */
+  /** Each resource's configs are validated, and then applied to existing logs or groups. */
   private static final int ALTERED_PER_SLICE = 100;
 
   /** Each slice is one batch in the offsets topic, so ordinary commits stay atomic. */
@@ -23,10 +22,10 @@ record RequestShape(int sliceDepth, int sliceEntries, int maxEntries) {
   /** For lists of users, filters, listeners and configs. */
   private static final int FEW = 5_000;
 
-  /** The controller derives the keys of each. */
+  /** The controller derives keys for each credential. */
   private static final int CREDENTIALS = 2_000;
 
-  /** A consumer names each of 20,000 topics twice, and a partition of each. */
+  /** Enough for a consumer that names each of 20,000 topics twice, and one partition of each. */
   private static final int PARTITIONS = 64_000;
 
   private RequestShape(int sliceDepth, int maxEntries) {
@@ -67,22 +66,23 @@ record RequestShape(int sliceDepth, int sliceEntries, int maxEntries) {
           DESCRIBE_TOPIC_PARTITIONS,
           DESCRIBE_LOG_DIRS ->
           new RequestShape(0, PARTITIONS);
-      // A broker names all that it hosts. FetchHandler has a limit for consumers.
+      // A broker names all partitions that it hosts. FetchHandler has a limit for consumers.
       case FETCH, ALTER_PARTITION, ASSIGN_REPLICAS_TO_DIRS ->
           new RequestShape(0, CountedReadable.MAX_FIELDS);
-      // A part could open what the rest denies, or take the caller's permission for the rest.
+      // One slice could allow what the next denies, or revoke the caller's permission to send the
+      // next.
       case CREATE_ACLS, DELETE_ACLS -> new RequestShape(0, LargeRequests.MAX_CHANGES);
       case ALTER_USER_SCRAM_CREDENTIALS -> new RequestShape(0, CREDENTIALS);
       default -> new RequestShape(0, FEW);
     };
   }
 
-  /** True if only the limit on fields applies, so that no broker is kept from replicating. */
+  /** True if only the limit on fields applies, so that replication is never blocked. */
   boolean isOfBrokers() {
     return maxEntries == CountedReadable.MAX_FIELDS;
   }
 
-  /** The entries that a whole request may have before it is rejected without being read. */
+  /** A request with more entries than this is rejected without being parsed. */
   int maxEntriesRead() {
     return Math.max(maxEntries, RepeatedKeys.MAX_ENTRIES);
   }

@@ -8,15 +8,12 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A large request as several of the same API, each with some of its entries, in their order. They
- * refer to the request's frame. Immutable, so any thread may read them.
- */
+/** A large request split into several requests of the same API, which keep the order of its entries and refer to its frame. Immutable, so any thread may read it. */
 public final class RequestSlices {
-  /** What a shard handles in one event, unless {@link RequestShape} says less. */
+  /** The most entries that a shard handles in one event, unless {@link RequestShape} overrides it. */
   public static final int MAX_ENTRIES = 1_000;
 
-  /** Of a request without its records, since the heap holds that several times. */
+  /** The size limit for a request without its records, since the heap holds several copies of that part. */
   static final int MAX_BYTES = 16 << 20;
 
   private final RequestHeader header;
@@ -56,7 +53,7 @@ public final class RequestSlices {
     return new RequestSlices(header, slices, records, null);
   }
 
-  /** The same slices, each of which fails with {@code cause}. */
+  /** Returns the same slices, each of which fails with {@code cause}. */
   RequestSlices failingWith(ApiException cause) {
     return new RequestSlices(header, slices, records, cause);
   }
@@ -65,7 +62,7 @@ public final class RequestSlices {
     return slices.size();
   }
 
-  /** Copies and parses one slice, which is too slow for a shard. Throws as parsing a frame does. */
+  /** Copies and parses one slice, and throws if it is malformed. Must run in the background. */
   public ReceivedRequest read(int index) {
     Piece slice = slices.get(index);
     ByteBuffer body = slice.parts.get(0).duplicate();
@@ -125,7 +122,7 @@ public final class RequestSlices {
       length++;
     }
 
-    /** Adjacent ranges become one, so that a slice takes little memory until it is read. */
+    /** Merges adjacent ranges, so that a slice takes little memory until it is read. */
     void append(ByteBuffer part, boolean isOfFrame) {
       if (isOfFrame && part.position() == frameEnd) {
         parts.get(parts.size() - 1).limit(part.limit());

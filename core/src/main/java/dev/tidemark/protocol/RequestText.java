@@ -8,9 +8,9 @@ import org.apache.kafka.common.protocol.types.Struct;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
-/** Limits on the strings of a request, which responses, records and messages repeat. */
+/** Limits the strings in a request, since responses, records and error messages repeat them. */
 public final class RequestText {
-  /** Names and ids up to this length count towards no limit. */
+  /** Names and ids up to this length do not count toward any limit. */
   public static final int ORDINARY_LENGTH = 255;
 
   /** How much text may be copied for the entries of one request. */
@@ -22,13 +22,13 @@ public final class RequestText {
 
   private RequestText() {}
 
-  /** True if the text can be written as a string of the protocol or of a record. */
+  /** True if the text fits in a string field of the protocol or of a record. */
   public static boolean fits(String text) {
     return text.length() <= Short.MAX_VALUE / MAX_BYTES_PER_CHAR
         || Utils.utf8Length(text) <= Short.MAX_VALUE;
   }
 
-  /** A byte that is not UTF-8 is read as U+FFFD, which takes three when it is written. */
+  /** An invalid UTF-8 byte is decoded as U+FFFD, which takes three bytes when it is encoded again. */
   static String encodable(String text) {
     if (text.indexOf('\uFFFD') >= 0 && !fits(text)) {
       throw new RequestLimitException(
@@ -38,10 +38,7 @@ public final class RequestText {
     return text;
   }
 
-  /**
-   * A long name or id is copied for each entry below it, as a group's id is for each offset.
-   * Returns why that is too much, or null. Consumes {@code body}, which must be well-formed.
-   */
+  /** Returns an error if long names or ids would be copied too often, or null. Each is copied once per nested entry, as a group id is for each offset. Consumes {@code body}, which must be well-formed. */
   static @Nullable InvalidRequestException excess(ApiKeys api, short version, ByteBuffer body) {
     RequestText text = new RequestText();
     long unused = text.countEntries(api.messageType.requestSchemas()[version].read(body));

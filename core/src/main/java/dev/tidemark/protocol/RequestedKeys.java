@@ -36,14 +36,9 @@ import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Removes repetitions from a request that has been read, before any access rule or handler sees it.
- * This covers the lists that have no key in the request but one in the response (see {@link
- * KeyHashes}), and those whose entries each ask for much. Error responses are built from the same
- * lists, so they are covered too.
- */
+/** Removes duplicate entries from a parsed request before any access rule or handler sees it. This covers the lists that are keyed in the response but not in the request (see {@link KeyHashes}), and those whose entries are expensive to serve. Error responses are built from the same lists, so they are covered too. */
 public final class RequestedKeys {
-  /** A response has some hundred bytes for each. */
+  /** Each name takes a few hundred bytes in a response. */
   static final int MAX_NAMES = 100_000;
 
   private final BiConsumer<String, List<?>> hashes;
@@ -59,7 +54,7 @@ public final class RequestedKeys {
     new RequestedKeys(hashes::add).normalizeAny(request);
   }
 
-  /** The same for a request whose keys never meet in one table, since it is sliced. */
+  /** Skips the hash check, since the keys of a sliced request never share one table. */
   static void removeRepetitions(ApiMessage request) {
     new RequestedKeys((array, keys) -> {}).normalizeAny(request);
   }
@@ -69,7 +64,7 @@ public final class RequestedKeys {
       data.setTopics(
           topics(data.topics(), 1, MetadataRequestTopic::name, MetadataRequestTopic::topicId));
     } else if (request instanceof DeleteTopicsRequestData data) {
-      // The controller deletes no topic that is named twice.
+      // Keep two copies, since the controller rejects a topic that is named twice.
       data.setTopics(topics(data.topics(), 2, DeleteTopicState::name, DeleteTopicState::topicId));
       data.setTopicNames(topics(data.topicNames(), 2, name -> name, name -> Uuid.ZERO_UUID));
     } else if (request instanceof DescribeTopicPartitionsRequestData data) {
@@ -88,7 +83,7 @@ public final class RequestedKeys {
       Set<String> seen = new HashSet<>();
       data.resources().removeIf(one -> !seen.add(one.resourceType() + " " + one.resourceName()));
     } else if (request instanceof JoinGroupRequestData data) {
-      // The coordinator would count each repetition as a member that supports the protocol.
+      // The coordinator would count each duplicate as a member that supports the protocol.
       Set<String> seen = new HashSet<>();
       var protocols =
           new JoinGroupRequestData.JoinGroupRequestProtocolCollection(data.protocols().size() + 1);
@@ -127,10 +122,7 @@ public final class RequestedKeys {
     }
   }
 
-  /**
-   * Throws {@link RequestLimitException} if a response would have too many entries for topic ids
-   * that it cannot name: they all have the same key.
-   */
+  /** Throws {@link RequestLimitException} if a response would have too many entries for topic ids without a name, which all have the same key. */
   public static void checkUnnamed(long topicIds) {
     if (topicIds > KeyHashes.MAX_EQUAL) {
       throw new RequestLimitException(
@@ -139,7 +131,7 @@ public final class RequestedKeys {
     }
   }
 
-  /** An error response names no topic that was requested by id. */
+  /** Checks the size of an error response, in which topics requested by id have no name. */
   public static void checkErrorResponse(ApiMessage request) {
     if (request instanceof MetadataRequestData data) {
       checkUnnamed(orNone(data.topics()).stream().filter(one -> isEmpty(one.name())).count());
@@ -169,7 +161,7 @@ public final class RequestedKeys {
     }
   }
 
-  /** Strings are the keys here, since a hash map copes with their collisions. */
+  /** Uses strings as keys, since a hash map handles their collisions efficiently. */
   private <T> List<T> topics(
       List<T> topics, int maxCopies, Function<T, @Nullable String> name, Function<T, Uuid> id) {
     Map<String, Integer> copies = new HashMap<>();
@@ -191,7 +183,7 @@ public final class RequestedKeys {
     return kept;
   }
 
-  /** As in Kafka, a partition's last offset counts. */
+  /** Merges duplicate topics. As in Kafka, a partition's last offset wins. */
   private List<DeleteRecordsTopic> merged(List<DeleteRecordsTopic> topics) {
     Map<String, Map<Integer, DeleteRecordsPartition>> byName = new LinkedHashMap<>();
     for (DeleteRecordsTopic topic : topics) {

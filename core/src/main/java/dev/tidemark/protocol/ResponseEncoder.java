@@ -9,10 +9,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.MessageSizeAccumulator;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 
-/**
- * Turns a response into a frame: one buffer of exactly the size needed, its length prefix included,
- * cut where records from a file come between.
- */
+/** Encodes a response as a frame: one buffer of exactly the required size, including the length prefix, which is split wherever file records are inserted. */
 public final class ResponseEncoder {
   private static final int LENGTH_BYTES = 4;
 

@@ -6,10 +6,7 @@ import dev.tidemark.env.Dialer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A dialer for a SASL listener. It opens plain connections; a {@link PeerConnection} that is given
- * one authenticates on them, because only it knows where a renewal fits between its requests.
- */
+/** A dialer for a SASL listener. It opens unauthenticated connections, which {@link PeerConnection} then authenticates, because only that class can fit a re-authentication between its requests. */
 public final class SaslDialer implements Dialer {
   private static final Logger LOG = LoggerFactory.getLogger(SaslDialer.class);
   private static final long LOG_INTERVAL_MS = 10_000;
@@ -45,7 +42,7 @@ public final class SaslDialer implements Dialer {
     return clock;
   }
 
-  /** Callers retry several times a second, so most failures get no line. */
+  /** Callers retry several times a second, so most failures are not logged. */
   void logFailure(String host, int port, String why) {
     if (clock.monotonicMs() >= nextLogMs) {
       nextLogMs = clock.monotonicMs() + LOG_INTERVAL_MS;

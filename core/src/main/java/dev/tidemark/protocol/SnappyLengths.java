@@ -2,11 +2,7 @@ package dev.tidemark.protocol;
 
 import java.nio.ByteBuffer;
 
-/**
- * Reads how large snappy data claims to become, because the decoder believes it and allocates that
- * much. No snappy data grows by more than about 21 times, so a larger claim is a lie. Both forms
- * are known that clients send: one raw block, or blocks in snappy-java's framing.
- */
+/** Checks the uncompressed size that snappy data declares, because the decoder allocates that much without checking. Snappy data expands at most about 21 times, so a larger size is invalid. Handles both formats that clients send: one raw block, and snappy-java's framing. */
 final class SnappyLengths {
   private static final long FRAMING_MAGIC = 0x82534E4150505900L;
   private static final int FRAMING_HEADER_BYTES = 16;
@@ -15,7 +11,7 @@ final class SnappyLengths {
 
   private SnappyLengths() {}
 
-  /** True when every block of the payload, from position to limit, claims a possible size. */
+  /** True if every block of the payload, from position to limit, declares a possible size. */
   static boolean arePossible(ByteBuffer payload) {
     int at = payload.position();
     int end = payload.limit();

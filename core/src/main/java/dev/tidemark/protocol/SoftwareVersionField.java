@@ -23,14 +23,14 @@ public final class SoftwareVersionField {
     TaggedLong.put(request, TAG, 1);
   }
 
-  /** Adds this node's release if the request asks for it. */
+  /** Adds this node's release if the request has the tag. */
   public static void respond(ApiVersionsRequestData request, ApiVersionsResponseData response) {
     if (TaggedLong.get(request, TAG, 0) == 1) {
       response.unknownTaggedFields().add(new RawTaggedField(TAG, CURRENT.getBytes(UTF_8)));
     }
   }
 
-  /** Returns null if the node does not know the field. */
+  /** Returns null if the node does not support the field. */
   public static @Nullable String get(ApiVersionsResponseData response) {
     return response.unknownTaggedFields().stream()
         .filter(field -> field.tag() == TAG)

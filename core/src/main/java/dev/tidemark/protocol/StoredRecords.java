@@ -10,16 +10,16 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.internals.CloseableIterator;
 import org.jspecify.annotations.Nullable;
 
-/** Batches as they stand in a file, record by record, for tools. */
+/** Decodes stored batches into individual records, for tools. */
 public final class StoredRecords {
   private StoredRecords() {}
 
   /**
-   * A record.
-   *
-   * @param control whether a coordinator wrote it, as the end of a transaction
-   * @param sequence null unless an idempotent producer wrote it
-   */
+ * A stored record.
+ *
+ * @param control whether it is a transaction marker
+ * @param sequence null unless an idempotent producer wrote it
+ */
   public record Stored(
       long offset,
       int leaderEpoch,
@@ -33,10 +33,9 @@ public final class StoredRecords {
   /** Identifies a record of an idempotent producer within a partition, across retries. */
   public record ProducerSequence(long producerId, short producerEpoch, int sequence) {}
 
-  /** A header of a record. */
   public record StoredHeader(String key, @Nullable ByteBuffer value) {}
 
-  /** All records of whole batches, except epoch markers; a part of one at the end is left out. */
+  /** Returns all records except epoch markers. An incomplete batch at the end is ignored. */
   public static List<Stored> of(ByteBuffer batches) {
     List<Stored> all = new ArrayList<>();
     for (MutableRecordBatch batch : MemoryRecords.readableRecords(batches).batches()) {
@@ -78,7 +77,7 @@ public final class StoredRecords {
     return from == null ? null : ByteBuffer.allocate(from.remaining()).put(from.duplicate()).flip();
   }
 
-  /** The offset after the last whole batch, which compaction may have emptied; -1 without one. */
+  /** The offset after the last complete batch, which compaction may have emptied; -1 without one. */
   public static long nextOffset(ByteBuffer batches) {
     long next = -1;
     for (MutableRecordBatch batch : MemoryRecords.readableRecords(batches).batches()) {

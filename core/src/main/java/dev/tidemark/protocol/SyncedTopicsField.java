@@ -9,18 +9,13 @@ import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
-/**
- * The topics of which a broker lost nothing in an unclean shutdown, because it synced them before
- * acknowledging. A tagged field of BrokerRegistration; it refers to the incarnation that {@link
- * KnownRegistrationField} names.
- */
+/** The tagged field of BrokerRegistration that lists the topics which lost no records in an unclean shutdown, because the broker synced them before acknowledging. It refers to the incarnation that {@link KnownRegistrationField} names. */
 public final class SyncedTopicsField {
   private static final int TAG = 10_011;
   private static final int UUID_BYTES = 2 * Long.BYTES;
 
   private SyncedTopicsField() {}
 
-  /** Adds the field to a request. */
   public static void put(BrokerRegistrationRequestData request, Set<Uuid> topicIds) {
     ByteBuffer out = ByteBuffer.allocate(topicIds.size() * UUID_BYTES);
     topicIds.stream().sorted().forEach(new ByteBufferAccessor(out)::writeUuid);
@@ -28,7 +23,7 @@ public final class SyncedTopicsField {
     request.unknownTaggedFields().sort(Comparator.comparingInt(RawTaggedField::tag));
   }
 
-  /** Present, even if empty, only when the log directories are those of the last incarnation. */
+  /** The field is present, possibly empty, only if the log directories are those of the last incarnation. */
   public static boolean isPresent(BrokerRegistrationRequestData request) {
     return request.unknownTaggedFields().stream().anyMatch(field -> field.tag() == TAG);
   }

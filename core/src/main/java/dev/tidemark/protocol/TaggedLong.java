@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
-/** A number of eight bytes in a tagged field (KIP-482) that Kafka's messages do not know. */
+/** Reads and writes a long in a tagged field (KIP-482) that Kafka's schemas do not define. */
 public final class TaggedLong {
   private TaggedLong() {}
 

@@ -9,8 +9,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 /**
  * The control record that ends a producer's transaction in one partition.
  *
- * @param version2 whether the coordinator has raised the epoch for it (KIP-890, KIP-1228)
- * @param leaderEpoch the partition's epoch as the coordinator knew it, or -1 for any
+ * @param version2 whether the coordinator has bumped the producer epoch for it (KIP-890, KIP-1228)
+ * @param leaderEpoch the partition's leader epoch in the coordinator's metadata, or -1 for any
  */
 public record TransactionMarker(
     TopicPartition partition,

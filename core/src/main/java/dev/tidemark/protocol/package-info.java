@@ -1,7 +1,4 @@
-/**
- * Kafka's wire format. The only place that touches those classes of kafka-clients that move between
- * its minor versions.
- */
+/** Kafka's wire format. Only this package uses the kafka-clients classes that move between minor versions. */
 @NullMarked
 package dev.tidemark.protocol;
 

@@ -4,11 +4,7 @@ import java.nio.ByteBuffer;
 import org.apache.kafka.common.memory.MemoryPool;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Memory in which raft builds a batch. It asks for room for the largest one, 8 MiB, and copies to a
- * larger buffer itself where one does not do; so it gets little, and the last buffer again if it
- * gave that back. Owned by the control shard.
- */
+/** The memory pool for Raft's batches. Raft requests the maximum batch size, 8 MiB, but grows a buffer that is too small by itself. So this pool returns small buffers, and reuses the last one released. Owned by the control shard. */
 final class BatchMemory implements MemoryPool {
   private static final int BYTES = 16 << 10;
 

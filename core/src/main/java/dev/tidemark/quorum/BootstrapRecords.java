@@ -9,16 +9,13 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
-/**
- * Records that a format leaves for the first active controller of a new cluster to append: the
- * first SCRAM credentials. One record batch, in a file beside {@code meta.properties}.
- */
+/** The records that {@code format} leaves for the first active controller of a new cluster to append: the initial SCRAM credentials. They are stored as one record batch, in a file beside {@code meta.properties}. */
 public final class BootstrapRecords {
   private static final String FILE = "bootstrap-records";
 
   private BootstrapRecords() {}
 
-  /** Writes the file durably; without records there is none. */
+  /** Writes the file durably, unless there are no records. */
   public static void write(Directory logDir, List<ApiMessageAndVersion> records, long nowMs)
       throws IOException {
     if (!records.isEmpty()) {
@@ -26,7 +23,7 @@ public final class BootstrapRecords {
     }
   }
 
-  /** The records; none without the file. */
+  /** Reads the records; empty if the file does not exist. */
   public static List<ApiMessageAndVersion> read(Directory logDir) throws IOException {
     List<ApiMessageAndVersion> records = new ArrayList<>();
     if (!logDir.exists(FILE)) {
@@ -34,7 +31,7 @@ public final class BootstrapRecords {
     }
     String path = logDir.path() + "/" + FILE;
     String damaged =
-        path + " is damaged. Delete it if the cluster has run before; otherwise format anew.";
+        path + " is damaged. Delete it if the cluster has run before; otherwise format again.";
     try {
       ByteBuffer batch = ByteBuffer.wrap(logDir.readAll(FILE));
       var unused = MetadataBatches.decode(path, batch, read -> records.addAll(read.records()));

@@ -6,30 +6,26 @@ import dev.tidemark.log.PartitionLog;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
-/**
- * A file that says where a metadata log ended when it was closed in order. A log that ends below it
- * at the next start was cut by somebody or lost files, which is not to be taken for a write that
- * was interrupted. It is gone while the log is open.
- */
+/** A marker file with the end offset of a metadata log that was closed cleanly. If the log is shorter at the next start, it was truncated or lost files, which must not be mistaken for an interrupted write. The file does not exist while the log is open. */
 final class CleanStopNote {
   static final String FILE = "tidemark-clean-end";
 
   private CleanStopNote() {}
 
-  /** How a log is to be opened whose every append was synced; strictly after a clean stop. */
+  /** How to open a log whose appends were all synced. After a clean shutdown, the end offset is checked too. */
   static LogOpening opening(Directory folder) throws IOException {
     if (folder.exists(FILE)) {
       String text = new String(folder.readAll(FILE), StandardCharsets.UTF_8).trim();
       try {
         return LogOpening.ofSyncedAppends(Long.parseLong(text));
       } catch (NumberFormatException e) {
-        return LogOpening.ofSyncedAppends(); // checked as after any other stop
+        return LogOpening.ofSyncedAppends(); // checked as after an unclean shutdown
       }
     }
     return LogOpening.ofSyncedAppends();
   }
 
-  /** Before anything is written to the log; durable when this returns. */
+  /** Deletes the marker durably. Call before writing to the log. */
   static void delete(Directory folder) throws IOException {
     if (folder.exists(FILE)) {
       folder.delete(FILE);
@@ -38,10 +34,10 @@ final class CleanStopNote {
   }
 
   /**
-   * Closes a log, and notes where it ended.
-   *
-   * @param clean true when all that it holds counts
-   */
+ * Closes a log, and writes the marker if the close is clean.
+ *
+ * @param clean whether the whole log is valid
+ */
   static void close(PartitionLog log, boolean clean) throws IOException {
     long endOffset = log.logEndOffset();
     log.close(clean);

@@ -9,11 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A lower bound of the metadata log's high watermark that survives a reopen or restart, after which
- * kafka-raft knows none.
+ * A lower bound of the metadata log's high watermark that survives a reopen or restart, after which kafka-raft has no high watermark.
  *
- * <p>The file holds the offset and its complement. It is overwritten in place and synced only once
- * per opening: an older value is still a lower bound, and a torn one counts as 0.
+ * <p>The file holds the offset and its complement. It is overwritten in place and synced only once per opening: an older value is still a lower bound, and a torn one counts as 0.
  */
 final class CommittedOffsetFile {
   private static final Logger LOG = LoggerFactory.getLogger(CommittedOffsetFile.class);
@@ -25,7 +23,7 @@ final class CommittedOffsetFile {
   private boolean synced;
   private boolean failing;
 
-  /** Reads the file. {@code knownOffset} is what this process knew before it reopened the log. */
+  /** Reads the file. {@code knownOffset} is the value from before this process reopened the log. */
   CommittedOffsetFile(Directory folder, long knownOffset, long logEndOffset) throws IOException {
     this.folder = folder;
     ByteBuffer stored = ByteBuffer.wrap(folder.exists(FILE) ? folder.readAll(FILE) : new byte[0]);

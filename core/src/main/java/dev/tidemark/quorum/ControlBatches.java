@@ -13,22 +13,19 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
 
-/**
- * Raft lists those who voted for a new leader in the order of a set, which differs from process to
- * process. A log whose bytes follow from its inputs has them in the order of their ids.
- */
+/** Makes leader change records deterministic. Raft lists the voters in set order, which differs between processes; this class sorts them by id. */
 final class ControlBatches {
   private static final Comparator<LeaderChangeMessage.Voter> BY_ID =
       Comparator.comparingInt(LeaderChangeMessage.Voter::voterId);
 
-  /** Kafka's format: the CRC covers everything behind it. */
+  /** In Kafka's batch format, the CRC covers all bytes after it. */
   private static final int CRC_AT = 17;
 
   private static final int CRC_FROM = CRC_AT + 4;
 
   private ControlBatches() {}
 
-  /** Sorts the lists in a leader-change record, in place; nothing else is changed. */
+  /** Sorts the voter lists of leader change records in place, and updates the CRC. */
   static void settle(ByteBuffer batches) {
     int at = batches.position();
     for (MutableRecordBatch batch : MemoryRecords.readableRecords(batches.slice()).batches()) {
@@ -46,7 +43,7 @@ final class ControlBatches {
         LeaderChangeMessage message = ControlRecordUtils.deserializeLeaderChangeMessage(record);
         message.voters().sort(BY_ID);
         message.grantingVoters().sort(BY_ID);
-        // Voters take the same room each, so the value keeps its length.
+        // Reordering does not change the length of the value.
         message.write(
             new ByteBufferAccessor(record.value()),
             new ObjectSerializationCache(),

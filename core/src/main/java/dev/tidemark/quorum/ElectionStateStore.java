@@ -10,7 +10,7 @@ import org.apache.kafka.raft.NamedQuorumStateStore;
 import org.apache.kafka.raft.generated.QuorumStateData;
 import org.apache.kafka.server.common.KRaftVersion;
 
-/** Where raft keeps its epoch and its vote: in {@code quorum-state}, synced before it goes on. */
+/** Stores Raft's epoch and vote in {@code quorum-state}. Each write is synced before it returns. */
 final class ElectionStateStore extends NamedQuorumStateStore {
   private static final short DATA_VERSION = 1;
 

@@ -8,7 +8,7 @@ import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.raft.Batch;
 import org.apache.kafka.raft.ControlRecord;
 
-/** Who votes, as the control records say that were committed or stand in a snapshot. */
+/** The voter set according to the committed control records and snapshots. */
 final class HeardVoters {
   private final ListenerName listenerName;
   private List<QuorumVoter> voters;
@@ -40,7 +40,7 @@ final class HeardVoters {
     return List.copyOf(read);
   }
 
-  /** By id; the static voters as long as nothing was heard. */
+  /** The voters, sorted by id; the static voters until a VotersRecord is read. */
   List<QuorumVoter> voters() {
     return voters;
   }

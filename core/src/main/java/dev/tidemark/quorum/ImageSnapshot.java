@@ -6,7 +6,7 @@ import org.apache.kafka.image.writer.ImageWriter;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.snapshot.SnapshotWriter;
 
-/** A metadata image on its way into a snapshot of raft, which takes lists of records. */
+/** Writes a metadata image to a Raft snapshot, grouping the records into batches. */
 final class ImageSnapshot implements ImageWriter {
   private static final int RECORDS_PER_BATCH = 1000;
 
@@ -33,7 +33,7 @@ final class ImageSnapshot implements ImageWriter {
     }
   }
 
-  /** {@code complete}: freezes the snapshot; else drops it. Without effect when closed. */
+  /** Freezes the snapshot if {@code complete}, and otherwise discards it. Further calls have no effect. */
   @Override
   public void close(boolean complete) {
     if (closed) {

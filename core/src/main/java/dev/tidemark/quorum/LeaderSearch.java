@@ -11,14 +11,12 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Asks all other controllers who leads while a Fetch request is overdue.
+ * Polls all other controllers for the current leader while a Fetch response is overdue.
  *
- * <p>Raft has one request in flight, and after its timeout tries a random bootstrap server, which
- * may be the silent one again. Only voters are notified of an election, so a broker would find the
- * new leader after its session there has expired.
+ * <p>Raft has one request in flight, and after its timeout tries a random bootstrap server, which may be the unresponsive one again. Only voters are notified of an election, so a broker might find the new leader only after its session there has expired.
  */
 final class LeaderSearch {
-  /** Between two requests to one controller. */
+  /** The interval between requests to one controller. */
   static final long INTERVAL_MS = 100;
 
   private final Timers timers;
@@ -29,10 +27,10 @@ final class LeaderSearch {
   private Timers.Timer timer;
 
   /**
-   * Begins after {@code delayMs}, with copies of {@code fetch}, and goes on until it is cancelled.
-   *
-   * @param connect is called then, for the connections that this search owns
-   */
+ * Starts sending copies of {@code fetch} after {@code delayMs}, until the search is canceled.
+ *
+ * @param connect called when the search starts; the search owns the connections that it returns
+ */
   LeaderSearch(
       Timers timers,
       FetchRequestData fetch,
@@ -76,7 +74,7 @@ final class LeaderSearch {
 
     @Override
     public void onFailed(PeerConnection.Failure failure) {
-      // That controller is asked again in the next round.
+      // The next round tries this controller again.
     }
   }
 }

@@ -1,17 +1,16 @@
 package dev.tidemark.quorum;
 
 /**
- * Who may append to the metadata log.
+ * The known leader of the metadata log.
  *
- * @param leaderId the node; {@link #NONE} while none is known
- * @param epoch its epoch, or the one in which none is known yet
- * @param isActive true when this node leads and was given all that was committed before its epoch
- *     began, so that it may decide
+ * @param leaderId {@link #NONE} while no leader is known
+ * @param epoch the current quorum epoch
+ * @param isActive whether this node is the leader and has received all records committed before its epoch, so that it may act as the active controller
  */
 public record Leadership(int leaderId, int epoch, boolean isActive) {
   /** No leader is known. */
   public static final int NONE = -1;
 
-  /** Before anything is known. */
+  /** The initial state. */
   public static final Leadership UNKNOWN = new Leadership(NONE, 0, false);
 }

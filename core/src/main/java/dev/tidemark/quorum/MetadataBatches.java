@@ -30,14 +30,14 @@ import org.apache.kafka.raft.internals.BatchBuilder;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.jspecify.annotations.Nullable;
 
-/** Record batches of the metadata log, in KRaft's format, and back. */
+/** Encodes and decodes the record batches and snapshots of the metadata log, in KRaft's format. */
 final class MetadataBatches {
-  /** The largest batch, the bound KRaft has. */
+  /** KRaft's maximum batch size. */
   static final int MAX_BYTES = 8 << 20;
 
   private static final int CONTROL_BYTES = 1024;
 
-  /** What a record costs by a rough guess; the buffer grows when that is too little. */
+  /** An estimate of a record's size; the buffer grows if it is too small. */
   private static final int BYTES_PER_RECORD = 128;
 
   private MetadataBatches() {}
@@ -59,7 +59,7 @@ final class MetadataBatches {
     ObjectSerializationCache sizes = new ObjectSerializationCache();
     if (builder.bytesNeeded(records, sizes).isPresent()) {
       throw new IOException(
-          "%d metadata records need more than %d bytes: ask for less at once"
+          "%d metadata records need more than %d bytes: split the request"
               .formatted(records.size(), MAX_BYTES));
     }
     for (ApiMessageAndVersion record : records) {
@@ -68,7 +68,7 @@ final class MetadataBatches {
     return builder.build().buffer();
   }
 
-  /** Tells of each batch; returns the ids of the voters that they name last, null without any. */
+  /** Passes each data batch to the listener. Returns the ids in the last VotersRecord, or null if there is none. */
   static @Nullable List<Integer> decode(String path, ByteBuffer batches, MetadataLog.Listener to)
       throws IOException {
     List<Integer> voters = null;
@@ -90,7 +90,7 @@ final class MetadataBatches {
     return voters;
   }
 
-  /** The ids of the voters that a control batch names; null when it names none. */
+  /** The ids in the batch's last VotersRecord, or null if there is none. */
   private static @Nullable List<Integer> voterIds(MutableRecordBatch batch) {
     List<Integer> ids = null;
     for (Record record : batch) {
@@ -108,24 +108,24 @@ final class MetadataBatches {
   }
 
   /**
-   * What a snapshot holds.
-   *
-   * @param voters their ids; null when it does not name them
-   */
+ * The content of a snapshot.
+ *
+ * @param voters the voter ids; null if the snapshot has no VotersRecord
+ */
   record Snapshot(List<ApiMessageAndVersion> records, @Nullable List<Integer> voters) {}
 
   /**
-   * All records of a snapshot.
-   *
-   * @throws CorruptLog when it is not whole
-   */
+ * Decodes all records of a snapshot.
+ *
+ * @throws CorruptLog if it is damaged or incomplete
+ */
   static Snapshot decodeSnapshot(String path, ByteBuffer file) throws IOException {
     List<ApiMessageAndVersion> all = new ArrayList<>();
     List<Integer> voters = readSnapshot(path, file, batch -> all.addAll(records(path, batch)));
     return new Snapshot(all, voters);
   }
 
-  /** What takes the batches of data of a snapshot. */
+  /** Receives the data batches of a snapshot. */
   private interface BatchTaker {
     void take(MutableRecordBatch batch) throws IOException;
   }
@@ -153,16 +153,16 @@ final class MetadataBatches {
       throw new CorruptLog(path + " is damaged: " + e.getMessage());
     }
     if (!begun || !ended || bytes != file.limit()) {
-      throw new CorruptLog(path + " is not a whole snapshot");
+      throw new CorruptLog(path + " is an incomplete snapshot");
     }
     return voters;
   }
 
   /**
-   * Checks a snapshot without reading its records.
-   *
-   * @throws CorruptLog when it is not whole
-   */
+ * Validates a snapshot without decoding its records.
+ *
+ * @throws CorruptLog if it is damaged or incomplete
+ */
   static void requireWholeSnapshot(String path, ByteBuffer file) throws IOException {
     var unused = readSnapshot(path, file, batch -> {});
   }
@@ -191,7 +191,7 @@ final class MetadataBatches {
     return records;
   }
 
-  /** A batch of control records, which are there together or not at all. */
+  /** Builds one batch of control records, so that they are written atomically. */
   private static ByteBuffer control(
       long baseOffset, int epoch, long nowMs, Consumer<MemoryRecordsBuilder> records) {
     ByteBuffer buffer = ByteBuffer.allocate(CONTROL_BYTES);
@@ -215,13 +215,13 @@ final class MetadataBatches {
   }
 
   /**
-   * The begin of a leader's epoch.
-   *
-   * @param voterDirectoryId not null in a log that does not name its voter yet
-   */
+ * The control batch that starts a leader's epoch.
+ *
+ * @param voterDirectoryId non-null to add a VotersRecord, for a log that has none yet
+ */
   static ByteBuffer leaderChange(
       int nodeId, @Nullable Uuid voterDirectoryId, long baseOffset, int epoch, long nowMs) {
-    // In version 0, which is what the library writes: a voter without its directory id.
+    // Version 0, as kafka-raft writes it, has no directory ids.
     LeaderChangeMessage.Voter self = new LeaderChangeMessage.Voter().setVoterId(nodeId);
     LeaderChangeMessage message =
         new LeaderChangeMessage()
@@ -241,7 +241,7 @@ final class MetadataBatches {
         });
   }
 
-  /** A lone voter has no endpoint: there is nobody to be told of one. */
+  /** A single voter needs no endpoint. */
   private static void appendVoter(
       MemoryRecordsBuilder records, int nodeId, Uuid directoryId, long nowMs) {
     appendVoters(records, List.of(new QuorumVoter(nodeId, directoryId, null)), "", nowMs);
@@ -253,7 +253,7 @@ final class MetadataBatches {
     records.appendVotersMessage(nowMs, voters(voters, listenerName));
   }
 
-  /** The snapshot that a new cluster begins with: nothing but who votes. */
+  /** The bootstrap snapshot of a new cluster, which holds only the voter set. */
   static ByteBuffer bootstrapSnapshot(List<QuorumVoter> voters, String listenerName, long nowMs) {
     ByteBuffer header =
         control(
@@ -324,13 +324,13 @@ final class MetadataBatches {
     return record;
   }
 
-  /** The bytes of a slice, which is released. */
+  /** Copies a slice into memory and releases it. */
   static ByteBuffer copy(FileSlice slice) throws IOException {
     try {
       ByteBuffer bytes = ByteBuffer.allocate(slice.length());
       while (bytes.hasRemaining()) {
         if (slice.read(bytes, bytes.position()) <= 0) {
-          throw new IOException("A file ended within " + slice.length() + " bytes that were there");
+          throw new IOException("Unexpected end of file while reading " + slice.length() + " bytes");
         }
       }
       return bytes.flip();

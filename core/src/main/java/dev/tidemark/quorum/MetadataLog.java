@@ -7,90 +7,66 @@ import org.apache.kafka.image.writer.ImageWriter;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The log of cluster metadata. Owned by the control shard: all calls and all callbacks run there.
- * Not promised: that a record which was appended commits; its completion tells.
- */
+/** The cluster metadata log. Owned by the control shard, where all calls and callbacks run. An appended record is not guaranteed to commit; its completion reports the outcome. */
 public interface MetadataLog extends AutoCloseable {
-  /**
-   * Takes part in the quorum from now on. The listener gets the newest snapshot as one batch and
-   * every committed batch after it, in their order; a log with one voter delivers all that it holds
-   * and leads before this returns. Called once, before anything else.
-   */
+  /** Joins the quorum. The listener gets the latest snapshot as one batch, and then every later committed batch in order. A log with one voter delivers all its records and becomes leader before this method returns. Call once, before any other method. */
   void start(Listener listener) throws IOException;
 
-  /**
-   * Appends records that take effect together; at most {@link #MAX_RECORDS}. Refused unless the
-   * listener was told last that this node is active, and when it no longer is: {@code completion}
-   * gets a {@link org.apache.kafka.common.errors.NotControllerException} then. The completion comes
-   * after the listener was given the batch, possibly before this method returns.
-   */
+  /** Appends records as one atomic batch, which must fit KRaft's maximum batch size. If this node is not the active controller, or stops being it, {@code completion} gets a {@link org.apache.kafka.common.errors.NotControllerException}. The completion is called after the listener has received the batch, possibly before this method returns. */
   void append(List<ApiMessageAndVersion> records, Completion completion);
 
-  /**
-   * True when {@link #start} has told the listener all that is committed. A log with other voters
-   * learns only later what of it is.
-   */
+  /** Whether {@link #start} delivers all committed records. A log with other voters learns its committed offset only later. */
   default boolean tellsAllAtStart() {
     return true;
   }
 
-  /** Where the leader is called; null when it is not known, or nobody calls it. */
+  /** The leader's address; null if it is unknown or the leader has none. */
   default @Nullable QuorumAddress leaderAddress() {
     return null;
   }
 
-  /**
-   * Gives leadership up, so that another voter takes over without waiting for a time-out; without
-   * effect on a node that does not lead, and on a log that knows no other voter.
-   */
+  /** Resigns, so that another voter takes over without waiting for a timeout. Has no effect on a node that is not the leader, or that is the only voter. */
   default void resign() {}
 
-  /** True when so much was committed since the last snapshot, or so long ago, that one is due. */
+  /** Whether enough bytes or time have accumulated since the last snapshot. */
   boolean isSnapshotDue();
 
   /**
-   * Replaces the log up to the last batch that the listener was given by a snapshot of what it led
-   * to. Blocks until that is durable.
-   *
-   * @param content writes every record that makes up the metadata as of that batch; it may close
-   *     the writer
-   */
+ * Takes a snapshot at the last batch delivered to the listener, and deletes the log prefix that is not needed for recovery. Blocks until the snapshot is durable.
+ *
+ * @param content writes all records of the image as of that batch; it may close the writer
+ */
   void takeSnapshot(Consumer<ImageWriter> content) throws IOException;
 
-  /** Facts for DescribeQuorum. */
+  /** The state for DescribeQuorum. */
   QuorumState state();
 
   @Override
   void close() throws IOException;
 
-  /** Records per append. */
+  /** The number of small records that one append is tested to hold. Only the batch size is enforced. */
   int MAX_RECORDS = 20_000;
 
-  /** Hears what is committed. */
+  /** Receives committed records and leader changes. */
   @FunctionalInterface
   interface Listener {
     void onCommit(MetadataBatch batch);
 
-    /**
-     * All metadata as of an offset, in place of all that was told before: at a start, and when this
-     * node was so far behind that the records between are gone. The default is right for who hears
-     * of one at a start only.
-     */
+    /** Replaces all metadata delivered so far. Called at startup, and when this node has fallen behind the leader's log start offset. The default is correct only at startup. */
     default void onSnapshot(MetadataBatch everything) {
       onCommit(everything);
     }
 
-    /** Another leader, another epoch, or none is known; all appends under way have failed. */
+    /** The leader or the epoch has changed. All pending appends have failed. */
     default void onLeaderChange(Leadership leadership) {}
   }
 
-  /** The end of one append. */
+  /** The callback for one append. */
   interface Completion {
-    /** The records are durable; {@code lastOffset} is that of the last one, inclusive. */
+    /** The records are committed; {@code lastOffset} is inclusive. */
     void onCommitted(long lastOffset);
 
-    /** The records are not in the log, or it is not known whether they will be. */
+    /** The records are not in the log, or their outcome is unknown. */
     void onFailed(Throwable cause);
   }
 }

@@ -41,16 +41,11 @@ import org.apache.kafka.snapshot.RawSnapshotWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Where kafka-raft keeps its records: our own segment log and the snapshots beside it, in the files
- * of a KRaft voter. What a follower was given is synced before it is acknowledged, on observers
- * too. A failing disk makes every method throw {@link UncheckedIOException}; the log is of no use
- * then until it is opened again. Owned by the control shard; syncs block it.
- */
+/** The storage of kafka-raft: a Tidemark log and its snapshots, in KRaft's file format. Followers and observers sync records before they acknowledge them. On a disk failure every method throws {@link UncheckedIOException}, and the log must be reopened. Owned by the control shard, which blocks on syncs. */
 final class MetadataRaftLog implements RaftLog {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataRaftLog.class);
 
-  /** The largest batch fits, and more than that is read in several steps. */
+  /** Large enough for the largest batch; longer ranges take several reads. */
   private static final int MAX_READ_BYTES = MetadataBatches.MAX_BYTES;
 
   private final Directory folder;
@@ -78,14 +73,14 @@ final class MetadataRaftLog implements RaftLog {
     this.highWatermark = log.logStartOffset();
   }
 
-  /** What a log that failed knew of itself, for {@link #reopen}. */
+  /** The state of a failed log that {@link #reopen} needs. */
   record Remains(long recoveryPoint, long logStartOffset, long committedOffset) {}
 
   /**
-   * Opens the log in {@code folder}, or creates it. Blocks.
-   *
-   * @throws CorruptLog when what was synced before is damaged or missing
-   */
+ * Opens or creates the log. Blocks.
+ *
+ * @throws CorruptLog if synced data is damaged or missing
+ */
   static MetadataRaftLog open(Directory folder, Clock clock) throws IOException {
     folder.create();
     UnsyncedNote note = new UnsyncedNote(folder);
@@ -97,7 +92,7 @@ final class MetadataRaftLog implements RaftLog {
     return open(folder, note, opening, 0, clock);
   }
 
-  /** Opens a log again that failed in this run. */
+  /** Reopens a log that has failed in this process. */
   static MetadataRaftLog reopen(Directory folder, Remains left, Clock clock) throws IOException {
     LogOpening opening = LogOpening.afterFailure(left.recoveryPoint(), left.logStartOffset());
     return open(folder, new UnsyncedNote(folder), opening, left.committedOffset(), clock);
@@ -108,8 +103,8 @@ final class MetadataRaftLog implements RaftLog {
       throws IOException {
     PartitionLog log = PartitionLog.open(SingleVoterLog.LOG_ID, folder, settings(), opening, clock);
     try {
-      log.flushAndWait(); // what a killed process had in the page cache counts from here on
-      folder.sync(); // and so does the vote it had just cast
+      log.flushAndWait(); // a killed process may have left records in the page cache
+      folder.sync(); // and also its last vote
       note.delete();
       CleanStopNote.delete(folder);
       MetadataSnapshots files = new MetadataSnapshots(folder);
@@ -117,14 +112,14 @@ final class MetadataRaftLog implements RaftLog {
       if (log.logStartOffset() > 0
           && (snapshots.isEmpty() || snapshots.last().endOffset() < log.logStartOffset())) {
         throw new CorruptLog(
-            "%s begins at offset %d, and no snapshot there holds what was before: restore the folder from a copy"
+            "%s starts at offset %d, and no snapshot covers the earlier records: restore the directory from a backup"
                 .formatted(folder.path(), log.logStartOffset()));
       }
       CommittedOffsetFile committed =
           new CommittedOffsetFile(folder, committedOffset, log.logEndOffset());
       MetadataRaftLog opened = new MetadataRaftLog(folder, log, files, snapshots, note, committed);
       if (opened.truncateToLatestSnapshot()) {
-        LOG.info("{} goes on from {}", folder.path(), snapshots.last().fileName());
+        LOG.info("{} continues from {}", folder.path(), snapshots.last().fileName());
       }
       return opened;
     } catch (IOException | RuntimeException e) {
@@ -133,7 +128,7 @@ final class MetadataRaftLog implements RaftLog {
     }
   }
 
-  /** Nothing goes by its age or size, only what a snapshot stands in for. */
+  /** Disables retention: segments are deleted only once a snapshot covers them. */
   private static LogSettings settings() {
     return LogSettings.defaults()
         .withDelete(false)
@@ -168,7 +163,7 @@ final class MetadataRaftLog implements RaftLog {
     }
     ControlBatches.settle(batches);
     try {
-      flushIfNeeded(); // so that a loss of power never tears more than one batch
+      flushIfNeeded(); // so that a power loss never tears more than one batch
       AppendResult result = log.append(batches, epoch, AppendOrigin.METADATA);
       return new LogAppendInfo(result.baseOffset(), result.lastOffset());
     } catch (IOException e) {
@@ -189,10 +184,10 @@ final class MetadataRaftLog implements RaftLog {
   private UncheckedIOException refused(RefusedAppend cause) {
     return new UncheckedIOException(
         new IOException(
-            folder.path() + " refused records of the quorum: " + cause.getMessage(), cause));
+            folder.path() + " rejected records of the quorum: " + cause.getMessage(), cause));
   }
 
-  /** Throws {@link CorruptRecordException} for what is to be fetched once more. */
+  /** Throws {@link CorruptRecordException} for records that must be fetched again. */
   @Override
   public LogAppendInfo appendAsFollower(Records records, int epoch) {
     ByteBuffer batches = bytes(records);
@@ -206,7 +201,7 @@ final class MetadataRaftLog implements RaftLog {
       AppendResult result = log.appendReplicated(batches);
       log.flushAndWait();
       if (result.baseOffset() < 0) {
-        throw new CorruptRecordException("The leader sent no whole batch of epoch " + epoch);
+        throw new CorruptRecordException("The leader sent no complete batch of epoch " + epoch);
       }
       return new LogAppendInfo(result.baseOffset(), result.lastOffset());
     } catch (IOException e) {
@@ -219,10 +214,7 @@ final class MetadataRaftLog implements RaftLog {
     }
   }
 
-  /**
-   * Leaves out what is of a later epoch than the leader's, and so not the leader's to give, with
-   * all behind it. Returns how many batches are left.
-   */
+  /** Limits the buffer to the batches before the first one with an epoch above the leader's. Returns the number of complete batches that remain. */
   private int limitToEpoch(ByteBuffer batches, int epoch) {
     int at = batches.position();
     int count = 0;
@@ -231,7 +223,7 @@ final class MetadataRaftLog implements RaftLog {
       header.wrap(batches, at);
       if (header.baseOffset() != next) {
         throw new CorruptRecordException(
-            "The leader sent a batch at offset %d where %d is due"
+            "The leader sent a batch at offset %d instead of %d"
                 .formatted(header.baseOffset(), next));
       }
       if (header.leaderEpoch() > epoch) {
@@ -311,7 +303,7 @@ final class MetadataRaftLog implements RaftLog {
     if (end.isUndefined()) {
       return new OffsetAndEpoch(log.logEndOffset(), lastFetchedEpoch());
     }
-    // Below the earliest snapshot the log knows no epochs, but that snapshot knows its own.
+    // The log has no epochs below the earliest snapshot, but the snapshot id has its last one.
     if (end.epoch() == epoch
         && !snapshots.isEmpty()
         && snapshots.first().endOffset() == end.endOffsetExclusive()) {
@@ -329,7 +321,7 @@ final class MetadataRaftLog implements RaftLog {
   public void updateHighWatermark(LogOffsetMetadata reached) {
     if (reached.offset() > log.logEndOffset()) {
       throw new IllegalArgumentException(
-          "The high watermark %d lies above the end of %s, %d"
+          "The high watermark %d is above the end offset of %s, %d"
               .formatted(reached.offset(), folder.path(), log.logEndOffset()));
     }
     highWatermark = Math.max(reached.offset(), log.logStartOffset());
@@ -342,7 +334,7 @@ final class MetadataRaftLog implements RaftLog {
     long committedOffset = Math.max(highWatermark, committed.offset());
     if (newEndOffset < committedOffset) {
       throw new QuorumConflictException(
-          "the quorum leader lacks committed metadata: it would truncate %s to offset %d, but all below %d is committed. Nothing was truncated. Stop the controllers that were reformatted or restored from a copy"
+          "the quorum leader lacks committed metadata: it would truncate %s to offset %d, but all records below %d are committed. Nothing was truncated. Stop the controllers that were reformatted or restored from a backup"
               .formatted(folder.path(), newEndOffset, committedOffset));
     }
   }
@@ -358,7 +350,7 @@ final class MetadataRaftLog implements RaftLog {
     }
   }
 
-  /** Begins anew at the end of the newest snapshot, if that is ahead of the log. */
+  /** Truncates the log fully and starts it at the latest snapshot, if that is ahead of the log. */
   @Override
   public boolean truncateToLatestSnapshot() {
     if (snapshots.isEmpty()) {
@@ -399,7 +391,7 @@ final class MetadataRaftLog implements RaftLog {
       return false;
     }
     try {
-      log.roll(); // segments go as a whole
+      log.roll(); // only whole segments are deleted
       log.flushAndWait();
       deleteSnapshotsBelow(kept);
       log.advanceLogStartOffset(kept.endOffset(), highWatermark);
@@ -420,7 +412,7 @@ final class MetadataRaftLog implements RaftLog {
     folder.sync();
   }
 
-  /** Keeps two snapshots and the log from the older one on: should the newest rot, it is enough. */
+  /** Keeps two snapshots and the log from the older one on, in case the latest is damaged. */
   @Override
   public boolean maybeClean() {
     if (snapshots.size() <= 1) {
@@ -443,7 +435,7 @@ final class MetadataRaftLog implements RaftLog {
     }
     if (id.offset() > highWatermark) {
       throw new IllegalArgumentException(
-          "A snapshot at %s would hold what is not committed; the high watermark is %d"
+          "A snapshot at %s would include uncommitted records; the high watermark is %d"
               .formatted(id, highWatermark));
     }
     ValidOffsetAndEpoch valid = validateOffsetAndEpoch(id.offset(), id.epoch());
@@ -509,9 +501,9 @@ final class MetadataRaftLog implements RaftLog {
     snapshots.add(SnapshotId.of(id));
   }
 
-  // --- the end ---
+  // --- closing ---
 
-  /** {@code clean}: all is synced, so that the next opening finds it as it is. */
+  /** A clean close syncs the log and writes the clean shutdown marker. */
   void close(boolean clean) throws IOException {
     CleanStopNote.close(log, clean && log.failure() == null);
   }

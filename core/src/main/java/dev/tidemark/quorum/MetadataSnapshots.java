@@ -12,10 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The snapshots in the metadata log's folder. Two are kept: should the newest one rot, the one
- * before it and the log from there lead to the same.
- */
+/** The snapshot files in the metadata log's directory. Two are kept: if the latest is damaged, the older one and the log give the same state. */
 final class MetadataSnapshots {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataSnapshots.class);
   static final int KEPT = 2;
@@ -26,15 +23,9 @@ final class MetadataSnapshots {
     this.folder = folder;
   }
 
-  /** A snapshot that was read. */
   record Loaded(SnapshotId id, MetadataBatches.Snapshot content) {}
 
-  /**
-   * The newest snapshot that is whole and from which the log goes on; null without one. What an
-   * interrupted run left half written is deleted.
-   *
-   * @param logStartOffset where the log begins
-   */
+  /** Loads the latest valid snapshot that ends at or above {@code logStartOffset}; null if there is none. Also deletes partially written snapshots. */
   @Nullable Loaded load(long logStartOffset) throws IOException {
     List<SnapshotId> ids = new ArrayList<>();
     for (String name : folder.list()) {
@@ -55,16 +46,13 @@ final class MetadataSnapshots {
         ByteBuffer file = ByteBuffer.wrap(folder.readAll(id.fileName()));
         return new Loaded(id, MetadataBatches.decodeSnapshot(path, file));
       } catch (IOException | RuntimeException e) {
-        LOG.error("{}; an older snapshot and the log are read instead", e.getMessage());
+        LOG.error("{}; reading an older snapshot and the log instead", e.getMessage());
       }
     }
     return null;
   }
 
-  /**
-   * Those that are there, ascending, up to the newest one that is whole; what an interrupted run
-   * left half written is deleted.
-   */
+  /** The snapshots up to the latest valid one, ascending. Also deletes partially written snapshots. */
   NavigableSet<SnapshotId> listWhole() throws IOException {
     for (String name : folder.list()) {
       if (name.endsWith(SnapshotId.PART_SUFFIX)) {
@@ -84,12 +72,12 @@ final class MetadataSnapshots {
       MetadataBatches.requireWholeSnapshot(path, ByteBuffer.wrap(folder.readAll(id.fileName())));
       return true;
     } catch (IOException | RuntimeException e) {
-      LOG.error("{}; an older snapshot and the log are read instead", e.getMessage());
+      LOG.error("{}; reading an older snapshot and the log instead", e.getMessage());
       return false;
     }
   }
 
-  /** All, ascending. */
+  /** All snapshots, ascending. */
   List<SnapshotId> list() throws IOException {
     List<SnapshotId> ids = new ArrayList<>();
     for (String name : folder.list()) {
@@ -102,10 +90,7 @@ final class MetadataSnapshots {
     return ids;
   }
 
-  /**
-   * Deletes all but the newest ones. Returns the offset below which the log is not needed any more;
-   * 0 as long as there are not enough.
-   */
+  /** Deletes all but the latest {@link #KEPT} snapshots. Returns the offset below which the log can be deleted; 0 while there are fewer snapshots. */
   long deleteOld() throws IOException {
     List<SnapshotId> ids = list();
     int old = Math.max(0, ids.size() - KEPT);

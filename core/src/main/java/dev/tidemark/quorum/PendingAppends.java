@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Appends whose records are not known to be committed, in the order of their offsets. */
+/** The appends that are not yet known to be committed, in offset order. */
 final class PendingAppends {
   private final ArrayDeque<Pending> pending = new ArrayDeque<>();
 
@@ -14,7 +14,7 @@ final class PendingAppends {
     pending.add(new Pending(lastOffset, epoch, completion));
   }
 
-  /** A batch is committed and was told: those in it have their end. */
+  /** Completes the appends up to a batch that has committed and was delivered to the listener. */
   void onCommitted(long lastOffset, int epoch) {
     Pending first = pending.peek();
     while (first != null && first.epoch() == epoch && first.lastOffset() <= lastOffset) {

@@ -2,9 +2,9 @@ package dev.tidemark.quorum;
 
 import java.net.InetSocketAddress;
 
-/** Where a node of the quorum is called. */
+/** The host and port of a quorum node. */
 public record QuorumAddress(String host, int port) {
-  /** Without asking a name server: the transport does that when it connects. */
+  /** Does no DNS lookup; the transport resolves the name when it connects. */
   InetSocketAddress unresolved() {
     return InetSocketAddress.createUnresolved(host, port);
   }

@@ -4,9 +4,9 @@ import dev.tidemark.env.Directory;
 import java.io.IOException;
 import java.util.List;
 
-/** What the log of a voter begins with: a snapshot, Kafka's 0-0, that says who votes (KIP-853). */
+/** Writes a voter's bootstrap snapshot (offset 0, epoch 0), which holds the initial voter set (KIP-853). */
 public final class QuorumBootstrap {
-  /** Ends messages about a controller that has been, or may be, formatted wrongly. */
+  /** The suffix of messages about a controller that may have been formatted wrongly. */
   public static final String SEE_RUNBOOK =
       "see 'When a voter has lost its disk' in docs/operations.md";
 
@@ -15,13 +15,12 @@ public final class QuorumBootstrap {
   private QuorumBootstrap() {}
 
   /**
-   * Writes it into the folder of the metadata log, durably; without effect if there is one. All
-   * first voters get the same.
-   *
-   * @param dataFolder the folder that holds the log's folder
-   * @param listenerName of the controllers
-   * @param nowMs wall clock
-   */
+ * Writes the snapshot durably, unless it exists. All initial voters must get the same one.
+ *
+ * @param dataFolder the log directory that holds the metadata log
+ * @param listenerName the controller listener
+ * @param nowMs wall clock time
+ */
   public static void write(
       Directory dataFolder, List<QuorumVoter> voters, String listenerName, long nowMs)
       throws IOException {

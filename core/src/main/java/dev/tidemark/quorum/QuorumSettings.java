@@ -6,19 +6,17 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node of the quorum is told, voter or observer; which of the two it is stands in the log.
+ * The config of a quorum node. Whether it is a voter or an observer is determined by the log.
  *
  * @param nodeId node.id
- * @param directoryId the data folder that holds the metadata log
- * @param clusterId peers of other clusters are refused
- * @param listenerName of the controllers: the first of controller.listener.names
- * @param address where this node is called if it is a voter; null when nobody calls it
- * @param bootstrapServers controller.quorum.bootstrap.servers: whom to ask first; may be empty for
- *     the only voter
- * @param canVote true for a controller, which may be made a voter
- * @param staticVoters controller.quorum.voters: the voters until the log names them
- * @param otherListeners this node's further controller listeners, by name, so that the quorum can
- *     move to another listener one node at a time
+ * @param directoryId the id of the log directory that holds the metadata log
+ * @param clusterId peers with another cluster id are rejected
+ * @param listenerName the first of controller.listener.names
+ * @param address this node's advertised address as a voter; null if it has none
+ * @param bootstrapServers controller.quorum.bootstrap.servers; may be empty for a single voter
+ * @param canVote true for a controller, which may become a voter
+ * @param staticVoters controller.quorum.voters: the voters until the log has a voter set
+ * @param otherListeners this node's other controller listeners, by name, so that the quorum can move to another listener one node at a time
  */
 public record QuorumSettings(
     int nodeId,

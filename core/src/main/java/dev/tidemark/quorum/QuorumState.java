@@ -3,13 +3,11 @@ package dev.tidemark.quorum;
 import org.apache.kafka.common.Uuid;
 
 /**
- * What DescribeQuorum tells.
+ * The state that DescribeQuorum reports.
  *
- * @param leaderId the node that may append
- * @param leaderEpoch its epoch
- * @param directoryId the folder that holds its log
- * @param highWatermark end of what is committed, exclusive
- * @param logEndOffset end of what is written, exclusive
+ * @param directoryId the id of the log directory that holds this node's metadata log
+ * @param highWatermark the end of the committed records, exclusive
+ * @param logEndOffset the end of the written records, exclusive
  */
 public record QuorumState(
     int leaderId, int leaderEpoch, Uuid directoryId, long highWatermark, long logEndOffset) {}

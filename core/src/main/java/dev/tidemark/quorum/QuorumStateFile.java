@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/** Kafka's {@code quorum-state}, data version 1: the epoch a voter was last in, and its vote. */
+/** Kafka's {@code quorum-state} file, data version 1: a voter's last epoch and its vote. */
 final class QuorumStateFile {
   static final String FILE = "quorum-state";
 
@@ -22,13 +22,13 @@ final class QuorumStateFile {
   private QuorumStateFile() {}
 
   /**
-   * What it says; ids are -1 without a leader or a vote.
-   *
-   * @param votedDirectoryId the zero id when it is not known
-   */
+ * The file's fields. An id is -1 if there is no leader or no vote.
+ *
+ * @param votedDirectoryId the zero id if unknown
+ */
   record Content(int leaderId, int epoch, int votedId, Uuid votedDirectoryId) {}
 
-  /** The file's content; empty when there is none. */
+  /** The file's content; empty if the file does not exist. */
   static Optional<Content> read(Directory folder) throws IOException {
     if (!folder.exists(FILE)) {
       return Optional.empty();
@@ -80,7 +80,7 @@ final class QuorumStateFile {
     return fields;
   }
 
-  /** The last epoch, 0 when there is no file. */
+  /** The last epoch; 0 if the file does not exist. */
   static int readEpoch(Directory folder) throws IOException {
     return read(folder).map(Content::epoch).orElse(0);
   }

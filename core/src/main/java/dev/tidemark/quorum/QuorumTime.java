@@ -3,11 +3,7 @@ package dev.tidemark.quorum;
 import dev.tidemark.env.Clock;
 import org.apache.kafka.common.utils.Time;
 
-/**
- * Time for raft, which measures its time-outs with the same clock that it writes into records. So
- * it gets the wall clock as it was at the start and the monotonic one from there: a wall clock that
- * is set triggers no election, and records bear a time that is off by as much until a restart.
- */
+/** The clock for Raft, which uses one clock for both timeouts and record timestamps. It starts at the wall clock time and then advances with the monotonic clock. A wall clock step therefore triggers no election, but record timestamps are off by that step until a restart. */
 final class QuorumTime implements Time {
   private final Clock clock;
   private final long wallAheadMs;
@@ -29,6 +25,6 @@ final class QuorumTime implements Time {
 
   @Override
   public void sleep(long ms) {
-    throw new UnsupportedOperationException("A shard does not sleep");
+    throw new UnsupportedOperationException("A shard must not sleep");
   }
 }

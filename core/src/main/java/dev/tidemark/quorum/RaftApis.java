@@ -15,12 +15,9 @@ import org.apache.kafka.common.record.internal.UnalignedMemoryRecords;
 import org.apache.kafka.raft.LeaderAndEpoch;
 import org.apache.kafka.raft.RaftUtil;
 
-/** The requests of raft: which there are, and in which version a node sends each. */
+/** Raft's APIs, the version that a node sends of each, and checks of their responses. */
 final class RaftApis {
-  /**
-   * What nodes of one cluster may differ in is the release, so a version goes up only in the
-   * release after the one that answers it first.
-   */
+  /** Nodes may run different releases, so a version is raised only in the release after the first one that supports it. */
   private static final Map<ApiKeys, Short> SENT =
       Map.of(
           ApiKeys.VOTE, (short) 2,
@@ -33,7 +30,7 @@ final class RaftApis {
           ApiKeys.REMOVE_RAFT_VOTER, (short) 0,
           ApiKeys.API_VERSIONS, (short) 4);
 
-  /** What raft answers itself. */
+  /** The APIs that Raft handles itself. */
   static final List<ApiKeys> ANSWERED =
       List.of(
           ApiKeys.FETCH,
@@ -60,12 +57,12 @@ final class RaftApis {
     return version;
   }
 
-  /** The answer to a request that raft did not take. */
+  /** The response to a request that Raft did not handle. */
   static ApiMessage refusal(ApiMessage request, Errors error) {
     return RaftUtil.errorResponse(ApiKeys.forId(request.apiKey()), error);
   }
 
-  /** True for a refused fetch that names no leader but the known one. */
+  /** Whether this is a failed Fetch that names no leader, or only the known one. */
   static boolean tellsNothingNew(ApiMessage response, LeaderAndEpoch known) {
     return response instanceof FetchResponseData fetched
         && fetched.responses().stream()
@@ -78,7 +75,7 @@ final class RaftApis {
                                 && part.currentLeader().leaderEpoch() == known.epoch())));
   }
 
-  /** True for a Fetch response that names a later epoch, or the leader that is not known yet. */
+  /** Whether this is a Fetch response with a later epoch, or with a leader that is not known yet. */
   static boolean revealsElection(ApiMessage response, LeaderAndEpoch known) {
     return response instanceof FetchResponseData fetched
         && fetched.responses().stream()
@@ -92,7 +89,7 @@ final class RaftApis {
                             && known.leaderId().isEmpty()));
   }
 
-  /** Moves the records of a response out of the frame it came in. */
+  /** Copies a response's records out of its network frame. */
   static void keep(ApiMessage response) {
     if (response instanceof FetchResponseData fetched) {
       fetched

@@ -28,13 +28,9 @@ import org.apache.kafka.raft.RaftUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Raft's requests to other nodes. Raft has one request under way to each node; when it makes
- * another it has given the one before up, which must not hold the new one back: a vote would wait
- * behind a fetch that the peer lets wait for records. So the connection is then opened anew.
+ * Sends Raft's requests to other nodes. Raft has one request in flight per node, so a new request means that it has abandoned the previous one. The connection is then reopened, or a Vote could wait behind a Fetch that the peer is holding.
  *
- * <p>While its leader does not answer raft asks other nodes who leads, each as soon as the one
- * before has named the same one or none, over and over. So it hears of such an answer a moment
- * later. A Fetch request that gets no response at all starts a {@link LeaderSearch}.
+ * <p>While its leader is unresponsive, Raft polls other nodes for the leader without any backoff. A response that names no new leader is therefore delayed by the retry backoff. A Fetch request that gets no response at all starts a {@link LeaderSearch}.
  */
 final class RaftChannel implements NetworkChannel {
   /** A Fetch response is overdue this long after it could have been sent. */
@@ -74,17 +70,17 @@ final class RaftChannel implements NetworkChannel {
     this.retryMs = settings.timeouts().retryBackoffMs();
   }
 
-  /** Raft sees such responses as failed requests. */
+  /** Reports matching responses to Raft as failed requests. */
   void dropResponsesIf(Predicate<ApiMessage> condition) {
     isDropped = condition;
   }
 
-  /** A search asks these as well as the bootstrap servers. */
+  /** Sets the voters that a leader search polls in addition to the bootstrap servers. */
   void searchAmong(Supplier<List<QuorumVoter>> knownVoters) {
     voters = knownVoters;
   }
 
-  /** The node ids that raft has sent requests to; negative for bootstrap servers. */
+  /** The node ids that Raft has sent requests to; negative for bootstrap servers. */
   Set<Integer> destinations() {
     return destinations;
   }
@@ -112,7 +108,7 @@ final class RaftChannel implements NetworkChannel {
     cancelSearch();
     Call call = new Call(request, answered);
     if (request.data() instanceof FetchRequestData fetch) {
-      // Only the leader holds a request back, and a bootstrap server may be the silent one.
+      // Only the leader holds a Fetch, and a bootstrap server may be the unresponsive node.
       long heldMs = knownLeader.get().isLeader(request.destination().id()) ? fetch.maxWaitMs() : 0;
       call.search(fetch, heldMs + OVERDUE_MS);
     }
@@ -120,7 +116,7 @@ final class RaftChannel implements NetworkChannel {
         .send(call.api, RaftApis.sentVersion(call.api), request.data(), timeoutMs, call);
   }
 
-  /** Asks them for as long as a request may take, unless they are being asked already. */
+  /** Polls the bootstrap servers for one request timeout, unless such a poll is already running. */
   void askBootstrapServers(FetchRequestData fetch, Consumer<ApiMessage> onResponse) {
     if (inquiry == null) {
       Supplier<List<PeerConnection>> all = () -> connect(settings.bootstrapServers().stream());
@@ -164,7 +160,7 @@ final class RaftChannel implements NetworkChannel {
     }
   }
 
-  /** One request. Raft gets the first response that ends it. */
+  /** One request. Raft gets the first response that completes it. */
   private final class Call implements PeerConnection.Answer {
     private final RaftRequest.Outbound request;
     private final ApiKeys api;
@@ -209,7 +205,7 @@ final class RaftChannel implements NetworkChannel {
       }
     }
 
-    /** Without a leader Raft tries only the bootstrap servers, which may all have been replaced. */
+    /** Without a leader, Raft tries only the bootstrap servers, which may all have been replaced. */
     private boolean isBeyondBootstrapServers() {
       return search == ownSearch
           && knownLeader.get().leaderId().isEmpty()

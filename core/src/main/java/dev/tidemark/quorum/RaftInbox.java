@@ -7,11 +7,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.kafka.raft.RaftMessage;
 import org.apache.kafka.raft.RaftMessageQueue;
 
-/**
- * The messages that raft is yet to look at. A poll takes one of them and never waits: it leaves
- * behind how long it would have, and whoever drives raft polls again by then. Bounded by what sends
- * into it: one request of each connection at a time, and one answer of each node.
- */
+/** Raft's inbound message queue. A poll takes one message and never blocks; it records the timeout instead, and {@link RaftNode} polls again within that time. The size is bounded by the senders: one request per connection, and one response per node. */
 final class RaftInbox implements RaftMessageQueue {
   private final ArrayDeque<Entry> entries = new ArrayDeque<>();
   private final Runnable onNews;
@@ -19,13 +15,11 @@ final class RaftInbox implements RaftMessageQueue {
   private boolean tookOne;
   private long waitMs;
 
-  /** A message, and the future of what answers it. */
+  /** A message, and the future of its response. */
   private record Entry(RaftMessage message, CompletableFuture<RaftMessage> future)
       implements QueueEntry {}
 
-  /**
-   * @param onNews told when another poll has something to do
-   */
+  /** {@code onWork} is called when there is work for another poll. */
   RaftInbox(Runnable onNews) {
     this.onNews = onNews;
   }
@@ -38,17 +32,17 @@ final class RaftInbox implements RaftMessageQueue {
     return Optional.ofNullable(first);
   }
 
-  /** To be called before each poll of raft. */
+  /** Call before each poll of the Raft client. */
   void onPoll() {
     woken = false;
   }
 
-  /** True when there is something for another poll. */
+  /** Whether another poll may have work to do. */
   boolean hasNews() {
     return woken || tookOne || !entries.isEmpty();
   }
 
-  /** How long raft has nothing to do if no message comes; 0 when it wants to be polled again. */
+  /** How long Raft is idle unless a message arrives; 0 if it must be polled again at once. */
   long waitMs() {
     return waitMs;
   }

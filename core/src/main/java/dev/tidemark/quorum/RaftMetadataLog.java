@@ -24,20 +24,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The metadata log on kafka-raft: what a majority of the voters has synced is committed. Every node
- * has one, voter or observer.
+ * The metadata log on kafka-raft: a record is committed once a majority of the voters has synced it. Runs on every node, voter or observer.
  *
- * <p>When its disk fails, the node leaves the quorum: what is under way fails, the listener hears
- * that no leader is known, and the log is opened anew after a pause. The listener then gets what it
- * has not been given yet, and nothing twice.
+ * <p>On a disk failure the node leaves the quorum: pending appends fail, the listener is notified that no leader is known, and the log is reopened after a backoff. The listener then gets the batches that it has not received yet, and none twice.
  */
 public final class RaftMetadataLog implements MetadataLog {
   private static final Logger LOG = LoggerFactory.getLogger(RaftMetadataLog.class);
 
-  /** A larger batch is written and replayed in another event than the one that decided it. */
+  /** A larger batch is written and replayed in a separate event from its decision. */
   private static final int MAX_RECORDS_IN_ONE_EVENT = 1_000;
 
-  /** Opening reads the whole log, so a failing disk is not asked more often. */
+  /** Opening reads the whole log, so a failing disk is retried at most this often. */
   private static final long REOPEN_PAUSE_MS = 1000;
 
   private final QuorumSettings settings;
@@ -58,12 +55,12 @@ public final class RaftMetadataLog implements MetadataLog {
   private boolean closed;
 
   /**
-   * A log that is not started.
-   *
-   * @param dataFolder the folder that holds the log's folder
-   * @param shard the control shard
-   * @param dialer calls the other nodes, on that shard
-   */
+ * Creates the log without starting it.
+ *
+ * @param dataFolder the log directory that holds the metadata log
+ * @param shard the control shard
+ * @param dialer connects to other nodes from that shard
+ */
   public RaftMetadataLog(
       Directory dataFolder, QuorumSettings settings, Shard shard, Dialer dialer) {
     this.settings = settings;
@@ -76,11 +73,11 @@ public final class RaftMetadataLog implements MetadataLog {
   @Override
   public void start(Listener hearer) throws IOException {
     if (listener != null) {
-      throw new IllegalStateException("The metadata log was started before");
+      throw new IllegalStateException("The metadata log is already started");
     }
     listener = hearer;
     startNode(MetadataRaftLog.open(folder, shard.clock()));
-    if (node == null) { // its disk failed meanwhile; who starts a node wants to know at once
+    if (node == null) { // the disk failed during the start, so fail the start instead of retrying
       closed = true;
       throw new IOException(notThere());
     }
@@ -98,20 +95,18 @@ public final class RaftMetadataLog implements MetadataLog {
     }
   }
 
-  /** Sets who is told, in one line, that this node has left the quorum for good and must stop. */
+  /** Sets the handler that gets a one-line reason when this node has left the quorum permanently and must stop. */
   public void onFatalError(Consumer<String> handler) {
     fatalErrorHandler = handler;
   }
 
-  /**
-   * Until a leader has been reached, how stored and configured voter addresses differ; else null.
-   */
+  /** Describes how the stored and configured voter addresses differ; null if they match or a leader has been reached. */
   public @Nullable String addressMismatch() {
     RaftNode current = node;
     return current == null || current.hasHighWatermark() ? null : current.addressMismatch();
   }
 
-  /** Whether the high watermark is known, and the listener has been given everything below it. */
+  /** Whether the high watermark is known, and the listener has received all records below it. */
   public boolean hasDeliveredCommitted() {
     RaftNode current = node;
     return current != null
@@ -119,22 +114,21 @@ public final class RaftMetadataLog implements MetadataLog {
         && toldEndOffset >= current.highWatermark();
   }
 
-  /** What raft answers itself: requests of peers, and some of clients. */
+  /** The APIs that Raft handles itself, for peers and clients. */
   public static List<ApiKeys> handled() {
     return RaftApis.ANSWERED;
   }
 
   /**
-   * Hands a request of a peer, or of a client, to raft: one of {@link #handled}.
-   *
-   * @param answer gets the response, possibly before this returns; nothing when this node leaves
-   *     the quorum before
-   */
+ * Passes a request of one of the {@link #handled} APIs to Raft.
+ *
+ * @param answer gets the response, possibly before this method returns; never called if this node leaves the quorum first
+ */
   public void handle(short version, ApiMessage request, Consumer<ApiMessage> answer) {
     handle(ListenerName.normalised(settings.listenerName()), version, request, answer);
   }
 
-  /** The same for a request that arrived on any of the controller's listeners. */
+  /** Passes on a request that arrived on the given controller listener. */
   public void handle(
       ListenerName listener, short version, ApiMessage request, Consumer<ApiMessage> answer) {
     RaftNode current = node;
@@ -165,7 +159,7 @@ public final class RaftMetadataLog implements MetadataLog {
       completion.onFailed(notActive());
       return;
     } catch (RuntimeException e) {
-      completion.onFailed(new IOException("Metadata records were refused: " + e.getMessage(), e));
+      completion.onFailed(new IOException("Metadata records were rejected: " + e.getMessage(), e));
       return;
     }
     if (records.size() > MAX_RECORDS_IN_ONE_EVENT) {
@@ -181,7 +175,7 @@ public final class RaftMetadataLog implements MetadataLog {
     }
     Throwable cause = failure;
     return new IOException(
-        "the metadata log failed a moment ago: " + (cause == null ? "" : cause.getMessage()),
+        "the metadata log is offline after a failure: " + (cause == null ? "" : cause.getMessage()),
         cause);
   }
 
@@ -206,7 +200,7 @@ public final class RaftMetadataLog implements MetadataLog {
     return current == null ? null : current.leaderAddress();
   }
 
-  /** Who votes, by id, as far as it has committed here; empty before anything has. */
+  /** The committed voter set, sorted by id; the static voters before one is committed, and empty while the log is offline. */
   public List<QuorumVoter> voters() {
     RaftNode current = node;
     return current == null ? List.of() : current.voters();
@@ -224,9 +218,9 @@ public final class RaftMetadataLog implements MetadataLog {
     }
   }
 
-  // --- what is told ---
+  // --- delivery to the listener ---
 
-  /** Skips what was told before the log was opened again. */
+  /** Forwards the node's events, skipping batches that were delivered before the log was reopened. */
   private final class Heard implements RaftNode.Hearer {
     @Override
     public void onBatch(MetadataBatch batch, int sizeInBytes) {
@@ -278,10 +272,7 @@ public final class RaftMetadataLog implements MetadataLog {
           });
     }
 
-    /**
-     * Throws from an event of its own too, which stops the node. The caller may be a peer's
-     * request, which would fail alone and leave the controller with a change half applied.
-     */
+    /** Also rethrows a failure from a separate event, which stops the node. The caller may be a peer's request; failing only that would leave the controller with a half-applied change. */
     private void applyOrStop(Runnable change) {
       try {
         change.run();
@@ -307,7 +298,7 @@ public final class RaftMetadataLog implements MetadataLog {
       if (cause instanceof QuorumConflictException) {
         fatalErrorHandler.accept(String.valueOf(cause.getMessage()));
       } else {
-        LOG.error("The metadata log failed; it is opened again", cause);
+        LOG.error("The metadata log failed and will be reopened", cause);
         reopenLater();
       }
     }
@@ -332,11 +323,11 @@ public final class RaftMetadataLog implements MetadataLog {
     }
     try {
       startNode(MetadataRaftLog.reopen(folder, left, shard.clock()));
-      LOG.warn("The metadata log takes part in the quorum again");
+      LOG.warn("The metadata log was reopened and has rejoined the quorum");
       failure = null;
     } catch (IOException | RuntimeException e) {
       failure = e;
-      LOG.error("The metadata log cannot be opened; it is tried again: {}", e.getMessage());
+      LOG.error("Failed to reopen the metadata log; will retry: {}", e.getMessage());
       reopenLater();
     }
   }
@@ -360,7 +351,7 @@ public final class RaftMetadataLog implements MetadataLog {
       SnapshotWriter<ApiMessageAndVersion> writer = current.createSnapshot(id, lastTimeMs);
       if (writer != null) {
         writeSnapshot(content, writer);
-        LOG.info("Wrote {} of the metadata log", id.fileName());
+        LOG.info("Wrote the metadata snapshot {}", id.fileName());
       }
       snapshotDue.onTaken();
       current.shorten();
@@ -377,11 +368,11 @@ public final class RaftMetadataLog implements MetadataLog {
       content.accept(snapshot);
       written = true;
     } finally {
-      snapshot.close(written); // Kafka's images have closed it
+      snapshot.close(written); // Kafka's images close it themselves
     }
   }
 
-  // --- facts, the end ---
+  // --- state and closing ---
 
   @Override
   public QuorumState state() {

@@ -43,22 +43,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * One life of a raft client on the control shard: from the opening of its log to its close, or to
- * the failure of its disk. It drives the client: each turn polls it until it has nothing more to do
- * now, and a timer begins the next one. What the client says in a poll leaves when the poll has
- * returned, because only then is synced on what it rests.
- */
+/** Drives one KafkaRaftClient on the control shard, from the opening of its log until it closes or fails. Each turn polls the client until it is idle, and sets a timer for the next turn. Messages and events from a poll are released only after the poll returns, because only then is the log synced. */
 final class RaftNode {
   private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
 
-  /** Polls in one turn; then the shard's other events get theirs. */
+  /** The most polls in one turn, so that the shard's other events can run. */
   private static final int MAX_POLLS = 64;
 
-  /**
-   * Raft asks to be polled again at once when its state has changed, and also, over and over, in
-   * states in which it can only wait for an answer: after so many polls it gets a pause.
-   */
+  /** Raft requests an immediate poll after a state change, but also continually in states where it can only wait for a response. After this many idle polls, the node backs off. */
   private static final int MAX_IDLE_POLLS = 8;
 
   private static final long PAUSE_MS = 10;
@@ -85,22 +77,22 @@ final class RaftNode {
   private boolean turnFollows;
   private boolean over;
 
-  /** Whom the node tells; within a turn, after each poll. */
+  /** Receives the node's events, within a turn and after each poll. */
   interface Hearer {
     void onBatch(MetadataBatch batch, int sizeInBytes);
 
-    /** Only control records, which are raft's own. */
+    /** A batch with only control records has committed. */
     void onControlBatch(long lastOffset, int epoch, long appendTimeMs);
 
     void onSnapshot(MetadataBatch everything);
 
     void onLeaderChange(Leadership leadership);
 
-    /** Nothing more comes; the log is closed. */
+    /** The node has failed and its log is closed. This is the last event. */
     void onFailed(RuntimeException cause);
   }
 
-  /** A node over an open log, which it closes in the end. Does nothing before {@link #start}. */
+  /** Takes ownership of an open log. Does nothing before {@link #start}. */
   RaftNode(
       QuorumSettings settings, MetadataRaftLog log, Shard shard, Dialer dialer, Hearer hearer) {
     this.shard = shard;
@@ -139,7 +131,7 @@ final class RaftNode {
     channel.searchAmong(voters::voters);
   }
 
-  /** Takes part from now on; runs the first turn, in which a lone voter comes to lead. */
+  /** Joins the quorum and runs the first turn, in which a single voter elects itself. */
   void start(Directory folder) throws IOException {
     try {
       client.initialize(
@@ -151,14 +143,14 @@ final class RaftNode {
       throw e.getCause() == null ? new IOException(e) : e.getCause();
     } catch (CorruptRecordException e) {
       throw new CorruptLog(
-          "%s is damaged below its last batches: %s; restore the folder from a copy"
+          "%s is damaged before its last batches: %s; restore the directory from a backup"
               .formatted(folder.path(), e.getMessage()));
     }
     client.register(new Commits());
     turn();
   }
 
-  // --- driving ---
+  // --- polling ---
 
   private void onNews() {
     if (!inTurn && !turnFollows && !turnQueued && !over) {
@@ -171,7 +163,7 @@ final class RaftNode {
     }
   }
 
-  /** Lets raft do what there is to do now; without effect within a turn, which goes on anyway. */
+  /** Polls Raft until it is idle. Has no effect within a turn. */
   void turn() {
     if (inTurn || over) {
       return;
@@ -230,7 +222,7 @@ final class RaftNode {
     }
   }
 
-  /** What a time-out led to; it rests on nothing that is not synced. */
+  /** Releases the messages that a timeout produced; they depend on no unsynced data. */
   private void releaseBetweenTurns() {
     if (!inTurn && !over) {
       outbox.release();
@@ -259,7 +251,7 @@ final class RaftNode {
     }
   }
 
-  /** Leaves the quorum without a word and closes the log. */
+  /** Closes the log and leaves the quorum, without notifying peers. */
   void close() throws IOException {
     if (!over) {
       end();
@@ -267,14 +259,13 @@ final class RaftNode {
     }
   }
 
-  // --- what the node is asked ---
+  // --- requests ---
 
   /**
-   * A request of a peer. The answer comes once, possibly before this returns; never when this node
-   * ends before.
-   *
-   * @param listener where it arrived; the response names the leader's address on that listener
-   */
+ * Handles a peer's request. The callback runs once, possibly before this method returns, or never if this node closes first.
+ *
+ * @param listener where the request arrived; the response has the leader's address on that listener
+ */
   void handle(
       ListenerName listener, short version, ApiMessage request, Consumer<ApiMessage> answer) {
     if (standalone.isImpossible(request)) {
@@ -339,11 +330,7 @@ final class RaftNode {
                 });
   }
 
-  /**
-   * Appends in an epoch; throws {@link org.apache.kafka.raft.errors.NotLeaderException} and what
-   * Kafka throws for records that are too large. Returns the offset of the last record; they are
-   * written in the next turn.
-   */
+  /** Appends records, which the next turn writes, and returns the offset of the last one. Throws {@link org.apache.kafka.raft.errors.NotLeaderException}, or Kafka's exception for oversized records. */
   long append(int epoch, List<ApiMessageAndVersion> records) {
     turnFollows = true;
     try {
@@ -363,7 +350,7 @@ final class RaftNode {
     return client.createSnapshot(id.asOffsetAndEpoch(), lastTimeMs).orElse(null);
   }
 
-  /** Drops what the newest snapshots stand for. */
+  /** Deletes the log prefix and the snapshots that are older than the retained snapshots. */
   void shorten() {
     boolean unused = log.maybeClean();
   }
@@ -407,9 +394,9 @@ final class RaftNode {
     return log.endOffset().offset();
   }
 
-  // --- what the node hears ---
+  // --- events from Raft ---
 
-  /** Kafka calls it within polls and within futures that swallow what is thrown. */
+  /** Raft calls this listener within polls, and within futures that swallow exceptions. */
   private final class Commits implements RaftClient.Listener<ApiMessageAndVersion> {
     @Override
     public void handleCommit(BatchReader<ApiMessageAndVersion> reader) {
@@ -432,9 +419,7 @@ final class RaftNode {
           });
     }
 
-    /**
-     * It says who votes, which is raft's own; the first leader appends what metadata begins with.
-     */
+    /** The bootstrap snapshot holds only the voter set; the first leader appends the bootstrap metadata. */
     @Override
     public void handleLoadBootstrap(SnapshotReader<ApiMessageAndVersion> reader) {
       try (reader) {
@@ -479,10 +464,7 @@ final class RaftNode {
     outbox.news(() -> hearer.onBatch(told, batch.sizeInBytes()));
   }
 
-  /**
-   * Kafka's client resigns only if its removal commits before that request times out. A leader that
-   * went on could never be added again, since it does not fetch.
-   */
+  /** Kafka's client resigns only if its removal commits before that request times out. A removed node that stayed leader could never be added again, since it does not fetch. */
   private void resignIfRemoved() {
     int self = settings.nodeId();
     LeaderAndEpoch now = client.leaderAndEpoch();

@@ -4,11 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/**
- * What raft said during a poll and nobody may hear before its end, because only then is the log
- * synced on which it rests. Requests and answers leave in an order of their own, for raft walks
- * through sets whose order differs from process to process.
- */
+/** Holds the requests, responses and events that Raft produces during a poll until the poll ends, because only then is the log synced. Messages are sent in a fixed order, since Raft iterates over sets whose order differs between processes. */
 final class RaftOutbox {
   private static final Comparator<Message> ORDER = Comparator.comparingLong(Message::order);
 
@@ -18,22 +14,22 @@ final class RaftOutbox {
 
   private record Message(long order, Runnable leave) {}
 
-  /** A request to a node, which gets one at a time. */
+  /** Queues a request. Requests are sent in node id order; each node has at most one. */
   void request(int nodeId, Runnable leave) {
     requests.add(new Message(nodeId, leave));
   }
 
-  /** The answer to the request with that number in the order of their arrival. */
+  /** Queues a response. Responses are sent in the order in which their requests arrived. */
   void answer(long requestNumber, Runnable leave) {
     answers.add(new Message(requestNumber, leave));
   }
 
-  /** Something for this node, told in the order in which raft says it. */
+  /** Queues a local event. Events keep their order. */
   void news(Runnable tell) {
     news.add(tell);
   }
 
-  /** The log is synced: all may leave. */
+  /** Releases everything, once the log is synced. */
   void release() {
     leave(requests);
     leave(answers);
@@ -49,7 +45,7 @@ final class RaftOutbox {
     sorted.forEach(message -> message.leave().run());
   }
 
-  /** The log failed: nothing of it may leave. */
+  /** Discards everything, after the log has failed or closed. */
   void drop() {
     requests.clear();
     answers.clear();

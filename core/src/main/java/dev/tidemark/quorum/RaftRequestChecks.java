@@ -10,10 +10,7 @@ import org.apache.kafka.common.message.UpdateRaftVoterRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.raft.LeaderAndEpoch;
 
-/**
- * Finds the requests for which Kafka's raft client throws. It cannot be used after an exception, so
- * each of them would cost a reopening of the log and an election.
- */
+/** Detects the requests that would make Kafka's Raft client throw. The client is unusable after an exception, so each such request would cost a reopening of the log and an election. */
 record RaftRequestChecks(
     int nodeId, String listenerName, LeaderAndEpoch known, IntPredicate isKnownVoter) {
   private static final int MAX_ENDPOINTS = 100;
@@ -42,7 +39,7 @@ record RaftRequestChecks(
     return true;
   }
 
-  /** Without endpoints, raft takes those of the voter set. */
+  /** If a request has no endpoints, Raft uses those of the voter set. */
   private boolean areReachable(Stream<String> listenerNames) {
     List<String> names = listenerNames.toList();
     return areValid(names.stream())

@@ -19,9 +19,9 @@ import org.apache.kafka.raft.Endpoints;
 import org.apache.kafka.raft.QuorumConfig;
 import org.jspecify.annotations.Nullable;
 
-/** What a node of the quorum is told, as Kafka's client wants it. */
+/** Converts a quorum node's config to the arguments of Kafka's Raft client. */
 final class RaftSettings {
-  /** For a lone voter that has nobody to call: the client insists on somebody. */
+  /** A placeholder for a single voter: the client requires a bootstrap server. */
   private static final InetSocketAddress NOBODY =
       InetSocketAddress.createUnresolved("localhost", 1);
 
@@ -38,7 +38,7 @@ final class RaftSettings {
     return new QuorumConfig(new AbstractConfig(QuorumConfig.CONFIG_DEF, values, false));
   }
 
-  /** Whom this node may ask; never itself. */
+  /** The bootstrap servers, without this node. */
   static List<InetSocketAddress> bootstrapServers(QuorumSettings settings) {
     List<InetSocketAddress> servers = new ArrayList<>();
     for (QuorumAddress server : settings.bootstrapServers()) {

@@ -13,10 +13,7 @@ import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.apache.kafka.snapshot.RawSnapshotWriter;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A snapshot that raft writes, its own or piece by piece the leader's. It has another name until it
- * is whole and synced, so that what bears the name of a snapshot is one.
- */
+/** A snapshot that Raft is writing, either its own or one fetched from the leader. It has a temporary name until it is complete and synced, so a file with a snapshot's name is always complete. */
 final class RawSnapshotFile implements RawSnapshotWriter {
   private final Directory folder;
   private final SnapshotId id;
@@ -25,9 +22,7 @@ final class RawSnapshotFile implements RawSnapshotWriter {
   private long position;
   private boolean frozen;
 
-  /**
-   * @param onFrozen told once the snapshot has its name, durably
-   */
+  /** {@code onFrozen} is called once the snapshot is durable under its final name. */
   RawSnapshotFile(Directory folder, SnapshotId id, Consumer<SnapshotId> onFrozen)
       throws IOException {
     this.folder = folder;
@@ -105,7 +100,7 @@ final class RawSnapshotFile implements RawSnapshotWriter {
     onFrozen.accept(id);
   }
 
-  /** Forgets it unless it is frozen. */
+  /** Deletes the file unless the snapshot is frozen. */
   @Override
   public void close() {
     LogFile current = file;

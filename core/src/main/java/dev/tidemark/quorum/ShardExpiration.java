@@ -5,14 +5,12 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.raft.ExpirationService;
 
-/** Futures that fail by themselves, on the shard, unless they are completed before. */
+/** Creates futures that time out on the shard's timers. */
 final class ShardExpiration implements ExpirationService {
   private final Timers timers;
   private final Runnable afterwards;
 
-  /**
-   * @param afterwards runs after each failure, for what it led to
-   */
+  /** {@code afterTimeout} runs after each timeout. */
   ShardExpiration(Timers timers, Runnable afterwards) {
     this.timers = timers;
     this.afterwards = afterwards;
@@ -21,7 +19,7 @@ final class ShardExpiration implements ExpirationService {
   @Override
   public <T> CompletableFuture<T> failAfter(long timeoutMs) {
     CompletableFuture<T> future = new CompletableFuture<>();
-    if (timeoutMs < Integer.MAX_VALUE) { // what raft says for never
+    if (timeoutMs < Integer.MAX_VALUE) { // MAX_VALUE or more means no timeout
       Timers.Timer timer = timers.schedule(timeoutMs, () -> fail(future, timeoutMs));
       var unused = future.whenComplete((value, failure) -> timer.cancel());
     }

@@ -24,12 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The metadata log of a cluster with one voter: what it wrote and synced is committed. The files
- * are those of a KRaft voter, so that a quorum can take them over and Kafka's tools read them: each
- * start takes a new epoch, keeps it in {@code quorum-state} and begins with a leader-change record.
+ * The metadata log of a cluster with one voter: a record is committed once it is synced. The files are those of a KRaft voter, so that a quorum can take them over and Kafka's tools can read them. Each start takes a new epoch, stores it in {@code quorum-state} and appends a leader change record.
  *
- * <p>After a failed write the next append opens the log again: what was written and not committed
- * is cut, and a new epoch begins.
+ * <p>After a failed write, the next append reopens the log, truncates the uncommitted records and starts a new epoch.
  */
 public final class SingleVoterLog implements MetadataLog {
   private static final Logger LOG = LoggerFactory.getLogger(SingleVoterLog.class);
@@ -39,10 +36,10 @@ public final class SingleVoterLog implements MetadataLog {
 
   private static final int READ_BYTES = 1 << 20;
 
-  /** Opening reads the whole log, so a failing disk is not asked more often. */
+  /** Opening reads the whole log, so a failing disk is retried at most this often. */
   private static final long REOPEN_PAUSE_MS = 1000;
 
-  /** Between attempts at a snapshot: a disk that fails is not tried with each commit. */
+  /** The minimum interval between snapshot attempts, so that a failing disk is not retried on each commit. */
   private static final long SNAPSHOT_PAUSE_MS = 10_000;
 
   private static final long NEVER = -1;
@@ -65,7 +62,7 @@ public final class SingleVoterLog implements MetadataLog {
   private long lastAppendMs;
   private long nextSnapshotTryMs = Long.MIN_VALUE;
 
-  /** {@code dataFolder} is the one that holds the log's folder. */
+  /** {@code logDir} is the log directory that holds the metadata log. */
   public SingleVoterLog(Directory dataFolder, int nodeId, Uuid directoryId, Clock clock) {
     this(dataFolder, nodeId, directoryId, clock, SnapshotSettings.DEFAULTS);
   }
@@ -87,7 +84,7 @@ public final class SingleVoterLog implements MetadataLog {
   @Override
   public void start(Listener hearer) throws IOException {
     if (log != null) {
-      throw new IllegalStateException("The metadata log was started before");
+      throw new IllegalStateException("The metadata log is already started");
     }
     folder.create();
     PartitionLog opened =
@@ -101,7 +98,7 @@ public final class SingleVoterLog implements MetadataLog {
     hearer.onLeaderChange(new Leadership(nodeId, epoch, true));
   }
 
-  /** Nothing goes by its age or size, only what a snapshot stands in for. */
+  /** Disables retention: segments are deleted only once a snapshot covers them. */
   private static LogSettings settings() {
     return LogSettings.defaults()
         .withDelete(false)
@@ -139,23 +136,23 @@ public final class SingleVoterLog implements MetadataLog {
     voters = named == null ? voters : named;
   }
 
-  /** Whoever led the others' log alone would lose what they have decided without it. */
+  /** A node that led a quorum's log on its own would lose what the other voters have committed without it. */
   private void requireAlone() throws IOException {
     List<Integer> named = voters;
     if (named != null && !named.equals(List.of(nodeId))) {
       throw new IOException(
-          "%s belongs to a quorum of nodes %s, and node %d has no controller listener: set controller.listener.names and its listener as they were"
+          "%s belongs to a quorum of nodes %s, but node %d has no controller listener: restore controller.listener.names and its listener"
               .formatted(folder.path(), named, nodeId));
     }
   }
 
-  /** Returns the offset from which on the log is to be read. */
+  /** Returns the offset at which the replay of the log starts. */
   private long deliverSnapshot(PartitionLog from, Listener to) throws IOException {
     MetadataSnapshots.Loaded snapshot = snapshots.load(from.logStartOffset());
     if (snapshot == null) {
       if (from.logStartOffset() > 0) {
         throw new CorruptLog(
-            "%s begins at offset %d, and no snapshot there holds what was before: restore the folder from a copy"
+            "%s starts at offset %d, and no snapshot covers the earlier records: restore the directory from a backup"
                 .formatted(folder.path(), from.logStartOffset()));
       }
       return 0;
@@ -163,7 +160,7 @@ public final class SingleVoterLog implements MetadataLog {
     SnapshotId id = snapshot.id();
     if (id.endOffset() > from.logEndOffset()) {
       throw new CorruptLog(
-          "%s ends at offset %d, below its snapshot %s: restore the folder from a copy"
+          "%s ends at offset %d, below its snapshot %s: restore the directory from a backup"
               .formatted(folder.path(), from.logEndOffset(), id.fileName()));
     }
     noteVoters(snapshot.content().voters());
@@ -185,7 +182,8 @@ public final class SingleVoterLog implements MetadataLog {
     QuorumStateFile.write(folder, new QuorumStateFile.Content(nodeId, epoch, nodeId, directoryId));
     long nowMs = clock.wallMs();
     try {
-      // What an interrupted first start left out comes with the next; all of it in one batch.
+      // Adds the VotersRecord to the same batch if the log has none, as after an interrupted first
+      // start.
       ByteBuffer change =
           MetadataBatches.leaderChange(
               nodeId, voters == null ? directoryId : null, to.logEndOffset(), epoch, nowMs);
@@ -195,12 +193,12 @@ public final class SingleVoterLog implements MetadataLog {
       voters = List.of(nodeId);
       noteAppended(nowMs);
     } catch (RefusedAppend e) {
-      throw new IOException(to.folder().path() + " refused a control record: " + e.getMessage(), e);
+      throw new IOException(to.folder().path() + " rejected a control record: " + e.getMessage(), e);
     }
     committedEndOffset = to.logEndOffset();
   }
 
-  /** The log to append to; opened again if it failed. */
+  /** The log to append to, reopened if it has failed. */
   private PartitionLog writable(PartitionLog current) throws IOException {
     noteFailure(current);
     Throwable before = failure;
@@ -208,7 +206,7 @@ public final class SingleVoterLog implements MetadataLog {
       return current;
     }
     if (clock.monotonicMs() - failedAtMs < REOPEN_PAUSE_MS) {
-      throw new IOException("the metadata log failed a moment ago: " + before.getMessage(), before);
+      throw new IOException("the metadata log is offline after a failure: " + before.getMessage(), before);
     }
     failedAtMs = clock.monotonicMs();
     current.close(false);
@@ -217,13 +215,13 @@ public final class SingleVoterLog implements MetadataLog {
     log = opened;
     if (opened.logEndOffset() < committedEndOffset) {
       throw new CorruptLog(
-          "%s ends at offset %d though it was synced up to %d: restore it from a copy and restart the broker"
+          "%s ends at offset %d although it was synced up to %d: restore it from a backup and restart the broker"
               .formatted(folder.path(), opened.logEndOffset(), committedEndOffset));
     }
     opened.truncateTo(committedEndOffset);
     becomeLeader(opened);
     failure = null;
-    LOG.warn("The metadata log takes writes again, in epoch {}", epoch);
+    LOG.warn("The metadata log accepts writes again, in epoch {}", epoch);
     return opened;
   }
 
@@ -248,10 +246,10 @@ public final class SingleVoterLog implements MetadataLog {
       committedEndOffset = to.logEndOffset();
       batch = new MetadataBatch(result.baseOffset(), result.lastOffset(), epoch, nowMs, records);
     } catch (RefusedAppend e) {
-      completion.onFailed(new IOException("Metadata records were refused: " + e.getMessage(), e));
+      completion.onFailed(new IOException("Metadata records were rejected: " + e.getMessage(), e));
       return;
     } catch (IOException e) {
-      failed(e); // what reached the disk is unknown, so nothing may follow it
+      failed(e); // the state on disk is unknown, so no append may follow
       completion.onFailed(e);
       return;
     }
@@ -259,7 +257,7 @@ public final class SingleVoterLog implements MetadataLog {
     completion.onCommitted(batch.lastOffset());
   }
 
-  /** A snapshot may have failed the log, which takes nothing more then until it is opened again. */
+  /** Detects a log failure caused by a snapshot. A failed log rejects writes until it is reopened. */
   private void noteFailure(PartitionLog current) {
     String why = current.failure();
     if (failure == null && why != null) {
@@ -296,13 +294,13 @@ public final class SingleVoterLog implements MetadataLog {
     try (SnapshotFile file =
         new SnapshotFile(folder, id, nodeId, directoryId, lastAppendMs, clock.wallMs())) {
       content.accept(file);
-      file.close(true); // Kafka's images have closed it
+      file.close(true); // Kafka's images close it themselves
     } catch (UncheckedIOException e) {
       throw e.getCause() == null ? new IOException(e) : e.getCause();
     }
     bytesSinceSnapshot = 0;
     sinceMs = clock.wallMs();
-    LOG.info("Wrote {} of the metadata log", id.fileName());
+    LOG.info("Wrote the metadata snapshot {}", id.fileName());
     try {
       shorten(current);
     } finally {
@@ -310,7 +308,7 @@ public final class SingleVoterLog implements MetadataLog {
     }
   }
 
-  /** Ends the segment, so that it can go as a whole, and deletes what two snapshots stand for. */
+  /** Rolls the log, so that whole segments can be deleted, and deletes those that both retained snapshots cover. */
   private void shorten(PartitionLog current) throws IOException {
     current.roll();
     current.flushAndWait();
@@ -346,7 +344,7 @@ public final class SingleVoterLog implements MetadataLog {
       if (whole && epoch > 0 && current.logEndOffset() == committedEndOffset) {
         CleanStopNote.close(current, true);
       } else {
-        current.close(whole); // the start had failed, or nobody was told what it holds
+        current.close(whole); // the start failed, or the log has uncommitted records
       }
     }
   }

@@ -2,9 +2,9 @@ package dev.tidemark.quorum;
 
 import dev.tidemark.env.Clock;
 
-/** When the metadata log is to be summed up: after so many bytes, or so long after the first. */
+/** Decides when a snapshot of the metadata log is due, by the bytes and the time since the last one. */
 final class SnapshotDue {
-  /** Between attempts at a snapshot: a disk that fails is not tried with each commit. */
+  /** The minimum interval between attempts, so that a failing disk is not retried on each commit. */
   private static final long PAUSE_MS = 10_000;
 
   private static final long NEVER = -1;
@@ -20,7 +20,7 @@ final class SnapshotDue {
     this.clock = clock;
   }
 
-  /** So much more was committed, written at that time. */
+  /** Counts a committed batch. */
   void add(long moreBytes, long appendTimeMs) {
     bytes += moreBytes;
     sinceMs = sinceMs == NEVER ? appendTimeMs : sinceMs;
@@ -39,7 +39,7 @@ final class SnapshotDue {
     nextTryMs = clock.monotonicMs() + PAUSE_MS;
   }
 
-  /** There is a snapshot of all so far. */
+  /** Resets the counters after a snapshot. */
   void onTaken() {
     bytes = 0;
     sinceMs = clock.wallMs();

@@ -12,11 +12,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.writer.ImageWriter;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
-/**
- * A snapshot that is being written, in KRaft's format: a header that also names the voter, batches
- * of records, a footer. It has another name until it is whole and synced, so that what bears the
- * name of a snapshot is one.
- */
+/** Writes a snapshot in KRaft's format: a header with the voter set, record batches and a footer. The file has a temporary name until it is complete and synced, so a file with a snapshot's name is always complete. */
 final class SnapshotFile implements ImageWriter {
   private static final int RECORDS_PER_BATCH = 1000;
 
@@ -59,7 +55,7 @@ final class SnapshotFile implements ImageWriter {
     nextOffset += records;
   }
 
-  /** Throws {@link UncheckedIOException}: Kafka's images know no other. */
+  /** Throws {@link UncheckedIOException}, since Kafka's interface allows no checked exception. */
   @Override
   public void write(ApiMessageAndVersion record) {
     gathered.add(record);
@@ -79,7 +75,7 @@ final class SnapshotFile implements ImageWriter {
     }
   }
 
-  /** {@code complete}: gives it its name, durably; else deletes it. Without effect when closed. */
+  /** Durably renames the file if {@code complete}, and otherwise deletes it. Further calls have no effect. */
   @Override
   public void close(boolean complete) {
     if (closed) {

@@ -3,14 +3,11 @@ package dev.tidemark.quorum;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What a snapshot of the metadata log holds: all below an end offset, the last of it written in an
- * epoch. Its file is named by the two, as Kafka does.
- */
+/** Identifies a snapshot by its end offset (exclusive) and the epoch of its last record. Both form the file name, as in Kafka. */
 record SnapshotId(long endOffset, int epoch) implements Comparable<SnapshotId> {
   static final String SUFFIX = ".checkpoint";
 
-  /** Of a snapshot that is being written. */
+  /** The suffix of a snapshot that is being written. */
   static final String PART_SUFFIX = SUFFIX + ".part";
 
   private static final int OFFSET_DIGITS = 20;
@@ -20,7 +17,7 @@ record SnapshotId(long endOffset, int epoch) implements Comparable<SnapshotId> {
     return "%020d-%010d%s".formatted(endOffset, epoch, SUFFIX);
   }
 
-  /** The name of its file while it is written. */
+  /** The file name while the snapshot is being written. */
   String partName() {
     return "%020d-%010d%s".formatted(endOffset, epoch, PART_SUFFIX);
   }
@@ -33,7 +30,7 @@ record SnapshotId(long endOffset, int epoch) implements Comparable<SnapshotId> {
     return new OffsetAndEpoch(endOffset, epoch);
   }
 
-  /** The snapshot that a file of this name holds; null when it is no such name. */
+  /** Parses a snapshot's file name; null for any other name. */
   static @Nullable SnapshotId parse(String fileName) {
     if (fileName.length() != OFFSET_DIGITS + 1 + EPOCH_DIGITS + SUFFIX.length()
         || !fileName.endsWith(SUFFIX)

@@ -1,10 +1,10 @@
 package dev.tidemark.quorum;
 
 /**
- * When the metadata log is to be summed up in a snapshot.
+ * When to take a snapshot of the metadata log.
  *
  * @param maxBytes metadata.log.max.record.bytes.between.snapshots
- * @param maxIntervalMs metadata.log.max.snapshot.interval.ms; 0 = by bytes alone
+ * @param maxIntervalMs metadata.log.max.snapshot.interval.ms; 0 disables the time limit
  */
 public record SnapshotSettings(long maxBytes, long maxIntervalMs) {
   /** Kafka's defaults. */

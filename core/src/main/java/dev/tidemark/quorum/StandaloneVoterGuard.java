@@ -23,16 +23,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Keeps a voter that was reformatted with {@code --standalone} apart from the quorum it belonged
- * to. Such a node elects itself, and kafka-raft follows any leader with the right cluster id and a
- * higher epoch. So a sole voter names its directory in its responses, and peers that know that
- * voter by another directory drop them.
- */
+/** Keeps a voter that was reformatted with {@code --standalone} apart from its former quorum. Such a node elects itself, and kafka-raft follows any leader with the right cluster id and a higher epoch. So a single voter adds its directory id to its responses, and peers that have another directory id for that voter drop them. */
 final class StandaloneVoterGuard {
   private static final Logger LOG = LoggerFactory.getLogger(StandaloneVoterGuard.class);
 
-  /** Holds the node id and the directory id. */
+  /** The tagged field with the node id and the directory id. */
   private static final int TAG = 10_042;
 
   private static final int BYTES = Integer.BYTES + 2 * Long.BYTES;
@@ -49,7 +44,7 @@ final class StandaloneVoterGuard {
     this.settings = settings;
   }
 
-  /** Adds this node's identity to a response for a peer, if it is the sole voter. */
+  /** Adds this node's identity to a response for a peer, if it is the only voter. */
   void sign(ApiMessage response, short version) {
     if (SeededRaftClient.isOnlyVoter(client)
         && RaftApis.isSent(ApiKeys.forId(response.apiKey()), version)) {
@@ -63,7 +58,7 @@ final class StandaloneVoterGuard {
     }
   }
 
-  /** True if the response comes from a reformatted voter and must not reach raft. */
+  /** Whether the response comes from a reformatted voter and must not reach Raft. */
   boolean isForeign(ApiMessage response) {
     for (RawTaggedField field : response.unknownTaggedFields()) {
       if (field.tag() == TAG && field.size() == BYTES) {
@@ -90,10 +85,7 @@ final class StandaloneVoterGuard {
     return reformatted;
   }
 
-  /**
-   * True for a request about an election that a sole voter would have had to take part in. Raft
-   * would give up its leadership for it, or use up the last epoch.
-   */
+  /** Whether the request refers to an election that cannot have happened without this node, the only voter. Raft would resign because of it, or use up the last epoch. */
   boolean isImpossible(ApiMessage request) {
     if (!SeededRaftClient.isOnlyVoter(client)) {
       return false;
@@ -117,7 +109,7 @@ final class StandaloneVoterGuard {
             .anyMatch(partition -> partition.replicaEpoch() - (long) epoch > MAX_EPOCHS_AHEAD);
   }
 
-  /** What a leader says that knows this node by another directory; null for all else. */
+  /** The partition data of a leader that has another directory id for this node; otherwise null. */
   private BeginQuorumEpochRequestData.@Nullable PartitionData foreignClaim(
       BeginQuorumEpochRequestData begin) {
     if (!settings.clusterId().equals(begin.clusterId()) || begin.voterId() != settings.nodeId()) {
@@ -130,11 +122,7 @@ final class StandaloneVoterGuard {
         .orElse(null);
   }
 
-  /**
-   * If an impossible request suggests that this node is the reformatted voter, asks the controllers
-   * of its own configuration, since any peer could have sent it. {@code stop} is called if one of
-   * them does lead in that epoch.
-   */
+  /** Verifies an impossible request that suggests that this node is the reformatted voter. Any peer could have sent it, so this polls the configured bootstrap servers, and calls {@code stop} if one of them leads in that epoch. */
   void investigate(
       ApiMessage request, RaftChannel channel, Consumer<QuorumConflictException> stop) {
     var claim = request instanceof BeginQuorumEpochRequestData begin ? foreignClaim(begin) : null;
@@ -167,7 +155,7 @@ final class StandaloneVoterGuard {
         });
   }
 
-  /** Only a leader serves a fetch. This node may be among the servers under another name. */
+  /** Only a leader serves a Fetch. This node may be among the servers under another name. */
   private boolean isFromAnotherLeader(ApiMessage response) {
     return response instanceof FetchResponseData fetched
         && fetched.responses().stream()

@@ -13,7 +13,7 @@ import org.apache.kafka.common.record.internal.UnalignedRecords;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.apache.kafka.snapshot.RawSnapshotReader;
 
-/** A whole snapshot in the metadata log's folder; its file is open only while it is read. */
+/** A complete snapshot in the metadata log's directory. Its file is open only during reads. */
 final class StoredSnapshot implements RawSnapshotReader {
   private final Directory folder;
   private final SnapshotId id;
@@ -35,7 +35,7 @@ final class StoredSnapshot implements RawSnapshotReader {
     return sizeInBytes;
   }
 
-  /** At most what the file holds from there on. */
+  /** Returns fewer bytes at the end of the file. */
   @Override
   public UnalignedRecords slice(long position, int bytes) {
     int length = (int) Math.min(bytes, Math.max(0, sizeInBytes - position));

@@ -5,12 +5,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
 
-/**
- * A file that says from which offset on several batches were once written with one sync behind them
- * all. Otherwise each batch is synced before the next, and then damage before the last one is the
- * disk's fault and is reported; what lies behind the noted offset may be a write that a loss of
- * power tore, and is cut to whole batches.
- */
+/** A marker file with the offset from which several batches were written with a single sync. Normally each batch is synced before the next, so damage before the last batch is a disk fault and is reported. Damage after the marked offset may be a write torn by a power loss, so the log is truncated to the last complete batch. */
 final class UnsyncedNote {
   static final String FILE = "tidemark-written-from";
 
@@ -22,7 +17,7 @@ final class UnsyncedNote {
     this.exists = folder.exists(FILE);
   }
 
-  /** The offset of the note; empty without one. */
+  /** The marked offset; empty if there is no marker. */
   OptionalLong read() throws IOException {
     if (!exists) {
       return OptionalLong.empty();
@@ -32,19 +27,19 @@ final class UnsyncedNote {
       return OptionalLong.of(Long.parseLong(text));
     } catch (NumberFormatException e) {
       throw new IOException(
-          "%s/%s is damaged: it holds no offset; restore the folder from a copy"
+          "%s/%s is damaged: it holds no offset; restore the directory from a backup"
               .formatted(folder.path(), FILE),
           e);
     }
   }
 
-  /** Several batches follow from {@code offset} on; durable when this returns. */
+  /** Durably marks that several batches will be written from {@code offset} on. */
   void write(long offset) throws IOException {
     folder.writeAtomically(FILE, (offset + "\n").getBytes(StandardCharsets.UTF_8));
     exists = true;
   }
 
-  /** All is synced. If a loss of power brings the note back, it only makes a start less strict. */
+  /** Deletes the marker once the log is synced. If a power loss restores it, the next start is only less strict. */
   void delete() throws IOException {
     if (exists) {
       folder.delete(FILE);

@@ -1,4 +1,4 @@
-/** The log of cluster metadata: who may append to it, and what of it is committed. */
+/** The cluster metadata log: its leader election, replication, storage and snapshots. */
 @NullMarked
 package dev.tidemark.quorum;
 

@@ -14,21 +14,18 @@ import org.apache.kafka.image.ClientQuotasImage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A broker's client quotas (KIP-13, KIP-55, KIP-124). Each data shard has an instance, and all
- * share the buckets.
+ * A broker's client quotas (KIP-13, KIP-55, KIP-124). Each data shard has an instance, and all share the buckets.
  *
- * <p>Each group of clients has a token bucket that holds one window of its rate. A request is
- * always served and may overdraw the bucket; its client then waits until the debt is paid. Kafka
- * averages over all windows instead, which alternates bursts of ten seconds' worth with pauses.
+ * <p>Each group of clients has a token bucket that holds one window of its rate. A request is always served and may overdraw the bucket; its client then waits until the debt is paid. Kafka averages over all windows instead, which makes clients alternate between ten-second bursts and pauses.
  */
 public final class ClientQuotas {
-  /** Clients choose their ids. Beyond this, the bucket that was unused longest is forgotten. */
+  /** Clients choose their ids, so the least recently used bucket is evicted beyond this number. */
   static final int MAX_BUCKETS = 10_000;
 
-  /** Ids can have 32,767 bytes; those that agree in this many characters share a bucket. */
+  /** Ids can have 32,767 bytes; those with the same prefix of this length share a bucket. */
   private static final int MAX_ID_CHARS = 255;
 
-  /** A pause costs the shard wake-ups that nobody is charged for, so small debts add up first. */
+  /** Each throttle costs the shard wake-ups that no client is charged for, so small debts accumulate first. */
   private static final double MIN_REQUEST_WAIT_S = 0.1;
 
   private static final double NS_PER_SECOND = 1e9;
@@ -53,9 +50,11 @@ public final class ClientQuotas {
   }
 
   /**
-   * @param windowSeconds {@code quota.window.size.seconds}
-   * @param windows {@code quota.window.num}
-   */
+ * Creates the instance for the first shard.
+ *
+ * @param windowSeconds {@code quota.window.size.seconds}
+ * @param windows {@code quota.window.num}
+ */
   public ClientQuotas(
       Supplier<ClientQuotasImage> image, Clock clock, int windowSeconds, int windows) {
     this(image, clock, windowSeconds, windows, new LinkedHashMap<>(16, 0.75f, true));
@@ -79,12 +78,12 @@ public final class ClientQuotas {
     return new ClientQuotas(itsImage, clock, windowSeconds, windows, buckets);
   }
 
-  /** The configured quotas; another instance after each change. */
+  /** The configured quotas. Each change creates a new instance. */
   public ClientQuotasImage image() {
     return image.get();
   }
 
-  /** The most specific quota: the user decides before the client id, a name before the default. */
+  /** Returns the most specific quota: the user takes precedence over the client id, and a name over the default. */
   public @Nullable Quota find(QuotaType type, String user, String clientId) {
     for (Match byUser : Match.values()) {
       for (Match byClientId : Match.values()) {
@@ -114,7 +113,7 @@ public final class ClientQuotas {
     }
   }
 
-  /** Records usage, and returns the milliseconds for which the client must now wait. */
+  /** Records usage, and returns the throttle time in milliseconds. */
   public int charge(Quota quota, long units) {
     synchronized (buckets) {
       return chargeBucket(quota, units);
@@ -134,17 +133,14 @@ public final class ClientQuotas {
     bucket.tokens = Math.min(capacity, bucket.tokens + earned) - units;
     double waitSeconds = Math.max(0, -bucket.tokens / quota.perSecond());
     if (quota.group().type() == QuotaType.REQUEST) {
-      // As in Kafka: one pause of the JVM must not silence a client for minutes.
+      // As in Kafka, one JVM pause must not throttle a client for minutes.
       bucket.tokens = Math.max(bucket.tokens, -capacity * windows);
       waitSeconds = waitSeconds < MIN_REQUEST_WAIT_S ? 0 : Math.min(waitSeconds, windowSeconds);
     }
     return (int) Math.round(Math.min(waitSeconds * 1000, Integer.MAX_VALUE));
   }
 
-  /**
-   * A connection has waited for its share of the debt, so one new connection may start however much
-   * is owed. Many connections always owe more than {@link #maxHoldMs}, and would keep new ones out.
-   */
+  /** Lets one new connection start regardless of the debt, because another has waited for its share. Otherwise many busy connections, which together always owe more than {@link #maxHoldMs}, would lock out new ones. */
   public void offerTurn(Quota quota) {
     synchronized (buckets) {
       Bucket bucket = buckets.get(quota.group());
@@ -178,12 +174,12 @@ public final class ClientQuotas {
     }
   }
 
-  /** How long a request may be held before it is served, for the debt of earlier connections. */
+  /** The longest that a request is delayed for the debt of earlier connections. */
   public long maxHoldMs() {
     return 1000L * windowSeconds * (windows - 1);
   }
 
-  /** The size of a Fetch response that keeps the rate even, and the waits short. */
+  /** The Fetch response size that keeps the rate even and the throttle times short. */
   public int maxFetchBytes(Quota quota) {
     return (int) Math.max(1, Math.min(quota.perSecond() * windowSeconds / 4, Integer.MAX_VALUE));
   }

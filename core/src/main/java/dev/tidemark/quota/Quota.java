@@ -9,6 +9,6 @@ import org.jspecify.annotations.Nullable;
  * @param perSecond in the units of its type
  */
 public record Quota(Group group, double perSecond) {
-  /** A null user or client id stands for all of them. */
+  /** The clients that share a quota. A null user or client id matches all. */
   public record Group(QuotaType type, @Nullable String user, @Nullable String clientId) {}
 }

@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** Who waits until the log is safe up to an offset, in the order in which they came. */
+/** A FIFO queue of pending acknowledgements, each waiting for the log to be safe up to an offset. */
 final class Acknowledgements {
   private @Nullable ArrayDeque<Waiting> waiting; // most partitions never need one
 
@@ -21,7 +21,7 @@ final class Acknowledgements {
     return waiting == null || waiting.isEmpty();
   }
 
-  /** All below {@code endOffsetExclusive} is safe. */
+  /** Completes the acknowledgements that wait for {@code endOffsetExclusive} or a lower offset. */
   void reached(long endOffsetExclusive) {
     while (waiting != null
         && !waiting.isEmpty()

@@ -7,16 +7,11 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * What a leader says about the batches of a Fetch response, so that the follower can check the two
- * header fields that no CRC covers.
+ * The leader's description of the batches in a Fetch response, which lets the follower check the two header fields that no CRC covers.
  *
- * <p>A response holds file slices, which are read only as the follower takes them. If the leader
- * was deposed and has truncated meanwhile, they hold its successor's batches, with valid checksums
- * (KAFKA-18723). Appending one would hide the divergence below it. Its epoch need not be above the
- * response's, so the leader announces the epochs whenever they are not all the current one.
+ * <p>A response holds file slices, which are read only as the follower receives them. If the leader was deposed and has truncated meanwhile, they hold its successor's batches, with valid checksums (KAFKA-18723). Appending one would hide the divergence below it. Its epoch need not be above the response's, so the leader announces the epochs whenever they are not all the current one.
  *
- * <p>A base offset that disk damage has raised looks like a gap left by compaction. The next batch
- * contradicts it; for the last batch of a response, only the announced end offset does.
+ * <p>A base offset that disk damage has raised looks like a gap left by compaction. The next batch contradicts it; for the last batch of a response, only the announced end offset does.
  *
  * @param epochs the leader epochs of the batches; empty if the follower knows them
  * @param endOffset no batch reaches this offset
@@ -41,7 +36,7 @@ public record AnnouncedRange(List<EpochStart> epochs, long endOffset) {
         read.nextOffset());
   }
 
-  /** On the follower: whether all batches can be those that the leader has read. */
+  /** On the follower: whether all batches are consistent with the announced range. */
   boolean matches(ByteBuffer batches, FetchPosition asked) {
     int lowest = asked.lastFetchedEpoch() == asked.leaderEpoch() ? asked.leaderEpoch() : -1;
     int highest = asked.leaderEpoch();

@@ -1,16 +1,13 @@
 package dev.tidemark.replica;
 
-/** What the committed metadata says of brokers. Asked within events of the partition's shard. */
+/** Broker state according to the committed metadata. Called on the partition's shard. */
 public interface BrokerRegistry {
-  /**
-   * True when the broker may be in an ISR: registered with this very epoch, neither fenced nor on
-   * its way out (KIP-841, KIP-903).
-   */
+  /** Whether the broker may be in an ISR: it is registered with exactly this epoch, and is neither fenced nor in controlled shutdown (KIP-841, KIP-903). */
   boolean isEligible(int brokerId, long brokerEpoch);
 
-  /** True when the broker is registered and not fenced, with whichever epoch. */
+  /** Whether the broker is registered and unfenced, with any epoch. */
   boolean isAlive(int brokerId);
 
-  /** The epoch of this broker's own registration. */
+  /** This broker's own broker epoch. */
   long ownEpoch();
 }

@@ -4,22 +4,20 @@ import dev.tidemark.log.PartitionLog;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What the broker has written down of its logs beside them. */
+/** A replica's access to the checkpoint of its log directory. */
 @FunctionalInterface
 public interface Checkpoints {
   /** For owners that keep no checkpoint. */
   Checkpoints NONE = (log, endOffset, done) -> done.accept(null);
 
   /**
-   * The log is about to end at {@code endOffset}, exclusive, and must be truncated within {@code
-   * done}. That runs on the shard with the failure, or with null once no durable checkpoint claims
-   * more of the log: after a crash a recovery point above the end would pass for damage, and an
-   * offset of the cleaner above it would let tombstones that are appended next go before the values
-   * they delete.
-   */
+ * Lowers the checkpoint before the log is truncated to {@code endOffset}, exclusive. {@code done} runs on the shard with the failure, or with null once no durable checkpoint claims a longer log. The caller must truncate within {@code done}.
+ *
+ * <p>After a crash, a recovery point above the log end offset would look like damage. A cleaner offset above it would let newly appended tombstones be removed before the values that they delete.
+ */
   void lower(PartitionLog log, long endOffset, Consumer<@Nullable Throwable> done);
 
-  /** Gives a log that has just been opened what the checkpoint knows of its comparisons. */
+  /** Restores the checkpointed comparison results of a log that has just been opened. */
   default void restore(PartitionLog log, ReplicaMarks marks) {}
 
   /**

@@ -2,7 +2,7 @@ package dev.tidemark.replica;
 
 import java.util.List;
 
-/** What the controller answers to an {@link IsrProposal} that it accepted. */
+/** The controller's response to an {@link IsrProposal} that it accepted. */
 public record CommittedIsr(int leaderEpoch, int partitionEpoch, List<Integer> isr) {
   public CommittedIsr {
     isr = List.copyOf(isr);

@@ -4,14 +4,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the committed metadata says of a partition.
+ * A partition's state in the committed metadata.
  *
  * @param leaderId -1 without a leader
- * @param leaderEpoch grows with every election
- * @param partitionEpoch grows with every change of what stands here (KIP-704); ISR changes are
- *     compared and set by it
+ * @param leaderEpoch increases with every election
+ * @param partitionEpoch increases with every change of this state (KIP-704); an ISR change is a compare-and-set on it
  * @param replicas the assigned brokers
- * @param isr the in-sync ones of them, the leader included
+ * @param isr the in-sync replicas, including the leader
  * @param minIsrCap the upper bound of the effective min ISR
  * @param quorum null under the ISR rule
  */

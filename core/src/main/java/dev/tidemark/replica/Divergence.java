@@ -5,23 +5,19 @@ import dev.tidemark.log.OffsetOutOfRange;
 import dev.tidemark.log.PartitionLog;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Where two logs part, by leader epochs only (KIP-101, KIP-279, KIP-595). Two logs that have an
- * epoch in common are the same up to the smaller of its two ends.
- */
+/** Finds where two logs diverge, using only leader epochs (KIP-101, KIP-279, KIP-595). Two logs that share an epoch are identical up to the lower of their end offsets for that epoch. */
 final class Divergence {
   private Divergence() {}
 
   /**
-   * On the leader: where the fetcher's last epoch ends here, if that is before its fetch offset.
-   * Null when the logs do not part below the fetch offset, and when the fetcher has no epoch yet.
-   *
-   * @throws OffsetOutOfRange when the offset is outside this log and no epoch tells where they part
-   */
+ * On the leader: returns where the fetcher's last epoch ends in this log, if the logs diverge below the fetch offset. Returns null if they do not, or if the fetcher has no epoch yet.
+ *
+ * @throws OffsetOutOfRange if the offset is outside this log and no epoch shows where the logs diverge
+ */
   static @Nullable EpochEnd of(PartitionLog log, long fetchOffset, int lastFetchedEpoch)
       throws OffsetOutOfRange {
     if (fetchOffset < log.logStartOffset()) {
-      throw outOfRange(log, fetchOffset); // also of a log that diverges (KAFKA-12996)
+      throw outOfRange(log, fetchOffset); // even if the log diverges (KAFKA-12996)
     }
     if (lastFetchedEpoch >= 0 && log.trueEndOffsetForEpoch(lastFetchedEpoch).isUndefined()) {
       throw outOfRange(log, fetchOffset);
@@ -33,7 +29,7 @@ final class Divergence {
     return end;
   }
 
-  /** The same of a fetcher whose offset may be outside this log; null also when nobody knows. */
+  /** Like {@link #of}, but the fetch offset may be outside this log. Also null if the epoch is unknown. */
   static @Nullable EpochEnd ofAnyOffset(PartitionLog log, long fetchOffset, int lastFetchedEpoch) {
     EpochEnd end = log.trueEndOffsetForEpoch(lastFetchedEpoch);
     boolean parts = end.epoch() < lastFetchedEpoch || end.endOffsetExclusive() < fetchOffset;
@@ -44,11 +40,7 @@ final class Divergence {
     return new OffsetOutOfRange(log.id(), offset, log.logStartOffset(), log.logEndOffset());
   }
 
-  /**
-   * On the follower: where to cut, given what the leader answered. The leader has only later epochs
-   * from {@code leaders.endOffsetExclusive()} on; this log has only other ones from the end of the
-   * largest epoch it has that is not above the leader's. Whatever is above either differs.
-   */
+  /** On the follower: returns the offset to truncate to, given the leader's diverging epoch. From {@code leaderEpochEnd.endOffsetExclusive()} on, the leader has only later epochs. This log also has different epochs beyond the end of its largest epoch that is not above the leader's. The logs therefore differ above the lower of the two offsets. */
   static long truncationOffset(PartitionLog log, EpochEnd leaders) {
     long cut = Math.min(leaders.endOffsetExclusive(), log.logEndOffset());
     EpochEnd own = log.trueEndOffsetForEpoch(leaders.epoch());

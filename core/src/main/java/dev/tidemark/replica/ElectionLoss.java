@@ -6,12 +6,7 @@ import dev.tidemark.log.LogId;
 import dev.tidemark.replica.LostTailEntry.State;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What an election costs, as far as the new leader knows: how much of the old leader's log is not
- * in its own. From the election on it is what the old leader was last heard to have ("at least",
- * unconfirmed), which may be nothing; it becomes exact when the old leader comes back and
- * truncates. One that never comes back stays unconfirmed.
- */
+/** The new leader's estimate of what an election lost: the part of the old leader's log that its own log lacks. The estimate starts as an unconfirmed lower bound, possibly empty, based on the old leader's last known log end offset. It becomes exact when the old leader returns and truncates, and stays unconfirmed if the old leader never returns. */
 public final class ElectionLoss {
   private static final long UNKNOWN = -1;
 
@@ -40,7 +35,7 @@ public final class ElectionLoss {
     this.endOffset = Math.max(before.logEndOffset(), electedEndOffset);
   }
 
-  /** One that was listed before, of an election in an earlier run of the process. */
+  /** Restores a listed loss from an election in an earlier incarnation of this broker. */
   public ElectionLoss(LostTailEntry listed) {
     this.oldLeaderId = listed.ofBroker();
     this.oldLeaderEpoch = listed.lastEpoch();
@@ -53,11 +48,7 @@ public final class ElectionLoss {
     this.endOffset = listed.endOffset();
   }
 
-  /**
-   * The old leader asks the new one for records. Its first question tells where its log ends; it
-   * truncates, maybe in several steps, until one of its questions does not diverge. If already the
-   * first does not, and it had more before, then its log was lost by other means.
-   */
+  /** Updates the estimate from a Fetch request of the old leader. The first request shows its log end offset. It then truncates, possibly in several steps, until a request no longer diverges. If the first request does not diverge but is below the known end offset, the old leader lost its log in some other way. */
   void onFetch(int replicaId, long fetchOffset, @Nullable EpochEnd diverging) {
     if (replicaId != oldLeaderId || certainty != State.UNCONFIRMED) {
       return;
@@ -73,7 +64,7 @@ public final class ElectionLoss {
     }
   }
 
-  /** Exact is what the old leader's own list of lost tails tells in full. */
+  /** Once this is exact, the old leader's own list of lost tails has the full details. */
   public State certainty() {
     return certainty;
   }
@@ -86,27 +77,27 @@ public final class ElectionLoss {
     return newLeaderEpoch;
   }
 
-  /** How long before the election the old leader's end was heard of, -1 when it was not. */
+  /** How long before the election the old leader's log end offset was last seen; -1 if never. */
   public long seenBeforeMs() {
     return seenBeforeMs;
   }
 
-  /** The first offset that is lost; the end offset when nothing is known to be. */
+  /** The first lost offset; equal to the end offset if no loss is known. */
   public long startOffset() {
     return startOffset;
   }
 
-  /** Exclusive. */
+  /** The end of the lost range, exclusive. */
   public long endOffset() {
     return endOffset;
   }
 
-  /** How many offsets are lost: at least so many while unconfirmed. */
+  /** The number of lost offsets; a lower bound while unconfirmed. */
   public long offsets() {
     return endOffset - startOffset;
   }
 
-  /** As it is listed by the broker that was elected. */
+  /** The entry under which the elected broker lists this loss. */
   public LostTailEntry entry(LogId id) {
     return new LostTailEntry(
         id.topic(),

@@ -1,15 +1,14 @@
 package dev.tidemark.replica;
 
 /**
- * Where a follower goes on, and the state in which it asks. An answer counts only while the
- * follower is still at the position it was asked from.
+ * The state from which a follower fetches. A response is valid only while the follower is still at the position of its request.
  *
- * @param leaderId whom to ask
- * @param leaderEpoch the epoch in which that one leads
+ * @param leaderId the broker to fetch from
+ * @param leaderEpoch that broker's leader epoch
  * @param fetchOffset the follower's log end offset
  * @param lastFetchedEpoch the epoch of its last record, -1 without one
  * @param logStartOffset its log start offset
- * @param highWatermark the high watermark it knows
+ * @param highWatermark its high watermark
  * @param verifiedOffset see {@link ReplicaMarks#verifiedOffset}
  */
 public record FetchPosition(

@@ -6,15 +6,12 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader's answer to a {@link FollowerFetch}; all offsets of one moment. Whoever gets it releases
- * the slice of {@code read}.
+ * A leader's response to a {@link FollowerFetch}. All offsets are taken at the same moment. The receiver must release the slice of {@code read}.
  *
- * @param highWatermark the leader's, -1 with an error, as the next two
+ * @param highWatermark the leader's high watermark; with an error, this and the next two are -1
  * @param logEndOffset the leader's log end offset
- * @param diverging where the follower's last fetched epoch ends at the leader, if before the offset
- *     that was asked for; then there are no records. Also with OFFSET_OUT_OF_RANGE: what was asked
- *     for lies below the log start, and the follower has records that were never here
- * @param read the records, null with an error or a divergence
+ * @param diverging where the follower's last fetched epoch ends in the leader's log, if that is below the fetch offset; the response then has no records. Also set with OFFSET_OUT_OF_RANGE if the fetch offset is below the log start offset and the follower has records that the leader never had
+ * @param read the records; null with an error or a divergence
  * @param range what the follower checks the records against
  * @param purged null unless the follower may have missed tombstones or markers
  */

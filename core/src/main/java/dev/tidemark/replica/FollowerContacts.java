@@ -10,12 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/**
- * When each fetcher of a follower broker last fetched from this shard, whatever it asked for. In an
- * incremental session a follower does not name a partition whose log it has whole, however long
- * that lasts; that it still fetches shows that it still has it. A follower has one fetcher on each
- * of its shards, and a live one says nothing about the others. Owned by the shard.
- */
+/** Tracks when each fetcher of a follower broker last sent this shard a Fetch request, for any partition. An incremental session omits a partition for as long as the follower is caught up on it, so any request shows that it is still caught up. A follower has one fetcher per shard, and one live fetcher proves nothing about the others. Owned by the shard. */
 public final class FollowerContacts {
   private static final long NEVER = Long.MIN_VALUE;
 
@@ -96,7 +91,7 @@ public final class FollowerContacts {
     }
   }
 
-  /** A Fetch request has come in from the follower's shard that has {@code share}. */
+  /** Records a Fetch request from the follower's shard that owns {@code share}. */
   public void note(int brokerId, Share share, long nowMs) {
     fetcher(brokerId, share).lastFetchMs = nowMs;
   }
@@ -105,7 +100,7 @@ public final class FollowerContacts {
     follower(brokerId).of(partition).lastFetchMs = nowMs;
   }
 
-  /** Of the partition's fetcher, in monotonic milliseconds; {@code Long.MIN_VALUE} for never. */
+  /** When the partition's fetcher last fetched, in monotonic milliseconds; {@code Long.MIN_VALUE} if never. */
   long lastFetchMs(int brokerId, LogId partition) {
     return follower(brokerId).of(partition).lastFetchMs;
   }

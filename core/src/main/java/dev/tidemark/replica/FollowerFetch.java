@@ -1,17 +1,17 @@
 package dev.tidemark.replica;
 
 /**
- * A follower's question for one partition.
+ * One partition of a follower's Fetch request.
  *
  * @param replicaId the follower
- * @param brokerEpoch the follower's registration
- * @param leaderEpoch the epoch in which it believes the leader
- * @param fetchOffset its log end offset, on a topic that syncs its synced end
+ * @param brokerEpoch the follower's broker epoch
+ * @param leaderEpoch the current leader epoch, as the follower knows it
+ * @param fetchOffset its log end offset, or its synced end offset if the topic syncs before acknowledging
  * @param lastFetchedEpoch the epoch of its last record, -1 without one
  * @param logStartOffset its log start offset
- * @param highWatermark the high watermark it knows (KIP-1166)
- * @param maxBytes the bound for the records of the answer
- * @param atLeastOneBatch true when the first batch is due even if it is larger than the bound
+ * @param highWatermark its high watermark (KIP-1166)
+ * @param maxBytes the size limit for the records in the response
+ * @param atLeastOneBatch whether the first batch is returned even if it exceeds the limit
  * @param verifiedOffset see {@link ReplicaMarks#verifiedOffset}
  */
 public record FollowerFetch(
@@ -28,7 +28,7 @@ public record FollowerFetch(
   /** The verified offset of a follower whose release cannot compare logs. */
   public static final long NOT_COMPARABLE = -1;
 
-  /** A request of such a follower. */
+  /** A request from a follower whose release cannot compare logs. */
   public FollowerFetch(
       int replicaId,
       long brokerEpoch,
@@ -52,7 +52,7 @@ public record FollowerFetch(
         NOT_COMPARABLE);
   }
 
-  /** The same question with less room for the answer. */
+  /** The same request, limited to at most {@code bytes}. */
   public FollowerFetch within(int bytes, boolean atLeastOne) {
     return new FollowerFetch(
         replicaId,

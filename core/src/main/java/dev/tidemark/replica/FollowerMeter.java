@@ -10,8 +10,8 @@ final class FollowerMeter {
   private long sentFromOffset = -1;
   private int sentBytes;
 
-  // The last index lookup. It stays valid while the follower stands still, so that watching a dead
-  // broker does not keep opening the files of idle partitions.
+  // Caches the last index lookup. It stays valid while the follower makes no progress, so that
+  // monitoring a dead broker does not keep opening the files of idle partitions.
   private long lookupOffset = -1;
   private long lookupUnwrittenBytes;
   private long bytesBelowOffset;

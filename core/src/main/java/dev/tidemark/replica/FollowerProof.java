@@ -6,11 +6,11 @@ package dev.tidemark.replica;
  */
 public final class FollowerProof {
   private enum State {
-    /** Only what lies below the verified offset is known to match. */
+    /** Only the log below the verified offset is known to match. */
     UNPROVEN,
-    /** It may join the ISR, until it leaves it again. */
+    /** The follower may join the ISR. This lasts until it next leaves the ISR. */
     PROVEN,
-    /** It may not join, whatever it reports. */
+    /** The follower may not join the ISR, whatever it reports. */
     DIFFERENT
   }
 
@@ -29,17 +29,17 @@ public final class FollowerProof {
     return brokerId;
   }
 
-  /** False until the follower has fetched, and for one of a release without digests. */
+  /** False until the follower has fetched, and if its release has no digests. */
   public boolean isComparable() {
     return verifiedOffset >= 0;
   }
 
-  /** Applies what the follower has reported. */
+  /** Records the verified offset that the follower reported. */
   public void setVerifiedOffset(long offset) {
     verifiedOffset = offset;
   }
 
-  /** When the whole log is to be compared; {@link Long#MIN_VALUE} until that was planned. */
+  /** When the next comparison of the whole log is due; {@link Long#MIN_VALUE} until one is scheduled. */
   public long fullPassDueMs() {
     return fullPassDueMs;
   }
@@ -48,7 +48,7 @@ public final class FollowerProof {
     fullPassDueMs = monotonicMs;
   }
 
-  /** Where a comparison must begin to prove the follower. */
+  /** The offset at which a comparison must start to prove that the follower matches. */
   public long unprovenOffset() {
     return state == State.DIFFERENT ? Math.min(verifiedOffset, differenceOffset) : verifiedOffset;
   }
@@ -63,7 +63,7 @@ public final class FollowerProof {
     differenceOffset = offset;
   }
 
-  /** While an order to truncate may be on its way, nothing lets the follower join. */
+  /** While a request to truncate may be in flight, the follower cannot join the ISR. */
   public void setAwaitsDiscard(boolean value) {
     awaitsDiscard = value;
   }

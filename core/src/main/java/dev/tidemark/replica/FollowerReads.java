@@ -55,7 +55,7 @@ final class FollowerReads {
   }
 
   private @Nullable PurgeNotice purgeNotice(FollowerFetch fetch) throws IOException {
-    // Only committed records are compacted, so a follower that keeps up needs no look at the mark.
+    // Only committed records are compacted, so the mark is irrelevant to a follower that keeps up.
     if (fetch.fetchOffset() >= Math.max(leader.highWatermark(), leader.epochStartOffset())) {
       return null;
     }
@@ -90,15 +90,15 @@ final class FollowerReads {
     }
     ReplicaProgress follower = inSync.progressOf(fetch.replicaId());
     if (follower == null) {
-      // It was told so by newer metadata than has come here: it shall ask again.
+      // The follower has newer metadata than this broker, and will retry.
       return Errors.UNKNOWN_LEADER_EPOCH;
     }
-    // The registration overrides the last epoch heard, which any Fetch request can claim.
+    // The registration overrides the last fetched broker epoch, which any Fetch request can claim.
     if (fetch.brokerEpoch() < follower.brokerEpoch()
         && !leader.context().brokers().isEligible(fetch.replicaId(), fetch.brokerEpoch())) {
       Probe.FETCH_OF_EARLIER_RUN.reached();
       LOG.info(
-          "[Partition {}] A fetch of an earlier life is refused: {}", leader.log().id(), fetch);
+          "[Partition {}] Rejected a Fetch with a stale broker epoch: {}", leader.log().id(), fetch);
       return Errors.NOT_LEADER_OR_FOLLOWER;
     }
     return Errors.NONE;

@@ -1,28 +1,28 @@
 package dev.tidemark.replica;
 
-/** What a follower needs next. */
+/** The next action that a follower needs from its fetcher. */
 public enum FollowerStep {
-  /** To fetch, at {@link PartitionFollower#position}. */
+  /** Fetch from {@link PartitionFollower#position}. */
   FETCH,
 
-  /** To fetch, but not at once: something went wrong that may be over then. */
+  /** Fetch after a backoff, because of an error that may be transient. */
   BACK_OFF,
 
-  /** The leader's log start and end offset, by ListOffsets: its own log lies outside them. */
+  /** Get the leader's log start and end offsets with ListOffsets, because the fetch offset is out of range. */
   ASK_OFFSETS,
 
-  /** Nothing until its own sync has ended. */
+  /** Wait until the follower's sync completes. */
   AWAIT_SYNC,
 
-  /** Nothing until what its log has and the leader's has not is kept and cut off. */
+  /** Wait until the diverging records are saved as a lost tail and truncated. */
   AWAIT_CUT,
 
-  /** Nothing until its {@link FetchHold} changes. */
+  /** Wait until the follower's {@link FetchHold} changes. */
   AWAIT_RELEASE,
 
-  /** Nothing until newer metadata comes: its leader leads no more. */
+  /** Wait for newer metadata, because there is no leader or the known one was deposed. */
   AWAIT_METADATA,
 
-  /** Nothing any more: its log takes no appends, or its role has ended. */
+  /** Stop fetching, because the log has failed or the role has ended. */
   NONE
 }

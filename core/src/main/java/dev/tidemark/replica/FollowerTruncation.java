@@ -17,13 +17,13 @@ final class FollowerTruncation {
   private static final Logger LOG = LoggerFactory.getLogger(FollowerTruncation.class);
   private static final long NONE = -1;
 
-  /** The pause after a failure, such as a lost tail that does not fit on the disk. */
+  /** The backoff after a failure, such as a lost tail that does not fit on the disk. */
   private static final long RETRY_MS = 1_000;
 
   private final PartitionFollower follower;
   private @Nullable TailRemoval removal;
 
-  /** Where the log is to end, while the truncation waits for a sync. */
+  /** The truncation offset, while the truncation waits for a sync. */
   private long offsetAfterSync = NONE;
 
   private boolean isWriting;
@@ -37,15 +37,12 @@ final class FollowerTruncation {
     this.follower = follower;
   }
 
-  /** True from the request to lower the checkpoint until the truncation is durable or cancelled. */
+  /** True from the request to lower the checkpoint until the truncation is durable or canceled. */
   boolean isWriting() {
     return isWriting;
   }
 
-  /**
-   * Whether a truncation is being written, during which the log must not change hands. If so,
-   * {@code action} runs at its end, in place of any earlier one.
-   */
+  /** Returns whether a truncation is being written, during which the log must not pass to another role. If so, {@code action} runs when it ends, replacing any action deferred earlier. */
   boolean defers(@Nullable Runnable action) {
     deferred = isWriting ? action : null;
     return isWriting;
@@ -56,10 +53,7 @@ final class FollowerTruncation {
     truncateTo(offset, offset);
   }
 
-  /**
-   * The same where the leader has another history. If committed records go, the cleaner may have
-   * removed earlier ones in their favour, so a compacted log is emptied and copied again.
-   */
+  /** Truncates a log that diverges from the leader's. If this removes committed records, the cleaner may already have removed the older records that they superseded, so a compacted log is emptied and copied again. */
   void truncateDiverged(long offset) throws IOException {
     PartitionLog log = follower.log();
     boolean mayLackRecords =
@@ -82,7 +76,7 @@ final class FollowerTruncation {
           follower.leaderEpoch());
     }
     if (offset >= log.logEndOffset()) {
-      log.truncateTo(offset); // only epochs go, of which no checkpoint knows
+      log.truncateTo(offset); // removes only epochs, which no checkpoint records
       return;
     }
     follower.awaitTruncation();
@@ -96,11 +90,11 @@ final class FollowerTruncation {
   void truncateFullyAndStartAt(long leaderStartOffset) {
     PartitionLog log = follower.log();
     LOG.info(
-        "[Partition {}] Ends at {}, the leader starts at {}: begins anew there",
+        "[Partition {}] The log ends at {} and the leader's log starts at {}; truncating fully and restarting there",
         log.id(),
         log.logEndOffset(),
         leaderStartOffset);
-    // For a moment there is no segment at all, so the checkpoint must claim nothing.
+    // The log briefly has no segment at all, so the checkpoint must not claim any offset.
     afterLowering(0, () -> log.beginTruncateFullyAndStartAt(leaderStartOffset));
   }
 
@@ -129,7 +123,7 @@ final class FollowerTruncation {
     truncateOnceSynced(offset);
   }
 
-  /** What is left is then durable whenever the truncation is. */
+  /** Syncs the log first, so that the remaining records are durable whenever the truncation is. */
   private void truncateOnceSynced(long offset) {
     if (follower.log().syncedEndOffset() < follower.log().logEndOffset()) {
       follower.startFlush();
@@ -222,7 +216,7 @@ final class FollowerTruncation {
 
   private void retryLater(Throwable failure) {
     LOG.error(
-        "[Partition {}] What broker {} does not have cannot be truncated: {}",
+        "[Partition {}] Failed to truncate the records that leader {} does not have: {}",
         follower.log().id(),
         follower.leaderId(),
         failure.getMessage());

@@ -1,8 +1,8 @@
 package dev.tidemark.replica;
 
-/** Told on the partition's shard when the high watermark has moved, or the role has ended. */
+/** Notified on the partition's shard when the high watermark moves or the role ends. */
 @FunctionalInterface
 public interface HighWatermarkListener {
-  /** Returns true to be told again, false to be forgotten. */
+  /** Returns true to stay registered, or false to be removed. */
   boolean onHighWatermark(PartitionReplica partition);
 }

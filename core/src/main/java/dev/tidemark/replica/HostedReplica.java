@@ -10,16 +10,14 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * A replica on this broker: its log for as long as it is here, and the role that the metadata gives
- * it. The one owner of the transitions between roles; a role that ends has told all who wait before
- * {@link #apply} returns. Owned by one shard.
+ * A replica on this broker: its log, and the role that the metadata assigns to it. This class owns all role transitions. A role that ends notifies all its waiters before {@link #apply} returns. Owned by one shard.
  *
  * <table>
  * <caption>Transitions, by the leader that newer metadata names</caption>
- * <tr><th>role</th><th>this broker</th><th>another one</th><th>nobody</th></tr>
- * <tr><td>none</td><td>leader</td><td>follower</td><td>follower that waits</td></tr>
- * <tr><td>leader</td><td>leader, new epoch</td><td>follower</td><td>follower that waits</td></tr>
- * <tr><td>follower</td><td>leader</td><td>follower of that one</td><td>follower that waits</td></tr>
+ * <tr><th>role</th><th>this broker</th><th>another broker</th><th>no leader</th></tr>
+ * <tr><td>none</td><td>leader</td><td>follower</td><td>waiting follower</td></tr>
+ * <tr><td>leader</td><td>leader, new epoch</td><td>follower</td><td>waiting follower</td></tr>
+ * <tr><td>follower</td><td>leader</td><td>follower of that broker</td><td>waiting follower</td></tr>
  * </table>
  */
 public final class HostedReplica {
@@ -36,11 +34,11 @@ public final class HostedReplica {
   private long writtenHighWatermark = -1;
 
   /**
-   * A replica without a role yet.
-   *
-   * @param checkpointedHighWatermark what the broker has written down of it, 0 when nothing
-   * @param listener hears whom it follows
-   */
+ * Creates a replica that has no role yet.
+ *
+ * @param checkpointedHighWatermark 0 if the checkpoint has none
+ * @param listener notified of the leader that the replica follows
+ */
   public HostedReplica(
       PartitionLog log,
       long checkpointedHighWatermark,
@@ -62,10 +60,7 @@ public final class HostedReplica {
     return marks;
   }
 
-  /**
-   * Returns what a pass of the cleaner may purge. Every purge makes a copy that is still below the
-   * mark start over, so none happens under a running copy. Brokers that are down hold nothing back.
-   */
+  /** Returns what a cleaner pass may purge. A purge forces every follower below the purge mark to start over, so nothing is purged while such a follower is fetching. Brokers that are down do not delay a purge. */
   public Purge beginCompaction() throws IOException {
     marks.onCompaction(highWatermark());
     PurgeMark mark = marks.purgeMark();
@@ -73,29 +68,29 @@ public final class HostedReplica {
     return new Purge(mark, limit < mark.endOffset() ? 0 : limit);
   }
 
-  /** The role it has now; null before the first metadata and after {@link #stop}. */
+  /** The current role; null before the first metadata and after {@link #stop}. */
   public @Nullable PartitionReplica role() {
     return role;
   }
 
-  /** The role it has now if it leads, else null. */
+  /** The current role if it is the leader, otherwise null. */
   public @Nullable PartitionLeader leader() {
     return leader;
   }
 
-  /** Exclusive; without a role what the last one knew. */
+  /** The high watermark, exclusive. Without a role, it is the last role's. */
   public long highWatermark() {
     return role == null ? highWatermark : role.highWatermark();
   }
 
-  /** True if the high watermark is another than when this was last asked. */
+  /** Whether the high watermark has changed since the previous call. */
   public boolean takeHighWatermarkMoved() {
     long before = writtenHighWatermark;
     writtenHighWatermark = highWatermark();
     return before != writtenHighWatermark;
   }
 
-  /** Where what is written and read here is counted, in this role and the next ones. */
+  /** Sets the stats that count this replica's reads and writes, in the current role and later ones. */
   public void countIn(Traffic topicTraffic) {
     traffic = topicTraffic;
     if (role != null) {
@@ -104,11 +99,11 @@ public final class HostedReplica {
   }
 
   /**
-   * Takes in committed metadata; without effect when it is older than what the role knows.
-   *
-   * @param minInSyncReplicas {@code min.insync.replicas} of the topic
-   * @return the role it has now
-   */
+ * Applies committed metadata, unless it is older than the role's state.
+ *
+ * @param minInSyncReplicas the topic's {@code min.insync.replicas}
+ * @return the resulting role
+ */
   public PartitionReplica apply(CommittedPartition committed, int minInSyncReplicas) {
     PartitionReplica after = transition(committed, minInSyncReplicas);
     if (after instanceof PartitionFollower follower) {
@@ -134,13 +129,14 @@ public final class HostedReplica {
       return follower;
     }
     if (leads && now != null && committed.leaderEpoch() == now.leaderEpoch()) {
-      // Somebody else led in it: two leaders of one epoch could write two records at one offset.
-      LOG.error("[Partition {}] Does not begin to lead within an epoch: {}", log.id(), committed);
+      // Another broker led in this epoch. Two leaders of one epoch could write different records at
+      // one offset.
+      LOG.error("[Partition {}] Cannot become leader without a new leader epoch: {}", log.id(), committed);
       return now;
     }
     if (now instanceof PartitionFollower follower
         && follower.defersUntilTruncated(() -> apply(committed, minInSyncReplicas))) {
-      return follower; // as if the metadata came later
+      return follower; // as if the metadata had arrived later
     }
     return leads
         ? transitionToLeader(committed, minInSyncReplicas)
@@ -154,11 +150,10 @@ public final class HostedReplica {
         new PartitionLeader(marks, committed, highWatermark, minInSyncReplicas, before, context);
     leader = next;
     begin(next);
-    // Of partitions without followers there may be thousands that all begin at a start.
+    // A startup may make this broker the leader of thousands of single-replica partitions.
     LOG.atLevel(committed.replicas().size() > 1 ? Level.INFO : Level.DEBUG)
         .log(
-            "[Partition {}] Leads in leader epoch {} from offset {} with high watermark {}, ISR {},"
-                + " replicas {}",
+            "[Partition {}] Became leader in leader epoch {} at offset {} with high watermark {}, ISR {}, replicas {}",
             log.id(),
             committed.leaderEpoch(),
             next.epochStartOffset(),
@@ -189,7 +184,7 @@ public final class HostedReplica {
             marks, committed.leaderId(), committed.leaderEpoch(), highWatermark, context);
     begin(follower);
     LOG.info(
-        "[Partition {}] Follows broker {} in leader epoch {} from offset {} with high watermark {}",
+        "[Partition {}] Following broker {} in leader epoch {} from offset {} with high watermark {}",
         log.id(),
         committed.leaderId(),
         committed.leaderEpoch(),
@@ -211,7 +206,7 @@ public final class HostedReplica {
     }
   }
 
-  /** Ends the role, as when the broker stops or the partition is deleted. The log stays open. */
+  /** Ends the role, as on shutdown or when the partition is deleted. The log stays open. */
   public void stop() {
     endRole();
   }

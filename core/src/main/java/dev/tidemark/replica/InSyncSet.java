@@ -10,31 +10,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The in-sync replicas of a partition, as its leader sees them: the committed ISR, and at most one
- * proposal on its way to the controller.
+ * The leader's view of a partition's ISR: the committed ISR, and at most one proposal in flight to the controller.
  *
- * <p>While a proposal is on its way nobody here knows which of the two holds. So the high watermark
- * goes by the <b>maximal ISR</b>, all that are in either of them, and the floor of
- * min.insync.replicas by the committed one: each question gets the answer that is safe in both
- * worlds (KIP-497).
+ * <p>While a proposal is in flight, the leader cannot know which of the two ISRs is in effect, so each decision uses the one that is safe in both cases (KIP-497). The high watermark uses the <b>maximal ISR</b>, which is their union. The min ISR check uses the committed ISR.
  *
- * <p>Transitions: committed → proposed by {@link #maybeAdd} and {@link #maybeRemoveLaggards};
- * proposed → committed by the controller's answer, by newer metadata, or when the controller says
- * that it will never be.
+ * <p>Transitions: committed → proposed by {@link #maybeAdd} and {@link #maybeRemoveLaggards}; proposed → committed when the controller accepts or definitively rejects the proposal, or when newer metadata arrives.
  */
 final class InSyncSet {
   private static final Logger LOG = LoggerFactory.getLogger(InSyncSet.class);
   private static final ReplicaProgress[] NO_FOLLOWERS = {};
 
-  /** After an answer that leaves open what happened, the same proposal goes out again. */
+  /** The backoff before resending a proposal whose outcome is unknown. */
   static final long RETRY_PAUSE_MS = 100;
 
-  /**
-   * As long as newer metadata is awaited; if it has not come by then the same proposal asks again.
-   */
+  /** How long to wait for newer metadata before resending the proposal. */
   static final long METADATA_PAUSE_MS = 5_000;
 
-  /** After a refusal of a new member its next fetches propose nothing. */
+  /** How long no follower is proposed for the ISR after a rejected proposal. */
   static final long REFUSED_PAUSE_MS = 500;
 
   /** The partition's leader. */
@@ -43,7 +35,7 @@ final class InSyncSet {
     /** The committed or the maximal ISR has changed. */
     void onInSyncSetChanged();
 
-    /** Has the follower's log compared with the leader's; false if comparisons are off. */
+    /** Starts a comparison of the follower's log with the leader's; false if comparisons are disabled. */
     default boolean compareBeforeJoining(FollowerProof follower) {
       return false;
     }
@@ -69,7 +61,7 @@ final class InSyncSet {
   /** Null under the ISR rule. */
   private @Nullable CommitQuorum quorum;
 
-  /** Which proposal an answer or a timer is about: each new one and each end counts. */
+  /** Identifies the current proposal to responses and timers. It increases whenever a proposal starts or ends. */
   private long proposalNumber;
 
   private long refusedUntilMs = Long.MIN_VALUE;
@@ -81,7 +73,7 @@ final class InSyncSet {
     this.owner = owner;
   }
 
-  /** A new leader epoch begins: of the followers nothing is known. */
+  /** Starts a new leader epoch and discards all follower progress. */
   void transitionToEpoch(CommittedPartition state, long nowMs) {
     stop();
     leaderEpoch = state.leaderEpoch();
@@ -91,7 +83,7 @@ final class InSyncSet {
     transitionToCommitted(state, nowMs);
   }
 
-  /** Takes in newer metadata of this leader epoch; false when it is not newer. */
+  /** Applies metadata of this leader epoch; returns false if it is not newer. */
   boolean onMetadata(CommittedPartition state, long nowMs) {
     if (state.partitionEpoch() > metadataPartitionEpoch) {
       takeMinIsrCap(state);
@@ -127,20 +119,20 @@ final class InSyncSet {
     }
   }
 
-  /** The registrations of brokers are up to date, as far as can be known. */
+  /** Called when the broker registrations can be assumed to be up to date. */
   void stopAwaitingFencing() {
     for (ReplicaProgress follower : followers) {
       follower.setAwaitsFencing(false);
     }
   }
 
-  /** A response that completes a reassignment does not say so; only the metadata do. */
+  /** Only the metadata shows that a reassignment has completed; an AlterPartition response does not. */
   private void takeMinIsrCap(CommittedPartition state) {
     metadataPartitionEpoch = state.partitionEpoch();
     minIsrCap = state.minIsrCap();
   }
 
-  /** The role or its epoch has ended: answers that are still to come mean nothing. */
+  /** Ends the role or its epoch. Responses that arrive later are ignored. */
   void stop() {
     if (quorum != null) {
       quorum.stop();
@@ -167,7 +159,7 @@ final class InSyncSet {
     markMaximal();
   }
 
-  /** During a reassignment an ISR may name who is no replica any more (KAFKA-9672). */
+  /** Drops ISR members that are no longer replicas, which can occur during a reassignment (KAFKA-9672). */
   private List<Integer> realOnes(List<Integer> isr) {
     return replicas.containsAll(isr) ? isr : isr.stream().filter(replicas::contains).toList();
   }
@@ -197,7 +189,7 @@ final class InSyncSet {
     }
   }
 
-  // --- questions ---
+  // --- queries ---
 
   int partitionEpoch() {
     return partitionEpoch;
@@ -207,7 +199,7 @@ final class InSyncSet {
     return committed;
   }
 
-  /** The ISR that is on its way to the controller, or null. */
+  /** The ISR that is in flight to the controller, or null. */
   @Nullable List<Integer> proposed() {
     return proposed;
   }
@@ -220,7 +212,7 @@ final class InSyncSet {
     return followers.length == 0;
   }
 
-  /** What is known of a follower; null for the leader itself and for who is no replica. */
+  /** A follower's progress; null for the leader itself and for a broker that is not a replica. */
   @Nullable ReplicaProgress progressOf(int brokerId) {
     for (ReplicaProgress follower : followers) {
       if (follower.brokerId() == brokerId) {
@@ -237,20 +229,17 @@ final class InSyncSet {
         && (quorum == null ? follower.isInMaximalIsr() : quorum.isCounted(follower));
   }
 
-  /** True when fewer are in sync than min.insync.replicas asks for, of those there are at all. */
+  /** Whether the committed ISR is smaller than the effective min ISR. */
   boolean isBelowMinimum(int minInSyncReplicas) {
     return committed.size() < requiredSize(minInSyncReplicas);
   }
 
-  /** True when exactly as many are in sync as min.insync.replicas asks for. */
+  /** Whether the size of the committed ISR equals the effective min ISR. */
   boolean isAtMinimum(int minInSyncReplicas) {
     return committed.size() == requiredSize(minInSyncReplicas);
   }
 
-  /**
-   * The replicas without those that a reassignment adds, as Kafka's metrics count them. It exceeds
-   * the ISR while there is an ELR, whose members have dropped out.
-   */
+  /** The number of replicas, excluding those that a reassignment adds, as in Kafka's metrics. It exceeds the ISR size while there is an ELR, whose members have left the ISR. */
   int replicationFactor() {
     return Math.min(minIsrCap, replicas.size());
   }
@@ -260,7 +249,7 @@ final class InSyncSet {
     return quorum == null ? minIsr : Math.max(minIsr, quorum.minIsr());
   }
 
-  /** How far the topic's rule lets the high watermark move; may be below it. */
+  /** The highest offset that the topic's commit rule allows as the high watermark; may be below the current one. */
   long committableEnd(long ownEndOffset, long leaderEndOffset, long epochStartOffset, int minIsr) {
     long end = ownEndOffset;
     if (!isAlone() && (quorum == null || quorum.isDraining())) {
@@ -280,12 +269,11 @@ final class InSyncSet {
   }
 
   /**
-   * How far all have it on whom the high watermark waits: the maximal ISR, and who is outside it
-   * but keeps up and may come in any moment, so that it need not chase the high watermark.
-   *
-   * @param ownEndOffset of what the leader itself holds for good
-   * @param leaderEndOffset the leader's log end offset, which followers are measured by
-   */
+ * The lowest end offset of the replicas that the high watermark waits for. These are the maximal ISR, and eligible followers outside it that are caught up, so that those need not chase the high watermark to join.
+ *
+ * @param ownEndOffset the leader's stored end offset
+ * @param leaderEndOffset the leader's log end offset, against which follower lag is measured
+ */
   long smallestEnd(long ownEndOffset, long leaderEndOffset, long nowMs) {
     long smallest = ownEndOffset;
     for (ReplicaProgress follower : followers) {
@@ -296,11 +284,7 @@ final class InSyncSet {
     return smallest;
   }
 
-  /**
-   * The smallest log start offset of the leader and its followers on living brokers; -1 while one
-   * of them has not told its own. Electable followers count even when they are down; under min ISR
-   * any follower may be in the ELR.
-   */
+  /** The lowest log start offset of the leader and its followers on live brokers; -1 while one of them has not reported its own. Electable followers count even when they are down; under min ISR any follower may be in the ELR. */
   long smallestStart(long ownStartOffset, boolean underMinIsr) {
     long smallest = ownStartOffset;
     for (ReplicaProgress follower : followers) {
@@ -352,11 +336,7 @@ final class InSyncSet {
 
   // --- changes ---
 
-  /**
-   * Proposes a follower, if it may come in: it has reached the high watermark and the start of the
-   * leader's epoch, its log is proven to match, and its broker is unfenced with the registration
-   * under which it fetched.
-   */
+  /** Proposes to add a follower to the ISR if it qualifies: it has reached the high watermark and the start of the leader epoch, its log is proven to match, and its broker is unfenced and still has the broker epoch that it fetched with. */
   void maybeAdd(
       ReplicaProgress follower,
       long highWatermark,
@@ -394,21 +374,18 @@ final class InSyncSet {
         && quorum.admitsOrAwaits(follower, highWatermark);
   }
 
-  /** If it is not, this starts the comparison that may prove it. */
+  /** Starts a comparison if the follower's log is not yet proven to match. */
   private boolean isProven(ReplicaProgress follower) {
     return follower.proof().admits(follower.endOffset())
         || !owner.compareBeforeJoining(follower.proof());
   }
 
-  /**
-   * As {@link #maybeAdd} for the first that may come in without another fetch, because it is caught
-   * up all the while: what stood in its way is gone. One that lags would come and go in turns.
-   */
+  /** Calls {@link #maybeAdd} without waiting for another fetch, until one follower is proposed. Used when an obstacle to joining has gone. Only caught-up followers qualify, since a lagging one would keep joining and leaving. */
   void maybeAddAny(long highWatermark, long epochStartOffset, long leaderEndOffset, long nowMs) {
     long before = proposalNumber;
     for (ReplicaProgress follower : followers) {
       if (proposalNumber != before) {
-        return; // the answer may have come already, and moved the high watermark
+        return; // the response may already have arrived and moved the high watermark
       }
       if (!follower.awaitsFencing() && follower.isCaughtUp(leaderEndOffset, context.lag(), nowMs)) {
         maybeAdd(follower, highWatermark, epochStartOffset, leaderEndOffset, nowMs);
@@ -416,7 +393,7 @@ final class InSyncSet {
     }
   }
 
-  /** The leader's log was this long and is longer now. */
+  /** Called after an append, with the previous log end offset. */
   void onLeaderEnd(long endOffsetBefore) {
     for (ReplicaProgress follower : followers) {
       follower.onLeaderEnd(
@@ -424,7 +401,7 @@ final class InSyncSet {
     }
   }
 
-  /** Proposes to take out those that have not kept up for the lag time. */
+  /** Proposes to remove the followers that have lagged for longer than the limit. */
   void maybeRemoveLaggards(long leaderEndOffset, long nowMs) {
     if (quorum != null) {
       quorum.onLagCheck();
@@ -444,7 +421,7 @@ final class InSyncSet {
     if (wanted.size() < committed.size()) {
       Probe.ISR_SHRINKS.reached();
       LOG.info(
-          "[Partition {}] Proposing ISR {} instead of {}: behind {} for too long: {}",
+          "[Partition {}] Proposing ISR {} instead of {}: lagging behind log end offset {} for too long: {}",
           id,
           wanted,
           committed,
@@ -484,13 +461,13 @@ final class InSyncSet {
 
   private void onReply(long number, Errors error, @Nullable CommittedIsr state) {
     if (number != proposalNumber || proposed == null) {
-      return; // newer metadata came first
+      return; // newer metadata arrived first
     }
     switch (IsrVerdict.of(error)) {
       case COMMITTED -> onAccepted(number, state);
       case ABANDON -> {
         Probe.ISR_REFUSED.reached();
-        LOG.info("[Partition {}] ISR {} was refused: {}", id, proposed, error);
+        LOG.info("[Partition {}] The controller rejected ISR {}: {}", id, proposed, error);
         refusedUntilMs = context.clock().monotonicMs() + REFUSED_PAUSE_MS;
         transitionToCommittedAgain();
       }
@@ -524,7 +501,7 @@ final class InSyncSet {
   private void awaitMetadata(long number, Errors error) {
     Probe.ISR_AWAITS_METADATA.reached();
     LOG.info(
-        "[Partition {}] ISR {} waits for newer metadata than partition epoch {}: {}",
+        "[Partition {}] Proposed ISR {} is waiting for metadata newer than partition epoch {}: {}",
         id,
         proposed,
         partitionEpoch,

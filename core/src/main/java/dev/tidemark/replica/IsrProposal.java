@@ -3,10 +3,7 @@ package dev.tidemark.replica;
 import dev.tidemark.log.LogId;
 import java.util.List;
 
-/**
- * An ISR that a leader asks the controller to commit, if the partition is still as the leader knows
- * it: compare and set by both epochs.
- */
+/** An ISR that a leader proposes to the controller. It is committed only if the leader epoch and the partition epoch are still current. */
 public record IsrProposal(LogId id, int leaderEpoch, int partitionEpoch, List<IsrMember> isr) {
   public IsrProposal {
     isr = List.copyOf(isr);

@@ -2,21 +2,18 @@ package dev.tidemark.replica;
 
 import org.apache.kafka.common.protocol.Errors;
 
-/** What a leader does after the controller's answer to an ISR proposal. */
+/** What a leader does after the controller's response to an ISR proposal. */
 enum IsrVerdict {
-  /** It is the ISR now. */
+  /** The proposal is now the ISR. */
   COMMITTED,
 
-  /** It was not committed and never will be: back to the committed ISR. */
+  /** The proposal was not committed and never will be, so the committed ISR stays. */
   ABANDON,
 
-  /** Nobody knows whether it was committed: the same again, soon. */
+  /** The outcome is unknown, so the proposal is resent after a backoff. */
   RETRY,
 
-  /**
-   * The controller knows the partition otherwise than this leader: newer metadata is on its way and
-   * settles it. Until then what was proposed may be, or have been, the ISR.
-   */
+  /** The controller's partition state differs from the leader's, and newer metadata will resolve that. Until then, the proposal may be or have been the ISR. */
   AWAIT_METADATA;
 
   static IsrVerdict of(Errors error) {
@@ -30,7 +27,7 @@ enum IsrVerdict {
           INVALID_REQUEST,
           NEW_LEADER_ELECTED ->
           AWAIT_METADATA;
-      // NOT_CONTROLLER, STALE_BROKER_EPOCH, time-outs, broken connections and the unforeseen.
+      // NOT_CONTROLLER, STALE_BROKER_EPOCH, timeouts, broken connections and unexpected errors.
       default -> RETRY;
     };
   }

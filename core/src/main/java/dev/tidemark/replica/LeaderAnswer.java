@@ -6,18 +6,15 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a leader answered to a follower's fetch of one partition.
+ * One partition of a leader's Fetch response, as the follower receives it.
  *
- * @param highWatermark the leader's
- * @param logStartOffset the leader's
- * @param logEndOffset the leader's, -1 when it did not tell
- * @param diverging where the last fetched epoch ends at the leader, if the logs part there; also
- *     with OFFSET_OUT_OF_RANGE
- * @param records whole batches from position to limit; a last one may be cut off. Null for none.
- *     Read within the call only
- * @param epochVerified the leader could check the last fetched epoch although it ends at its log
- *     start
- * @param finalEnd the leader appends nothing more in its epoch
+ * @param highWatermark the leader's high watermark
+ * @param logStartOffset the leader's log start offset
+ * @param logEndOffset the leader's log end offset, -1 if not reported
+ * @param diverging where the last fetched epoch ends in the leader's log, if the logs diverge there; may also be set with OFFSET_OUT_OF_RANGE
+ * @param records the batches from position to limit, of which the last may be incomplete; null if there are none. Valid only during the call
+ * @param epochVerified whether the leader could check the last fetched epoch although it ends at the leader's log start offset
+ * @param finalEnd whether the leader has stopped appending in its epoch
  * @param range what the leader has announced about the records
  * @param purged null unless this log may have missed tombstones or markers
  */

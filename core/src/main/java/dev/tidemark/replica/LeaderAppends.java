@@ -63,7 +63,7 @@ final class LeaderAppends {
     } catch (RefusedAppend | IOException e) {
       // The log has failed, so the replica withdraws. Until then the high watermark stays.
       LOG.warn(
-          "[Partition {}] Cannot append the marker of leader epoch {}: {}",
+          "[Partition {}] Failed to append the marker for leader epoch {}: {}",
           log.id(),
           epoch,
           e.getMessage());

@@ -2,10 +2,7 @@ package dev.tidemark.replica;
 
 import dev.tidemark.log.PartitionLog;
 
-/**
- * Brings a leader's log start offset to its disk and to its followers (KIP-107). Owned by the
- * shard.
- */
+/** Persists a leader's log start offset and propagates it to the followers (KIP-107). Owned by the shard. */
 final class LeaderLogStart {
   private final PartitionLog log;
   private final InSyncSet inSync;
@@ -18,7 +15,7 @@ final class LeaderLogStart {
     this.context = context;
   }
 
-  /** Followers must report the current log start offset, and should do so soon. */
+  /** Requires followers to report the current log start offset, and prompts them to do so soon. */
   void requireOfFollowers() {
     inSync.requireLogStart(log.logStartOffset());
     for (int replica : inSync.committed()) {

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The measurements of one leader epoch. They cost constant work per batch and decide nothing. */
+/** The measurements of one leader epoch. They cost constant work per batch and affect no decision. */
 final class LeaderMeters {
   private static final long NANOS_PER_MS = 1_000_000;
 
@@ -33,7 +33,7 @@ final class LeaderMeters {
     if (leader.highWatermark() >= endOffsetBefore) {
       waitingSinceMs = nowMs;
     }
-    // Batches that commit at once would hide the others in the broker's quantiles.
+    // Batches that commit immediately would hide the others in the broker's quantiles.
     if (!leader.isAlone() || leader.syncsBeforeAcknowledging()) {
       commits.onAppended(endOffset, nowNs);
     }

@@ -1,9 +1,6 @@
 package dev.tidemark.replica;
 
-/**
- * Follows what happens at a leader for as long as it is registered. Called on the partition's
- * shard, within the call that brings the news about: it may note things, and act later.
- */
+/** Observes a partition leader while registered. It is called on the partition's shard, inside the operation that caused the change, so it should only record the change and act on it later. */
 public interface LeaderObserver {
   /** Records were appended. */
   void onLogEnd(PartitionLeader partition);
@@ -11,13 +8,10 @@ public interface LeaderObserver {
   /** The high watermark has moved. */
   void onHighWatermark(PartitionLeader partition);
 
-  /**
-   * The log start offset has moved, here or at a follower, or who counts for {@link
-   * PartitionLeader#lowWatermark} is another.
-   */
+  /** The log start offset of the leader or a follower has moved, or the set of replicas that count for {@link PartitionLeader#lowWatermark} has changed. */
   void onLowWatermark(PartitionLeader partition);
 
-  /** The role has ended, or goes on in a new epoch. */
+  /** The role has ended, or continues in a new leader epoch. */
   void onLeadershipChanged(PartitionLeader partition);
 
   /** A follower needs a Fetch response for the partition, even if nothing has changed. */

@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** All that follow what happens at one leader; they may come and go while they are told. */
+/** The observers of one leader. They may be added or removed during a notification. */
 final class LeaderObservers implements LeaderObserver {
   private static final LeaderObserver[] NONE = {};
 
-  /** Replaced as a whole, so that it may change while all are told. */
+  /** Copied on write, so that it can change during a notification. */
   private LeaderObserver[] all = NONE;
 
   void add(LeaderObserver observer) {
@@ -20,7 +20,7 @@ final class LeaderObservers implements LeaderObserver {
     return all.length;
   }
 
-  /** Without effect if it is told nothing. */
+  /** Does nothing if the observer is not registered. */
   void remove(LeaderObserver observer) {
     List<LeaderObserver> left = new ArrayList<>(Arrays.asList(all));
     if (left.remove(observer)) {

@@ -3,21 +3,20 @@ package dev.tidemark.replica;
 import dev.tidemark.log.RemovedTail;
 
 /**
- * A lost tail: what a truncation removed, and when.
+ * A lost tail: the records that a truncation removed.
  *
- * @param leaderEpoch the epoch whose leader made this replica truncate
- * @param atMs when, wall clock
- * @param removed what
- * @param file the name of the file in the partition's folder that keeps the first of it; its {@link
- *     RemovedTail#keptBytes} are 0 when there is none
+ * @param leaderEpoch the epoch of the leader that made this replica truncate
+ * @param atMs the wall-clock time of the truncation
+ * @param removed a summary of the removed records
+ * @param file the file in the partition directory that keeps the first removed batches; there is none if {@link RemovedTail#keptBytes} is 0
  */
 public record LostTail(int leaderEpoch, long atMs, RemovedTail removed, String file) {
-  /** Tells it from the others of its partition. */
+  /** A name that is unique within the partition. */
   public String name() {
     return removed.firstOffset() + "-" + leaderEpoch;
   }
 
-  /** As it is listed by the broker whose log this was cut from. */
+  /** The entry under which the broker that truncated lists this tail. */
   public LostTailEntry entry(String topic, int partition, int brokerId) {
     return new LostTailEntry(
         topic,

@@ -3,25 +3,22 @@ package dev.tidemark.replica;
 import java.util.Locale;
 
 /**
- * A lost tail as brokers list it: what is known of records that one broker's log had and the log of
- * its successor has not. Written as one line of text, in files and in answers.
+ * A lost tail as brokers list it: records that one broker's log had and its successor's log lacks. It is serialized as one line of text, in files and in responses.
  *
- * @param name tells it from others of its partition on the broker that lists it
- * @param state how sure it is
- * @param ofBroker whose log had them
- * @param firstEpoch leader epoch of the first record; while it is not exact, of the old leader
- * @param lastEpoch leader epoch of the last record; while it is not exact, of the old leader
- * @param leaderEpoch the epoch whose leader does not have them
- * @param startOffset the first that is lost
- * @param endOffset exclusive; as far as is known while it is not exact: {@code startOffset} when
- *     nothing is
- * @param records how many; -1 while it is not exact
- * @param committedRecords how many of them had once been below the high watermark; -1 while it is
- *     not exact
- * @param bytes of their batches; -1 while it is not exact
- * @param keptBytes so many of the first are kept
- * @param seenBeforeMs how long before the election the end was heard of, -1 when it was not
- * @param atMs when it was noted, wall clock
+ * @param name unique within the partition on the listing broker
+ * @param state how certain the entry is
+ * @param ofBroker the broker whose log had the records
+ * @param firstEpoch the leader epoch of the first record; the old leader's epoch unless exact
+ * @param lastEpoch the leader epoch of the last record; the old leader's epoch unless exact
+ * @param leaderEpoch the epoch of the leader that lacks the records
+ * @param startOffset the first lost offset
+ * @param endOffset exclusive; a lower bound unless exact, and {@code startOffset} if no loss is known
+ * @param records the number of records; -1 unless exact
+ * @param committedRecords how many of them were once below the high watermark; -1 unless exact
+ * @param bytes the size of their batches; -1 unless exact
+ * @param keptBytes how many bytes are kept, counted from the start
+ * @param seenBeforeMs how long before the election the end offset was last seen; -1 if never
+ * @param atMs the wall-clock time at which the loss was recorded
  */
 public record LostTailEntry(
     String topic,
@@ -42,13 +39,13 @@ public record LostTailEntry(
     long atMs) {
   private static final int WORDS = 16;
 
-  /** How sure it is. */
+  /** How certain an entry is. */
   public enum State {
-    /** Its broker has not come back since others took over. */
+    /** The old leader has not returned since another broker took over. */
     UNCONFIRMED,
-    /** Its broker has come back without its log: how much there was nobody can tell. */
+    /** The old leader has returned without its log, so the size of the loss cannot be determined. */
     GONE,
-    /** Its broker has come back and cut its log. */
+    /** The old leader has returned and truncated its log. */
     EXACT;
 
     @Override
@@ -57,7 +54,7 @@ public record LostTailEntry(
     }
   }
 
-  /** One line, without its end. */
+  /** Serializes the entry as one line, without a line terminator. */
   public String toLine() {
     return String.join(
         " ",
@@ -79,11 +76,11 @@ public record LostTailEntry(
         Long.toString(atMs));
   }
 
-  /** Reads such a line; words of later versions behind it are skipped. */
+  /** Parses a line from {@link #toLine}, ignoring any fields that later versions append. */
   public static LostTailEntry parse(String line) {
     String[] words = line.split(" ", -1);
     if (words.length < WORDS) {
-      throw new IllegalArgumentException("no lost tail: " + line);
+      throw new IllegalArgumentException("not a lost tail entry: " + line);
     }
     return new LostTailEntry(
         words[0],

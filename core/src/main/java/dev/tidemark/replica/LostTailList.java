@@ -6,11 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The file that lists the lost tails of a partition: text like the checkpoints, a version, a count,
- * then a line for each with leader epoch, time, first and last offset, first and last epoch,
- * records, records once below the high watermark, bytes, kept bytes, file name.
- */
+/** The format of the file that lists a partition's lost tails. Like a checkpoint file, it has a version, a count and one line per entry. A line holds the leader epoch, time, first and last offset, first and last epoch, records, records once below the high watermark, bytes, kept bytes and file name. */
 final class LostTailList {
   private static final String VERSION = "0";
   private static final int WORDS = 11;
@@ -47,7 +43,7 @@ final class LostTailList {
     List<LostTail> tails = new ArrayList<>();
     try {
       if (!lines[0].equals(VERSION)) {
-        throw new NumberFormatException("it has version " + lines[0]);
+        throw new NumberFormatException("unsupported version " + lines[0]);
       }
       int count = Integer.parseInt(lines[1]);
       for (int i = 2; i < 2 + count; i++) {

@@ -13,17 +13,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The lost tails of a partition on this broker, oldest first: listed in one file of the partition's
- * folder, the removed batches in files beside it. Everything here blocks, and belongs in the
- * background queue {@link #QUEUE}, where one change follows the other.
- */
+/** The lost tails of a partition on this broker, oldest first. One file in the partition directory lists them, and files beside it hold the removed batches. The methods block, and must run in the background queue {@link #QUEUE}, which serializes the changes. */
 public final class LostTails {
   public static final String QUEUE = "lost-tails";
 
   private static final Logger LOG = LoggerFactory.getLogger(LostTails.class);
 
-  /** More are not listed: the oldest make room. */
+  /** Beyond this many, the oldest tails are evicted. */
   static final int MAX_LISTED = 100;
 
   private final LogId id;
@@ -31,49 +27,48 @@ public final class LostTails {
   private final long maxBytes;
 
   /**
-   * Those in a partition's folder.
-   *
-   * @param maxBytes all files with removed batches together are not larger: the oldest make room.
-   *     Tails with committed records are exempt: they are kept whole until an operator drops them
-   */
+ * Accesses the lost tails in a partition directory.
+ *
+ * @param maxBytes the limit on the total size of the kept batches; the oldest are evicted. Tails with committed records are exempt: they are kept whole until an operator drops them
+ */
   LostTails(LogId id, Directory folder, long maxBytes) {
     this.id = id;
     this.folder = folder;
     this.maxBytes = maxBytes;
   }
 
-  /** All that are listed; none when the list is damaged, which then begins anew. */
+  /** Returns all listed tails. A damaged list is treated as empty, and is replaced by the next write. */
   List<LostTail> all() throws IOException {
     try {
       return listedIn(folder);
     } catch (CorruptLog e) {
-      LOG.error("[Partition {}] The list of lost tails begins anew: {}", id, e.getMessage());
+      LOG.error("[Partition {}] Discarding the damaged list of lost tails: {}", id, e.getMessage());
       return new ArrayList<>();
     }
   }
 
   /**
-   * Those that are listed in a partition's folder, as they stand in the file.
-   *
-   * @throws CorruptLog when the list is damaged
-   */
+ * Returns the tails listed in a partition directory, in file order.
+ *
+ * @throws CorruptLog if the list is damaged
+ */
   public static List<LostTail> listedIn(Directory folder) throws IOException {
     return folder.exists(TailCopy.LIST)
         ? LostTailList.parse(folder.readAll(TailCopy.LIST), folder.path() + "/" + TailCopy.LIST)
         : new ArrayList<>();
   }
 
-  /** A copy of what a truncation is about to remove, which {@link #keep} takes. Does not block. */
+  /** Creates a copy of the records that a truncation will remove, for {@link #keep}. Does not block. */
   TailCopy copyFrom(PartitionLog log, long offset, int leaderEpoch, long highWatermark) {
     long limit = offset < highWatermark ? Long.MAX_VALUE : maxBytes;
     return new TailCopy(log, offset, leaderEpoch, highWatermark, limit);
   }
 
   /**
-   * Lists what was copied. First the batches are durable, then the list, then this returns.
-   *
-   * @return null when there was nothing to keep
-   */
+ * Adds a finished copy to the list. The batches are made durable first, then the list.
+ *
+ * @return null if there was nothing to keep
+ */
   @Nullable LostTail keep(TailCopy copy, int leaderEpoch, long nowMs) throws IOException {
     // A crash just before the truncation lowers the high watermark, and with it this copy's limit.
     for (LostTail earlier : all()) {
@@ -136,7 +131,7 @@ public final class LostTails {
     }
   }
 
-  /** Forgets one by its name, and deletes its file. False when it is not listed. */
+  /** Removes a tail from the list and deletes its file. Returns false if it is not listed. */
   public static boolean drop(Directory folder, String name) throws IOException {
     List<LostTail> all = listedIn(folder);
     for (LostTail tail : all) {

@@ -17,14 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A follower of a partition: makes its log the leader's. It asks from the end of its own log and
- * names the epoch of its last record; the leader either sends what follows or tells where that
- * epoch ends there, and the follower cuts its log by that. Nothing else is ever a reason to cut,
- * the own high watermark least of all (KIP-101): what the leader did not disprove may be
- * acknowledged.
+ * The follower role of a partition, which replicates the leader's log. The follower fetches from its log end offset and sends the epoch of its last record. The leader returns either the next records or the end offset of that epoch in its own log, and the follower truncates accordingly. It never truncates to its own high watermark (KIP-101), because any record that the leader has not contradicted may have been acknowledged.
  *
- * <p>It sends nothing: whoever owns it asks {@link #step()} what it needs, and hands the answers
- * over together with the position that they answer.
+ * <p>This class sends nothing. Its fetcher calls {@link #step()} for the next action, and passes in each response together with the position of the request.
  */
 public final class PartitionFollower extends PartitionReplica {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionFollower.class);
@@ -43,15 +38,15 @@ public final class PartitionFollower extends PartitionReplica {
   private boolean isAdoptingMark;
   private Runnable attention = () -> {};
 
-  /** An answer of this leader epoch has shown that what is here is the leader's. */
+  /** Whether a response in this leader epoch has shown that this log is a prefix of the leader's. */
   private boolean compared;
 
   /**
-   * Begins to follow.
-   *
-   * @param leaderId whom the metadata names, -1 for nobody
-   * @param knownHighWatermark what this replica knew in the role before, or the checkpoint's
-   */
+ * Starts the follower role.
+ *
+ * @param leaderId the leader according to the metadata, or -1
+ * @param knownHighWatermark the high watermark of the previous role or the checkpoint
+ */
   public PartitionFollower(
       ReplicaMarks marks,
       int leaderId,
@@ -70,21 +65,21 @@ public final class PartitionFollower extends PartitionReplica {
     return leader < 0 ? FollowerStep.AWAIT_METADATA : FollowerStep.FETCH;
   }
 
-  /** What is in the log and not synced counts for nothing on a topic that syncs. */
+  /** Syncs any unsynced records, which do not count on a topic that syncs before acknowledging. */
   private void syncRest() {
     if (syncsBeforeAcknowledging() && log().syncedEndOffset() < log().logEndOffset()) {
       startFlush();
     }
   }
 
-  /** What they ask to be synced is. */
+  /** Starts any sync that the new config requires. */
   @Override
   void onSettings() {
     syncRest();
     attention.run();
   }
 
-  /** Follows another leader, or the same one in a newer epoch; older news is ignored. */
+  /** Follows another leader, or the same one in a newer epoch. Ignored unless the epoch is newer. */
   public void onLeader(int newLeaderId, int newLeaderEpoch) {
     if (newLeaderEpoch > leaderEpoch() && !isStopped()) {
       setLeaderEpoch(newLeaderEpoch);
@@ -114,7 +109,7 @@ public final class PartitionFollower extends PartitionReplica {
     return compared && !marks().differs();
   }
 
-  /** Whether records are being removed, so that the log is about to be another. */
+  /** Whether a truncation is in progress. */
   public boolean isTruncating() {
     return need == FollowerStep.AWAIT_CUT || truncation.isWriting();
   }
@@ -138,28 +133,25 @@ public final class PartitionFollower extends PartitionReplica {
     }
   }
 
-  /** What was last heard of a leader's log end; null when nothing was. */
+  /** The last reported log end offset of a leader; null if none was reported. */
   public @Nullable SeenLeader seenLeader() {
     return seen;
   }
 
-  /**
-   * The last leader that the metadata named, and what was heard of its log in that epoch, if
-   * anything was; null when they named none.
-   */
+  /** The last leader that the metadata named, with its log end offset if it reported one in that epoch; null if the metadata never named a leader. */
   @Nullable SeenLeader leaderBefore() {
     boolean heard = seen != null && named != null && seen.leaderEpoch() == named.leaderEpoch();
     return heard ? seen : named;
   }
 
-  /** Whom to call when {@link #step} has changed other than by a call that returned it. */
+  /** Sets the listener to run when {@link #step} changes, except in a call that returns the new step. */
   public void onAttention(Runnable listener) {
     attention = listener;
   }
 
-  // --- asking ---
+  // --- requests ---
 
-  /** What it needs now. */
+  /** Returns the next action that the fetcher must take. */
   public FollowerStep step() {
     if (isStopped() || log().failure() != null) {
       return FollowerStep.NONE;
@@ -183,11 +175,11 @@ public final class PartitionFollower extends PartitionReplica {
     attention.run();
   }
 
-  /** From where to ask, and in which state; not while it awaits a sync. */
+  /** The position for the next request. Must not be called while the follower awaits a sync. */
   public FetchPosition position() {
     if (step() == FollowerStep.AWAIT_SYNC) {
       throw new IllegalStateException(
-          log().id() + " is synced up to " + heldEndOffset() + " only, which is no end to tell");
+          log().id() + " is synced only up to offset " + heldEndOffset() + " and cannot report a fetch offset");
     }
     return new FetchPosition(
         leaderId,
@@ -207,15 +199,14 @@ public final class PartitionFollower extends PartitionReplica {
         && asked.lastFetchedEpoch() == log().latestEpoch();
   }
 
-  // --- hearing ---
+  // --- responses ---
 
   /**
-   * Takes in the answer to a fetch from {@code asked}. One to a question of another epoch or place
-   * is ignored: it is old news (KAFKA-7786, KAFKA-13207).
-   *
-   * @return what is needed next
-   * @throws IOException when the disk failed; the log takes no more appends
-   */
+ * Handles the response to a fetch from {@code requested}. The response is ignored as outdated if the follower's epoch or position has changed since (KAFKA-7786, KAFKA-13207).
+ *
+ * @return the next step
+ * @throws IOException if the disk failed; the log then rejects appends
+ */
   public FollowerStep onAnswer(FetchPosition asked, LeaderAnswer answer) throws IOException {
     if (!isCurrent(asked)
         || truncation.isWriting()
@@ -230,7 +221,8 @@ public final class PartitionFollower extends PartitionReplica {
     }
     EpochEnd diverging = answer.diverging();
     if (answer.error() == Errors.OFFSET_OUT_OF_RANGE && diverging != null) {
-      // What the leader never had goes first, as a lost tail; the rest it had and has deleted.
+      // First truncate the records that the leader never had, as a lost tail. It had the others and
+      // deleted them.
       return onDiverging(asked, diverging);
     }
     if (answer.error() != Errors.NONE) {
@@ -244,7 +236,7 @@ public final class PartitionFollower extends PartitionReplica {
     switch (error) {
       case OFFSET_OUT_OF_RANGE -> need = FollowerStep.ASK_OFFSETS;
       case FENCED_LEADER_EPOCH -> need = FollowerStep.AWAIT_METADATA;
-      // The leader does not know yet what this follower knows, or is gone: both pass.
+      // The leader's metadata is behind, or the leader is gone. Both are transient.
       default -> {
         return FollowerStep.BACK_OFF;
       }
@@ -265,7 +257,7 @@ public final class PartitionFollower extends PartitionReplica {
     long leaderStart = answer.logStartOffset();
     if (hasRecords && !answer.range().matches(requireNonNull(records), asked)) {
       LOG.warn(
-          "[Partition {}] Dropped a Fetch response of broker {} whose batches have other leader epochs or offsets than it announced. Its log was truncated meanwhile, or is damaged",
+          "[Partition {}] Dropped a Fetch response from broker {} whose batches do not match the announced leader epochs or offsets. Its log was truncated meanwhile, or is damaged",
           log().id(),
           leaderId);
       return FollowerStep.BACK_OFF;
@@ -275,7 +267,7 @@ public final class PartitionFollower extends PartitionReplica {
       return onMissedPurge(purged, leaderStart);
     }
     if (purged == null && marks().takeEmptied() && !marks().purgeMark().equals(PurgeMark.NONE)) {
-      adopt(PurgeMark.NONE); // the mark was of records that are gone
+      adopt(PurgeMark.NONE); // the mark referred to records that are gone
       return step();
     }
     if ((!compared && !answer.epochVerified() && cannotBeCompared(leaderStart))
@@ -298,7 +290,7 @@ public final class PartitionFollower extends PartitionReplica {
     return step();
   }
 
-  /** This log may hold records that were deleted or aborted by what it can no longer fetch. */
+  /** This log may hold records whose tombstones or abort markers the leader has already removed. */
   private FollowerStep onMissedPurge(PurgeNotice purged, long leaderStartOffset)
       throws IOException {
     if (log().sizeInBytes() == 0) {
@@ -309,13 +301,13 @@ public final class PartitionFollower extends PartitionReplica {
     } else {
       Probe.FOLLOWER_MISSED_PURGE.reached();
       LOG.warn(
-          "[Partition {}] Ends at {}, but broker {} has removed tombstones or transaction markers up to {}. It is copied again from the start",
+          "[Partition {}] The log ends at {}, but broker {} has removed tombstones or transaction markers up to {}. Copying the log again from the start",
           log().id(),
           log().logEndOffset(),
           leaderId,
           purged.mark().endOffset());
       if (marks().differs()) {
-        truncation.truncateTo(log().logStartOffset()); // it may be the only right copy
+        truncation.truncateTo(log().logStartOffset()); // it may be the only correct copy
       } else {
         truncation.truncateFullyAndStartAt(leaderStartOffset);
       }
@@ -323,7 +315,7 @@ public final class PartitionFollower extends PartitionReplica {
     return step();
   }
 
-  /** A copy lacks what its source has removed, which matters once it leads. */
+  /** Persists the leader's purge mark. This replica lacks what the leader purged, which matters if it becomes leader. */
   private void adopt(PurgeMark mark) {
     isAdoptingMark = true;
     boolean unused = marks().takeEmptied();
@@ -341,7 +333,7 @@ public final class PartitionFollower extends PartitionReplica {
                 marks().setPurgeMark(written);
               } else {
                 LOG.error(
-                    "[Partition {}] Cannot begin to copy: {}", log().id(), String.valueOf(failure));
+                    "[Partition {}] Cannot start copying, because writing the purge mark failed: {}", log().id(), String.valueOf(failure));
               }
               context()
                   .timers()
@@ -354,20 +346,12 @@ public final class PartitionFollower extends PartitionReplica {
             });
   }
 
-  /**
-   * A leader knows few epochs below its log start (DeleteRecords), and none if its own log began
-   * there. Whether a log that ends there was once the same it may be unable to tell, so nothing of
-   * it may come back, as it would when a crash takes its own log start back.
-   */
+  /** A leader knows few epochs below its log start offset (DeleteRecords), and none if its log started there. It may therefore be unable to check a follower log that ends at that offset. Such a log must be emptied, or its records could reappear when a crash rolls back its log start offset. */
   private boolean cannotBeCompared(long leaderStartOffset) {
     return log().logEndOffset() == leaderStartOffset && log().sizeInBytes() > 0;
   }
 
-  /**
-   * The leader's log start may lie inside a batch (DeleteRecords), of which this log cannot take
-   * only the upper part. If all that is here lies below that start nothing of it counts, and an
-   * empty log takes the batch whole (KAFKA-6975).
-   */
+  /** The leader's log start offset may be inside a batch (DeleteRecords), and this log cannot append only part of a batch. If this whole log is below that offset, it can be emptied, and an empty log accepts the whole batch (KAFKA-6975). */
   private boolean isAllBelow(long leaderStartOffset, ByteBuffer records) {
     long end = log().logEndOffset();
     return end == leaderStartOffset
@@ -386,7 +370,7 @@ public final class PartitionFollower extends PartitionReplica {
       syncIfDue();
       return true;
     } catch (RefusedAppend e) {
-      LOG.error("[Partition {}] Broker {}: {}", log().id(), leaderId, e.getMessage());
+      LOG.error("[Partition {}] Rejected records from leader {}: {}", log().id(), leaderId, e.getMessage());
       return false;
     }
   }
@@ -415,11 +399,7 @@ public final class PartitionFollower extends PartitionReplica {
     }
   }
 
-  /**
-   * Behind the leader's by the way of one answer, and never beyond what is here. A new leader's may
-   * be behind what this replica knows to be committed: that takes nothing back, only a truncation
-   * does.
-   */
+  /** Follows the leader's high watermark, one response behind and capped at the stored end offset. A new leader's high watermark may be below this replica's, but only a truncation lowers this one. */
   private void advanceHighWatermark() {
     long offset = Math.max(log().logStartOffset(), Math.min(heldEndOffset(), leaderHighWatermark));
     if (offset > highWatermark()) {
@@ -437,17 +417,17 @@ public final class PartitionFollower extends PartitionReplica {
     }
   }
 
-  // --- cutting ---
+  // --- truncation ---
 
   private FollowerStep onDiverging(FetchPosition asked, EpochEnd leaders) throws IOException {
     if (leaders.isUndefined() || leaders.endOffsetExclusive() < 0) {
-      LOG.warn("[Partition {}] Broker {} tells no epoch at all", log().id(), leaderId);
-      return FollowerStep.BACK_OFF; // not knowing is no divergence (KAFKA-9840)
+      LOG.warn("[Partition {}] Leader {} reported divergence without an epoch", log().id(), leaderId);
+      return FollowerStep.BACK_OFF; // an unknown epoch is not a divergence (KAFKA-9840)
     }
     truncation.truncateDiverged(Divergence.truncationOffset(log(), leaders));
     if (need == FollowerStep.FETCH && isCurrent(asked)) {
       LOG.error(
-          "[Partition {}] Broker {} tells that its log parts at {}, which leaves {} as it is",
+          "[Partition {}] Leader {} reported divergence at {}, but there is nothing to truncate at {}",
           log().id(),
           leaderId,
           leaders,
@@ -457,12 +437,12 @@ public final class PartitionFollower extends PartitionReplica {
     return step();
   }
 
-  /** A truncation has begun; nothing is fetched until it has ended. */
+  /** Suspends fetching until the truncation that has just started ends. */
   void awaitTruncation() {
     need = FollowerStep.AWAIT_CUT;
   }
 
-  /** The log is shorter now. Fetching goes on once that is durable. */
+  /** The log was truncated. Fetching resumes once the truncation is durable. */
   void onTruncated() {
     marks().onTruncated();
     need = FollowerStep.FETCH;
@@ -479,7 +459,7 @@ public final class PartitionFollower extends PartitionReplica {
     attention.run();
   }
 
-  /** Fetches again after a truncation that failed, so that the leader can ask for it again. */
+  /** Resumes fetching after a failed truncation, so that the leader reports the divergence again. */
   void onTruncationFailed() {
     if (need == FollowerStep.AWAIT_CUT) {
       need = FollowerStep.FETCH;
@@ -492,11 +472,7 @@ public final class PartitionFollower extends PartitionReplica {
     return truncation.defers(action);
   }
 
-  /**
-   * Takes in where the leader's log starts and ends, after {@link FollowerStep#ASK_OFFSETS}. A log
-   * that ends before the leader's start has nothing that counts and begins there; one that ends
-   * after the leader's end is cut to it, which happens when neither knows epochs.
-   */
+  /** Handles the leader's log start and end offsets, after {@link FollowerStep#ASK_OFFSETS}. A log that ends below the leader's start offset is emptied and restarts there. A log that ends above the leader's end offset is truncated to it, which happens if neither log has epochs. */
   public FollowerStep onLeaderOffsets(FetchPosition asked, long startOffset, long endOffset)
       throws IOException {
     if (!isCurrent(asked) || need != FollowerStep.ASK_OFFSETS) {
@@ -508,12 +484,12 @@ public final class PartitionFollower extends PartitionReplica {
     } else if (endOffset < log().logEndOffset()) {
       truncation.truncateDiverged(endOffset);
     } else {
-      return FollowerStep.BACK_OFF; // it is inside by now; if not, this must not become a storm
+      return FollowerStep.BACK_OFF; // the offset is in range by now; if not, the backoff prevents a request storm
     }
     return step();
   }
 
-  /** The leader's offsets could not be learned: fetch again, after a while. */
+  /** The ListOffsets request failed, so the follower fetches again after a backoff. */
   public void onNoLeaderOffsets(FetchPosition asked) {
     if (isCurrent(asked) && need == FollowerStep.ASK_OFFSETS) {
       need = FollowerStep.FETCH;
@@ -531,7 +507,7 @@ public final class PartitionFollower extends PartitionReplica {
     need = FollowerStep.NONE;
   }
 
-  /** The leader may have more: the consumer shall ask again, not reset its position (KIP-392). */
+  /** The leader may have the offset, so the consumer must retry and not reset its position (KIP-392). */
   @Override
   Errors beyondEnd() {
     return Errors.OFFSET_NOT_AVAILABLE;

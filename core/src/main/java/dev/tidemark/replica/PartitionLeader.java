@@ -16,13 +16,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader of a partition: appends what clients send, learns from their fetches how far its
- * followers are, knows by that how far the log is committed, and tells those who wait for that.
+ * The leader role of a partition. It appends client records, tracks follower progress from Fetch requests, advances the high watermark and completes the acknowledgements that wait for it.
  *
- * <p>The high watermark is the smallest end over the leader and those it waits for ({@link
- * InSyncSet#smallestEnd}), or what a {@link CommitQuorum} holds; within a leader epoch it never
- * goes back. It does not move while fewer replicas are in the committed ISR than {@code
- * min.insync.replicas} asks for: what is below it is then on at least so many.
+ * <p>The high watermark is the lowest end offset of the leader and the followers that it waits for ({@link InSyncSet#smallestEnd}), or the offset that a {@link CommitQuorum} has reached. It never decreases within a leader epoch. It does not advance while the committed ISR is under min ISR, so every record below it is on at least min ISR replicas.
  */
 public final class PartitionLeader extends PartitionReplica {
   private static final List<Integer> NO_ISR = List.of();
@@ -42,13 +38,13 @@ public final class PartitionLeader extends PartitionReplica {
   private int minInSyncReplicas;
 
   /**
-   * Begins to lead.
-   *
-   * @param committed the metadata that made this broker the leader
-   * @param knownHighWatermark what this replica knew as a follower, or the checkpoint's
-   * @param minInSyncReplicas {@code min.insync.replicas} of the topic
-   * @param before what this replica last heard of the leader before, if it was its follower
-   */
+ * Starts the leader role.
+ *
+ * @param committed the metadata that made this broker the leader
+ * @param knownHighWatermark the high watermark of the follower role or the checkpoint
+ * @param minInSyncReplicas the topic's {@code min.insync.replicas}
+ * @param before this replica's last view of the previous leader; null unless it was a follower
+ */
   public PartitionLeader(
       ReplicaMarks marks,
       CommittedPartition committed,
@@ -83,7 +79,7 @@ public final class PartitionLeader extends PartitionReplica {
     }
   }
 
-  /** It has no state of its own, and an idle partition should take little heap. */
+  /** Created on demand, because it is stateless and an idle partition should use little heap. */
   private FollowerReads reads() {
     return new FollowerReads(this, inSync);
   }
@@ -101,14 +97,11 @@ public final class PartitionLeader extends PartitionReplica {
     }
   }
 
-  /**
-   * Takes in metadata that leaves this broker the leader: an ISR, other replicas, or a new epoch.
-   * What is older than what is known is ignored.
-   */
+  /** Applies metadata in which this broker is still the leader: a changed ISR, changed replicas or a new leader epoch. Outdated metadata is ignored. */
   public void onCommitted(CommittedPartition committed) {
     if (committed.leaderId() != context().brokerId()) {
       throw new IllegalArgumentException(
-          log().id() + " is led by another broker now, the role has to end: " + committed);
+          log().id() + " is now led by another broker, so the leader role must end: " + committed);
     }
     if (isStopped() || committed.leaderEpoch() < leaderEpoch()) {
       return;
@@ -130,27 +123,24 @@ public final class PartitionLeader extends PartitionReplica {
     onCommitted(committed);
   }
 
-  /** {@code min.insync.replicas} of the topic is another. */
+  /** Applies a changed {@code min.insync.replicas}. */
   public void onMinInSyncReplicas(int newMinimum) {
-    // A draining leader keeps an outdated ISR, which a lower minimum must not make sufficient.
+    // A draining leader keeps an outdated ISR, which a lower min ISR must not make sufficient.
     minInSyncReplicas = isDraining() ? Math.max(minInSyncReplicas, newMinimum) : newMinimum;
     onInSyncSetChanged();
   }
 
-  /**
-   * Looks for followers that have not kept up, and for those that may join. To be called from time
-   * to time, at most half of {@code replica.lag.time.max.ms} apart.
-   */
+  /** Shrinks the ISR by lagging followers and expands it by caught-up ones. Must be called at least every half of {@code replica.lag.time.max.ms}. */
   public void checkInSync() {
     if (!isStopped() && !inSync.isAlone() && !keepsLaggards) {
       inSync.maybeRemoveLaggards(log().logEndOffset(), context().clock().monotonicMs());
       inSync.stopAwaitingFencing();
-      advanceHighWatermark(); // who is outside the ISR may hold it back no longer
+      advanceHighWatermark(); // a follower outside the ISR may have stopped holding it back
       checkJoins();
     }
   }
 
-  /** The registrations of brokers have changed: who was not eligible may be now. */
+  /** Broker registrations have changed, so a follower may have become eligible for the ISR. */
   public void onBrokersChanged() {
     if (!isStopped()) {
       inSync.stopAwaitingFencing();
@@ -177,7 +167,7 @@ public final class PartitionLeader extends PartitionReplica {
     }
   }
 
-  /** What nobody waits for is synced by periodic work, for many partitions may change at once. */
+  /** Syncs only if an acknowledgement is waiting. Periodic work syncs the rest, because many partitions may change at once. */
   @Override
   void onSettings() {
     if (!waitingForSync.isEmpty() || !waitingForCommit.isEmpty()) {
@@ -209,17 +199,17 @@ public final class PartitionLeader extends PartitionReplica {
 
   // --- appending ---
 
-  /** True when acks=all is refused: the committed ISR is below {@code min.insync.replicas}. */
+  /** Whether the committed ISR is under min ISR, so that acks=all is rejected. */
   public boolean isBelowMinimum() {
     return inSync.isBelowMinimum(minInSyncReplicas);
   }
 
-  /** True when no member of the committed ISR may leave without acks=all being refused. */
+  /** Whether the committed ISR is exactly at min ISR. */
   public boolean isAtMinimum() {
     return inSync.isAtMinimum(minInSyncReplicas);
   }
 
-  /** True when there is no other replica. */
+  /** Whether the partition has no other replica. */
   public boolean isAlone() {
     return inSync.isAlone();
   }
@@ -235,12 +225,11 @@ public final class PartitionLeader extends PartitionReplica {
   }
 
   /**
-   * Appends what stands in {@code records}; offsets and leader epoch are set in place.
-   *
-   * @throws RefusedAppend if the records are not valid, or come from a coordinator, which always
-   *     writes for all, while too few replicas are in sync; nothing was written
-   * @throws IOException if the write failed; the log takes no more until it is opened again
-   */
+ * Appends {@code records}, setting their offsets and leader epoch in place.
+ *
+ * @throws RefusedAppend if the records are invalid, or if they come from a coordinator, which always uses acks=all, while the partition is under min ISR; nothing was written
+ * @throws IOException if the write failed; the log rejects appends until it is reopened
+ */
   public AppendResult append(ByteBuffer records, AppendOrigin origin)
       throws RefusedAppend, IOException {
     if (origin == AppendOrigin.COORDINATOR) {
@@ -251,9 +240,7 @@ public final class PartitionLeader extends PartitionReplica {
     return appended(endBefore, log().append(records, leaderEpoch(), origin), records.remaining());
   }
 
-  /**
-   * Appends a client's batch that was checked, as {@link #append(ByteBuffer, AppendOrigin)} does.
-   */
+  /** Appends a client's validated batch, like {@link #append(ByteBuffer, AppendOrigin)}. */
   public AppendResult append(ClientBatch checked) throws RefusedAppend, IOException {
     LeaderAppends.requireNotDraining(this);
     long endBefore = log().logEndOffset();
@@ -261,10 +248,10 @@ public final class PartitionLeader extends PartitionReplica {
   }
 
   /**
-   * Appends a client's checked batch that asks for acks=all.
-   *
-   * @throws RefusedAppend also with {@link Errors#NOT_ENOUGH_REPLICAS}; nothing was written
-   */
+ * Appends a client's validated batch with acks=all.
+ *
+ * @throws RefusedAppend also with {@link Errors#NOT_ENOUGH_REPLICAS}; nothing was written
+ */
   public AppendResult appendForAll(ClientBatch checked) throws RefusedAppend, IOException {
     LeaderAppends.requireMinIsr(log().id(), inSync, minInSyncReplicas);
     return append(checked);
@@ -287,10 +274,10 @@ public final class PartitionLeader extends PartitionReplica {
   }
 
   /**
-   * Removes the records below {@code newStartOffset} here, and has followers do so.
-   *
-   * @throws OffsetOutOfRange if it is above the high watermark
-   */
+ * Deletes the records below {@code newStartOffset}, and makes the followers do the same.
+ *
+ * @throws OffsetOutOfRange if the offset is above the high watermark
+ */
   public void deleteRecordsBelow(long newStartOffset) throws OffsetOutOfRange, IOException {
 
     log().advanceLogStartOffset(newStartOffset, highWatermark());
@@ -309,16 +296,12 @@ public final class PartitionLeader extends PartitionReplica {
     return logStart.lowWatermark(isBelowMinimum());
   }
 
-  /** The end of what is committed and held here; exclusive. */
+  /** The end offset of the records that are both committed and stored here; exclusive. */
   public long committedEndOffset() {
     return Math.min(highWatermark(), heldEndOffset());
   }
 
-  /**
-   * Calls back, maybe at once, when what lies below {@code endOffsetExclusive} is committed, and
-   * synced where the topic asks for it: what acks=all promises. Or with an error as soon as that
-   * can no longer be promised.
-   */
+  /** Completes an acks=all write, possibly immediately. The callback runs once the records below {@code endOffsetExclusive} are committed, and synced if the topic requires that. It runs with an error as soon as that cannot be guaranteed. */
   public void whenCommitted(long endOffsetExclusive, WaitingAcknowledgement acknowledgement) {
     if (committedEndOffset() < endOffsetExclusive && !isStopped() && isBelowMinimum()) {
       acknowledgement.onAcknowledged(Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
@@ -327,10 +310,7 @@ public final class PartitionLeader extends PartitionReplica {
     }
   }
 
-  /**
-   * Calls back when this replica holds what lies below {@code endOffsetExclusive}: at once, or
-   * after a sync where the topic asks for it. What acks=1 promises.
-   */
+  /** Completes an acks=1 write. The callback runs once this replica has stored the records below {@code endOffsetExclusive}: immediately, or after a sync if the topic requires one. */
   public void whenHeld(long endOffsetExclusive, WaitingAcknowledgement acknowledgement) {
     await(waitingForSync, heldEndOffset(), endOffsetExclusive, acknowledgement);
   }
@@ -345,7 +325,7 @@ public final class PartitionLeader extends PartitionReplica {
     } else if (isStopped()) {
       acknowledgement.onAcknowledged(Errors.NOT_LEADER_OR_FOLLOWER);
     } else if (log().failure() != null) {
-      acknowledgement.onAcknowledged(Errors.KAFKA_STORAGE_ERROR); // no sync will come
+      acknowledgement.onAcknowledged(Errors.KAFKA_STORAGE_ERROR); // the log will never be synced
     } else {
       queue.add(endOffsetExclusive, acknowledgement);
     }
@@ -396,27 +376,24 @@ public final class PartitionLeader extends PartitionReplica {
     return inSync.committableEnd(held, log().logEndOffset(), epochStartOffset, minInSyncReplicas);
   }
 
-  // --- answering ---
+  // --- serving fetches ---
 
-  /** Tells {@code observer} what happens here, until {@link #removeObserver}. */
+  /** Notifies {@code observer} of changes until {@link #removeObserver}. */
   public void addObserver(LeaderObserver observer) {
     observers.add(observer);
   }
 
-  /** Tells it no more; without effect if it is told nothing. */
+  /** Does nothing if the observer is not registered. */
   public void removeObserver(LeaderObserver observer) {
     observers.remove(observer);
   }
 
-  /** How many are told. */
+  /** The number of registered observers. */
   public int observers() {
     return observers.count();
   }
 
-  /**
-   * Learns from a follower's question how far it is. A question that is refused or that diverges
-   * teaches nothing (KAFKA-13141).
-   */
+  /** Updates the follower's log end offset from its Fetch request. A request that is rejected or diverges updates no follower state (KAFKA-13141). */
   public void note(FollowerFetch fetch) {
     ReplicaProgress follower = inSync.progressOf(fetch.replicaId());
     if (follower == null || reads().validate(fetch) != Errors.NONE) {
@@ -431,7 +408,7 @@ public final class PartitionLeader extends PartitionReplica {
         onFollowerAt(follower, fetch);
       }
     } catch (OffsetOutOfRange e) {
-      // Reading for it tells so.
+      // The read for this request reports the error.
       if (loss != null && fetch.fetchOffset() < log().logStartOffset()) {
         loss.onFetch(fetch.replicaId(), fetch.fetchOffset(), reads().divergingOutside(fetch));
       }
@@ -441,10 +418,10 @@ public final class PartitionLeader extends PartitionReplica {
   }
 
   /**
-   * Answers a follower whose question is known: as often as there is news while it waits.
-   *
-   * @throws IOException if the records cannot be read
-   */
+ * Builds the response to a follower's recorded request. Called again on each change while the request waits.
+ *
+ * @throws IOException if the records cannot be read
+ */
   public FollowerAnswer read(FollowerFetch fetch) throws IOException {
     return meters.onRead(inSync.progressOf(fetch.replicaId()), reads().read(fetch));
   }
@@ -471,10 +448,7 @@ public final class PartitionLeader extends PartitionReplica {
     return Errors.OFFSET_OUT_OF_RANGE;
   }
 
-  /**
-   * Whether the end of what is readable may be told (KIP-207): a new leader's high watermark may be
-   * behind what readers were told before, until it has reached the start of its epoch.
-   */
+  /** Whether the latest offset may be reported (KIP-207). Until a new leader's high watermark reaches the start of its epoch, it may be below an offset that clients have already seen. */
   public Errors checkLatestOffset() {
     if (highWatermark() < epochStartOffset) {
       Probe.END_NOT_KNOWN_YET.reached();
@@ -493,7 +467,7 @@ public final class PartitionLeader extends PartitionReplica {
     return inSync.holdersOf(offset);
   }
 
-  /** What is known of the log of each follower. */
+  /** The comparison state of each follower's log. */
   public List<FollowerProof> followerProofs() {
     return inSync.replicas().stream()
         .map(inSync::progressOf)
@@ -502,7 +476,7 @@ public final class PartitionLeader extends PartitionReplica {
         .toList();
   }
 
-  /** Whether {@code proof} is still that of its follower. */
+  /** Whether {@code proof} is still its follower's current proof. */
   public boolean isCurrent(FollowerProof proof) {
     ReplicaProgress follower = inSync.progressOf(proof.brokerId());
     return !isStopped() && follower != null && follower.proof().equals(proof);
@@ -514,14 +488,14 @@ public final class PartitionLeader extends PartitionReplica {
     checkJoins();
   }
 
-  // --- what there is to tell ---
+  // --- status ---
 
-  /** The ISR that the controller has committed, as far as is known here. */
+  /** The committed ISR, as far as this leader knows. */
   public List<Integer> inSyncReplicas() {
     return inSync.committed();
   }
 
-  /** The ISR that was proposed to the controller and not answered; empty when there is none. */
+  /** The proposed ISR that is in flight to the controller; empty if there is none. */
   public List<Integer> proposedInSyncReplicas() {
     List<Integer> proposed = inSync.proposed();
     return proposed == null ? NO_ISR : proposed;
@@ -532,7 +506,7 @@ public final class PartitionLeader extends PartitionReplica {
     return meters.status(inSync);
   }
 
-  /** Suspends {@link #checkInSync}, so that a guided tour can go at its reader's pace. */
+  /** Suspends {@link #checkInSync}, so that a guided tour can proceed at its reader's pace. */
   public void keepLaggards(boolean keep) {
     keepsLaggards = keep;
   }
@@ -546,21 +520,18 @@ public final class PartitionLeader extends PartitionReplica {
     return epochStartOffset;
   }
 
-  /** How far a follower is: its log end offset, -1 when it has not fetched or is none. */
+  /** A follower's log end offset; -1 if it has not fetched or the broker is not a follower. */
   public long followerEndOffset(int brokerId) {
     ReplicaProgress progress = inSync.progressOf(brokerId);
     return progress == null ? ReplicaProgress.UNKNOWN : progress.endOffset();
   }
 
-  /**
-   * When this partition's fetcher on a broker last fetched; monotonic, {@link Long#MIN_VALUE} for
-   * never.
-   */
+  /** When a broker's fetcher for this partition last fetched, in monotonic milliseconds; {@link Long#MIN_VALUE} if never. */
   public long lastFetchMs(int brokerId) {
     return context().contacts().lastFetchMs(brokerId, log().id());
   }
 
-  /** What this leader's election cost; null when nothing was known of the leader before. */
+  /** What this leader's election lost; null if the previous leader is unknown. */
   public @Nullable ElectionLoss electionLoss() {
     return loss;
   }

@@ -15,18 +15,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A replica of a partition on this broker: what leader and follower have in common. A role lasts
- * from its construction to {@link #stop()}; the next one takes over the log. Owned by one shard.
+ * The base class of a partition's leader and follower roles on this broker. A role lasts from its construction until {@link #stop()}; the next role takes over the log. Owned by one shard.
  *
- * <p>On a topic that syncs before it acknowledges ({@code flush.messages=1}) only what is synced
- * counts, here and in what a follower tells its leader. Syncs are shared: while one runs, what is
- * appended waits for the next (group commit).
+ * <p>On a topic that syncs before acknowledging ({@code flush.messages=1}), only synced records count, both here and in the fetch offset that a follower reports. Records appended during a sync share the next one (group commit).
  */
 public abstract sealed class PartitionReplica implements AutoCloseable
     permits PartitionLeader, PartitionFollower {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionReplica.class);
 
-  /** The background queue of syncs: what is queued behind them finds all their ends told. */
+  /** The background queue for syncs. A task queued here completes after all earlier syncs have completed. */
   public static final String SYNCS = "flush";
 
   private final PartitionLog log;
@@ -57,7 +54,7 @@ public abstract sealed class PartitionReplica implements AutoCloseable
     return context.brokerId();
   }
 
-  /** Runs {@code action} once the marks, as they are now, survive a crash. */
+  /** Runs {@code action} once the current marks survive a crash. */
   public final void afterCheckpoint(Runnable action) {
     context.checkpoints().persistLogStart(log, action);
   }
@@ -66,7 +63,7 @@ public abstract sealed class PartitionReplica implements AutoCloseable
     return marks;
   }
 
-  /** The queues of this replica's log directory. */
+  /** The background queues of this replica's log directory. */
   public final Background background() {
     return context.background();
   }
@@ -75,7 +72,7 @@ public abstract sealed class PartitionReplica implements AutoCloseable
     return context;
   }
 
-  /** The newest epoch this replica has heard of. */
+  /** The latest leader epoch that this replica knows. */
   public final int leaderEpoch() {
     return leaderEpoch;
   }
@@ -84,19 +81,19 @@ public abstract sealed class PartitionReplica implements AutoCloseable
     leaderEpoch = newer;
   }
 
-  /** Where what is written and read here is counted from now on. */
+  /** Sets the stats that count this replica's reads and writes. */
   public final void countIn(Traffic topicTraffic) {
     traffic = topicTraffic;
   }
 
-  /** A client's Fetch request was answered for this partition. */
+  /** Counts a client's Fetch request for this partition. */
   public final void fetched(boolean ok, long bytes) {
     if (traffic != null) {
       traffic.fetched(ok, bytes);
     }
   }
 
-  /** A client's Produce request was accepted or refused for this partition. */
+  /** Counts a client's Produce request for this partition. */
   public final void produced(boolean ok) {
     if (traffic != null) {
       traffic.produced(ok);
@@ -121,20 +118,17 @@ public abstract sealed class PartitionReplica implements AutoCloseable
 
   // --- reading ---
 
-  /** Exclusive: nobody reads beyond it. */
+  /** The high watermark, exclusive. Consumers cannot read beyond it. */
   public final long highWatermark() {
     return highWatermark;
   }
 
-  /** The first offset that a read_committed reader may not see yet; exclusive. */
+  /** The first offset that a read_committed consumer may not see yet. */
   public final long lastStableOffset() {
     return log.lastStableOffset(highWatermark);
   }
 
-  /**
-   * Whether a request stamped with {@code known} may be served (KIP-320): -1 is not stamped, 0 is
-   * an epoch like others.
-   */
+  /** Validates a request's current leader epoch (KIP-320). -1 skips the check; 0 is an ordinary epoch. */
   public final Errors checkEpoch(int known) {
     if (stopped) {
       return Errors.NOT_LEADER_OR_FOLLOWER;
@@ -145,10 +139,7 @@ public abstract sealed class PartitionReplica implements AutoCloseable
     return known < leaderEpoch ? Errors.FENCED_LEADER_EPOCH : Errors.UNKNOWN_LEADER_EPOCH;
   }
 
-  /**
-   * Whether a consumer may ask for {@code offset} here. From the high watermark to the log end
-   * offset there is nothing to read yet, which is no error.
-   */
+  /** Validates a consumer's fetch offset. An offset between the high watermark and the log end offset is valid, although there is nothing to read yet. */
   public final Errors checkConsumerOffset(long offset) {
     if (offset < log.logStartOffset()) {
       return Errors.OFFSET_OUT_OF_RANGE;
@@ -156,10 +147,10 @@ public abstract sealed class PartitionReplica implements AutoCloseable
     return offset <= log.logEndOffset() ? Errors.NONE : beyondEnd();
   }
 
-  /** What a consumer hears that asks beyond the end of this log. */
+  /** The error for a consumer that fetches beyond the log end offset. */
   abstract Errors beyondEnd();
 
-  /** Tells {@code listener} of every move of the high watermark until it returns false. */
+  /** Notifies {@code listener} of every change of the high watermark until it returns false. */
   public final void addListener(HighWatermarkListener listener) {
     if (listeners.isEmpty()) {
       listeners = new ArrayList<>(1);
@@ -177,7 +168,7 @@ public abstract sealed class PartitionReplica implements AutoCloseable
     if (listeners.isEmpty()) {
       return;
     }
-    // A listener may add or remove listeners while it is told.
+    // A listener may add or remove listeners during the notification.
     List<HighWatermarkListener> told = listeners;
     listeners = new ArrayList<>(told.size());
     for (HighWatermarkListener listener : told) {
@@ -189,10 +180,10 @@ public abstract sealed class PartitionReplica implements AutoCloseable
 
   final void setHighWatermark(long offset) {
     highWatermark = offset;
-    log.producers().forgetEndedBelow(offset); // a replica that nobody reads would collect them
+    log.producers().forgetEndedBelow(offset); // or they would accumulate on a replica without readers
   }
 
-  /** The offset, or the bound of the log that it is outside of. */
+  /** Clamps an offset to the range from the log start offset to the log end offset. */
   final long withinLog(long offset) {
     return Math.max(log.logStartOffset(), Math.min(offset, log.logEndOffset()));
   }
@@ -203,13 +194,13 @@ public abstract sealed class PartitionReplica implements AutoCloseable
     return log.settings().syncBeforeAck();
   }
 
-  /** The end of what this replica holds for good; exclusive. */
+  /** The end offset that counts for acknowledgements, exclusive: the synced end offset if the topic syncs before acknowledging, otherwise the log end offset. */
   public final long heldEndOffset() {
 
     return log.settings().syncBeforeAck() ? log.syncedEndOffset() : log.logEndOffset();
   }
 
-  /** The topic has other settings, which hold at once, also for what waits. */
+  /** Applies a changed topic config immediately, including to pending acknowledgements. */
   public final void updateSettings(LogSettings settings) {
     log.updateSettings(settings);
     if (flushTimer != null) {
@@ -221,10 +212,10 @@ public abstract sealed class PartitionReplica implements AutoCloseable
     }
   }
 
-  /** The log has other settings. */
+  /** The log's config has changed. */
   abstract void onSettings();
 
-  /** After an append: syncs now or in time, if the settings ask for it. */
+  /** After an append: starts or schedules a sync if the config requires one. */
   final void syncIfDue() {
     if (log.needsFlush()) {
       startFlush();
@@ -238,13 +229,13 @@ public abstract sealed class PartitionReplica implements AutoCloseable
     startFlush();
   }
 
-  /** Starts a sync of what is written, unless one runs. */
+  /** Starts a sync of the written records, unless one is running. */
   public final void startFlush() {
     if (flushing || stopped) {
       return;
     }
     if (log.failure() != null) {
-      // A sync after one that failed succeeds though the pages are lost: it would prove nothing.
+      // A sync after a failed one succeeds although the pages are lost, so it would prove nothing.
       onSyncFailed();
       return;
     }
@@ -255,8 +246,8 @@ public abstract sealed class PartitionReplica implements AutoCloseable
       onSyncFailed();
       return;
     }
-    // A sync of the role before may hold all there is: then the end of an empty one, which comes
-    // after it, tells that all is synced.
+    // A running sync of the previous role may cover all records. An empty sync queued behind it
+    // then signals that everything is synced.
     if (!task.isEmpty() || log.isFlushing()) {
       flushing = true;
       context.background().run(SYNCS, task, (done, failure) -> onFlushed(task, done, failure));
@@ -267,7 +258,7 @@ public abstract sealed class PartitionReplica implements AutoCloseable
 
   private void onFlushed(FlushTask task, @Nullable Boolean done, @Nullable Throwable failure) {
     flushing = false;
-    task.onDone(done, failure); // also of a log that was closed meanwhile: it lets go of files
+    task.onDone(done, failure); // even if the log was closed meanwhile, to release its files
     if (stopped) {
       return;
     }
@@ -281,15 +272,15 @@ public abstract sealed class PartitionReplica implements AutoCloseable
     }
   }
 
-  /** The synced end has moved. */
+  /** The synced end offset has advanced. */
   abstract void onSynced();
 
-  /** The log takes no more appends. */
+  /** A sync failed, and the log rejects further appends. */
   abstract void onSyncFailed();
 
   // --- files and the end of the role ---
 
-  /** Deletes, a while from now, the files of segments that retention or rolling made useless. */
+  /** Schedules the deletion of the files of removed segments, after the configured delay. */
   public final void deleteRemovedFiles() {
     List<String> names = log.takeFilesToDelete();
     if (!names.isEmpty()) {
@@ -315,16 +306,16 @@ public abstract sealed class PartitionReplica implements AutoCloseable
   private void onDeleted(@Nullable List<String> names, @Nullable Throwable failure) {
     if (failure != null && !stopped) {
       LOG.error(
-          "Removed files of {} cannot be deleted; they go at the next start", log.id(), failure);
+          "Failed to delete the removed segment files of {}; they will be deleted at the next startup", log.id(), failure);
     }
   }
 
-  /** True once the role has ended: nothing more is appended or read here. */
+  /** True once the role has ended. It then serves no more appends or reads. */
   public final boolean isStopped() {
     return stopped;
   }
 
-  /** Ends the role: who waits is told, listeners a last time. The log stays open. */
+  /** Ends the role, fails its waiters and notifies the listeners a last time. The log stays open. */
   public final void stop() {
     if (!stopped) {
       stopped = true;

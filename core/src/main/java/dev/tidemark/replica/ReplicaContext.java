@@ -5,13 +5,12 @@ import dev.tidemark.env.Clock;
 import dev.tidemark.env.Timers;
 
 /**
- * What the replicas of a shard share: who they are and the ports they call.
+ * The identity, ports and config that the replicas of a shard share.
  *
- * @param brokerId the broker they live on
- * @param clock asked by the roles only; the rules are told the time
- * @param contacts when followers fetched last
- * @param lostTailMaxBytes {@code tidemark.lost.tail.max.bytes}: so much of what truncations remove
- *     is kept for each partition
+ * @param brokerId the local broker
+ * @param clock read only by the roles, which pass the time to the rules
+ * @param contacts when followers last fetched
+ * @param lostTailMaxBytes {@code tidemark.lost.tail.max.bytes}: how many truncated bytes are kept per partition
  */
 public record ReplicaContext(
     int brokerId,

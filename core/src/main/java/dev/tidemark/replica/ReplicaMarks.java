@@ -5,10 +5,7 @@ import dev.tidemark.log.PurgeMark;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What is known of a replica's log beyond its records. It lasts through all roles for as long as
- * the log is open. Owned by the replica's shard.
- */
+/** A replica's purge mark and comparison results. They persist across roles for as long as the log is open. Owned by the replica's shard. */
 public final class ReplicaMarks {
   private final PartitionLog log;
   private @Nullable PurgeMark purgeMark;
@@ -32,7 +29,7 @@ public final class ReplicaMarks {
     return log;
   }
 
-  /** The first call looks for the mark's file, so it is for callers that open the log anyway. */
+  /** The first call reads the mark's file, so use this only where the log is opened anyway. */
   public PurgeMark purgeMark() throws IOException {
     if (purgeMark == null) {
       purgeMark = PurgeMark.read(log.folder(), log.logEndOffset());
@@ -60,7 +57,7 @@ public final class ReplicaMarks {
     lostStartOffset = offset;
   }
 
-  /** Takes over the checkpoint's values when the log has been opened. */
+  /** Restores the checkpointed values after the log has been opened. */
   public void restore(long verified, long difference) {
     verifiedOffset = Math.min(verified, log.logEndOffset());
     differenceOffset = difference < log.logEndOffset() ? difference : Long.MAX_VALUE;
@@ -71,7 +68,7 @@ public final class ReplicaMarks {
     return differenceOffset >= expectedStartOffset() && differenceOffset < log.logEndOffset();
   }
 
-  /** Changes with every truncation and every order for one, so that a late order has no effect. */
+  /** Increases with every truncation and every request for one, so that a late request has no effect. */
   public int generation() {
     return generation;
   }
@@ -113,7 +110,7 @@ public final class ReplicaMarks {
   /** The log differs from another replica's at {@code offset}. */
   public void onDifference(long offset) {
     differenceOffset = Math.min(differenceOffset, offset);
-    // What is copied again may lack tombstones for older records, so those are compared again too.
+    // Recopied records may lack tombstones for older records, so those are compared again too.
     verifiedOffset = log.settings().compact() ? 0 : Math.min(verifiedOffset, offset);
   }
 
@@ -130,7 +127,7 @@ public final class ReplicaMarks {
       lostStartOffset = Long.MAX_VALUE;
     }
     if (log.settings().compact() && verifiedOffset > log.logEndOffset()) {
-      verifiedOffset = 0; // the cleaner may have used what is gone
+      verifiedOffset = 0; // the cleaner may have used the truncated records
     }
     compactionHorizon = Math.min(compactionHorizon, log.logEndOffset());
     verifiedOffset = Math.min(verifiedOffset, log.logEndOffset());
@@ -139,7 +136,7 @@ public final class ReplicaMarks {
     }
   }
 
-  /** True once after a truncation has left no record. */
+  /** Returns true once after a truncation has emptied the log. */
   boolean takeEmptied() {
     boolean was = isEmptied;
     isEmptied = false;

@@ -1,9 +1,6 @@
 package dev.tidemark.replica;
 
-/**
- * What a leader knows of one follower, in this one leader epoch. Nothing of it is carried into
- * another epoch: meanwhile somebody else may have led, and the follower have truncated for them.
- */
+/** A leader's view of one follower, for one leader epoch. No state carries over to another epoch, because the follower may have truncated under a different leader in between. */
 final class ReplicaProgress {
   static final long UNKNOWN = -1;
   private static final long NEVER = Long.MIN_VALUE;
@@ -22,7 +19,7 @@ final class ReplicaProgress {
   private boolean awaitsFencing;
   private FollowerProof proof;
 
-  /** The lag clock of an in-sync follower starts with the leader, or there would be no time. */
+  /** An in-sync follower counts as caught up at {@code nowMs}, which gives it time for its first fetch. */
   ReplicaProgress(int brokerId, boolean inSync, long nowMs) {
     this.brokerId = brokerId;
     this.meter = new FollowerMeter(nowMs);
@@ -38,7 +35,7 @@ final class ReplicaProgress {
     return meter;
   }
 
-  /** When it last had the whole log of the leader; {@link Long#MIN_VALUE} for never. */
+  /** When the follower last had the leader's whole log; {@link Long#MIN_VALUE} if never. */
   long lastCaughtUpMs() {
     return lastCaughtUpMs;
   }
@@ -47,32 +44,32 @@ final class ReplicaProgress {
     return brokerId;
   }
 
-  /** The registration under which it fetched last, or {@link #UNKNOWN}. */
+  /** The broker epoch of the follower's last fetch, or {@link #UNKNOWN}. */
   long brokerEpoch() {
     return brokerEpoch;
   }
 
-  /** Its log end offset, or {@link #UNKNOWN} until it has fetched. */
+  /** The follower's log end offset, or {@link #UNKNOWN} until it has fetched. */
   long endOffset() {
     return endOffset;
   }
 
-  /** Its log start offset, or {@link #UNKNOWN}. */
+  /** The follower's log start offset, or {@link #UNKNOWN}. */
   long logStartOffset() {
     return logStartOffset;
   }
 
-  /** The high watermark it knew when it fetched last, or {@link #UNKNOWN}. */
+  /** The follower's high watermark at its last fetch, or {@link #UNKNOWN}. */
   long highWatermark() {
     return highWatermark;
   }
 
-  /** The epoch of its last record, -1 without one. */
+  /** The epoch of the follower's last record, -1 without one. */
   int lastFetchedEpoch() {
     return lastFetchedEpoch;
   }
 
-  /** In the committed ISR, or in the one that is proposed. */
+  /** Whether the follower is in the committed or the proposed ISR. */
   boolean isInMaximalIsr() {
     return inMaximalIsr;
   }
@@ -84,11 +81,7 @@ final class ReplicaProgress {
     inMaximalIsr = value;
   }
 
-  /**
-   * Takes in a fetch that did not diverge. A follower is caught up at the moment of a fetch that
-   * reaches the leader's end, and at the moment of its last fetch if it has by now reached the end
-   * of then: otherwise steady writes would leave nobody in sync.
-   */
+  /** Records a fetch that did not diverge. A fetch that reaches the leader's log end offset makes the follower caught up as of now. A fetch that reaches the leader's log end offset at the previous fetch makes it caught up as of that fetch; otherwise no follower would stay in sync under steady writes. */
   void onFetch(FollowerFetch fetch, long leaderEndOffset, long nowMs) {
     awaitsFencing = false;
     if (fetch.fetchOffset() < endOffset || fetch.brokerEpoch() != brokerEpoch) {
@@ -110,17 +103,14 @@ final class ReplicaProgress {
     brokerEpoch = fetch.brokerEpoch();
   }
 
-  /**
-   * The leader's log grows. Who had all of it until now had it when its broker last fetched
-   * anything.
-   */
+  /** Called after an append. A follower that had the whole log before it was caught up as of its broker's last Fetch request. */
   void onLeaderEnd(long endOffsetBefore, long lastContactMs) {
     if (endOffset == endOffsetBefore) {
       lastCaughtUpMs = Math.max(lastCaughtUpMs, lastContactMs);
     }
   }
 
-  /** True when it has all that the leader has, or had it no longer ago than the rule allows. */
+  /** Whether the follower has the leader's whole log, or had it within the lag limits. */
   boolean isCaughtUp(long leaderEndOffset, LagRule lag, long nowMs) {
     if (endOffset == leaderEndOffset) {
       return true;
@@ -129,7 +119,7 @@ final class ReplicaProgress {
     return near && lastCaughtUpMs != NEVER && nowMs - lastCaughtUpMs <= lag.timeMaxMs();
   }
 
-  /** Whether its broker is probably fenced, by a record that has not arrived yet. */
+  /** Whether the follower's broker is probably fenced, by a metadata record that has not arrived yet. */
   boolean awaitsFencing() {
     return awaitsFencing;
   }

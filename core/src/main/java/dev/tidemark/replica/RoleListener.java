@@ -2,31 +2,28 @@ package dev.tidemark.replica;
 
 import dev.tidemark.log.LogId;
 
-/**
- * Hears on the shard whom a replica follows, so that somebody fetches for it. Called at the end of
- * each {@link HostedReplica#apply} that leaves it a follower, and when it is one no longer.
- */
+/** Notified on the shard of the leader that a replica follows, so that a fetcher can be assigned. Called at the end of each {@link HostedReplica#apply} that results in a follower, and when the follower role ends. */
 public interface RoleListener {
-  /** Hears nothing: for a broker that is alone in its cluster. */
+  /** Ignores all changes, for a standalone broker. */
   RoleListener NONE =
       new RoleListener() {
         @Override
         public void onFollowing(PartitionFollower follower) {
-          // Its replicas wait for metadata that name a leader.
+          // The replica waits for metadata that names a leader.
         }
 
         @Override
         public void onFollowingEnded(PartitionFollower follower) {
-          // Nobody fetched for it.
+          // The replica had no fetcher.
         }
       };
 
-  /** It follows {@link PartitionFollower#leaderId}, maybe as before; -1 is nobody. */
+  /** The replica follows {@link PartitionFollower#leaderId}, which may be unchanged, or -1 for no leader. */
   void onFollowing(PartitionFollower follower);
 
-  /** Its role ends. */
+  /** The follower role is ending. */
   void onFollowingEnded(PartitionFollower follower);
 
-  /** It leads a partition that another broker led before. */
+  /** The replica has taken over the leadership from another broker. */
   default void onElected(LogId partition, ElectionLoss loss) {}
 }

@@ -11,11 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Keeps what a log is about to lose, in the background, before it is cut: first the batches, then
- * the list, each durable before the next step. The shard that owns the log only finds the parts, a
- * mebibyte each, so that a tail of gigabytes holds up nobody else. Owned by that shard.
- */
+/** Saves a lost tail in the background before the log is truncated: first the batches, then the list, each durable before the next step. The shard only locates the parts, 1 MiB each, so that a tail of gigabytes does not block it. Owned by the log's shard. */
 final class TailRemoval {
   private static final Logger LOG = LoggerFactory.getLogger(TailRemoval.class);
 
@@ -29,17 +25,17 @@ final class TailRemoval {
   private final End end;
   private boolean cancelled;
 
-  /** What stands in the list, from the end on. */
+  /** The tail that was added to the list, once the copy has completed. */
   private @Nullable LostTail listed;
 
-  /** Hears of the end, on the shard, unless it was cancelled. */
+  /** Receives the outcome on the shard, unless the removal was canceled. */
   @FunctionalInterface
   interface End {
-    /** All is kept and listed; or not, and then the log must not be cut. */
+    /** The tail is saved and listed. After a failure, the log must not be truncated. */
     void onDone(@Nullable Throwable failure);
   }
 
-  /** One that has not begun, of what is in the log from {@code offset} on. */
+  /** Prepares to save the records from {@code offset} on; {@link #proceed} starts the copy. */
   TailRemoval(PartitionLog log, long offset, PartitionReplica role, End end) {
     ReplicaContext context = role.context();
     this.log = log;
@@ -52,12 +48,12 @@ final class TailRemoval {
     this.end = end;
   }
 
-  /** For the truncation, after a successful end. */
+  /** The prepared truncation, valid after a successful completion. */
   PreparedTruncation truncation() {
     return truncation;
   }
 
-  /** Begins, or goes on with the next part. */
+  /** Starts the copy, or continues with the next part. */
   void proceed() {
     copy.whenNextPartIsCached(background, this::copyNextPart);
   }
@@ -99,7 +95,7 @@ final class TailRemoval {
         });
   }
 
-  /** What was listed, if there was anything to list. */
+  /** The listed tail; null if there was nothing to list. */
   private record Listed(@Nullable LostTail tail) {}
 
   private void onListed(@Nullable Listed done, @Nullable Throwable failure) {
@@ -141,7 +137,7 @@ final class TailRemoval {
     }
   }
 
-  /** The log is not cut after all: somebody else leads, or this replica does. */
+  /** Cancels the removal, because the leader has changed and the log is not truncated after all. */
   void cancel() {
     cancelled = true;
     if (listed != null) {
@@ -158,7 +154,7 @@ final class TailRemoval {
         },
         (done, failure) -> {
           if (failure != null) {
-            LOG.debug("[Partition {}] A copy of a tail stays: {}", log.id(), failure.getMessage());
+            LOG.debug("[Partition {}] Failed to delete an unused copy of a lost tail: {}", log.id(), failure.getMessage());
           }
         });
   }

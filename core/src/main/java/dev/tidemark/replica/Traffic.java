@@ -2,7 +2,7 @@ package dev.tidemark.replica;
 
 import org.jspecify.annotations.Nullable;
 
-/** What was written and read: of a topic, and through it of the node. Owned by one shard. */
+/** Read and write counters for one topic, or for all topics. A topic's counts are also added to the node's. Owned by one shard. */
 public final class Traffic {
   private final @Nullable Traffic whole;
   private ReplicaEvents events = ReplicaEvents.NONE;
@@ -16,15 +16,15 @@ public final class Traffic {
   private long truncationsBelowHighWatermark;
 
   /**
-   * Counts from zero.
-   *
-   * @param whole what this is a part of; null for the node's
-   */
+ * Creates counters that start at zero.
+ *
+ * @param whole the node's stats; null if these are the node's
+ */
   public Traffic(@Nullable Traffic whole) {
     this.whole = whole;
   }
 
-  /** Sets the receiver for all replicas that count here; for the node's traffic only. */
+  /** Sets the receiver of the events of all replicas. Applies only to the node's stats. */
   public void reportTo(ReplicaEvents receiver) {
     events = receiver;
   }
@@ -41,7 +41,7 @@ public final class Traffic {
     }
   }
 
-  /** One partition's part of a Produce request has ended. */
+  /** Counts one partition of a Produce request. */
   public void produced(boolean ok) {
     produceRequests++;
     failedProduceRequests += ok ? 0 : 1;
@@ -50,7 +50,7 @@ public final class Traffic {
     }
   }
 
-  /** One partition's part of a Fetch request was read; {@code bytes} of records go out. */
+  /** Counts one partition of a Fetch request, which returned {@code bytes} of records. */
   public void fetched(boolean ok, long bytes) {
     fetchRequests++;
     failedFetchRequests += ok ? 0 : 1;
@@ -73,12 +73,12 @@ public final class Traffic {
     return bytesOut;
   }
 
-  /** Parts of Produce requests, one for each partition. */
+  /** Produce requests, counted once per partition. */
   public long produceRequests() {
     return produceRequests;
   }
 
-  /** Parts of Fetch requests, one for each partition that was looked at for an answer. */
+  /** Fetch requests, counted once per partition that was read for a response. */
   public long fetchRequests() {
     return fetchRequests;
   }
@@ -98,7 +98,7 @@ public final class Traffic {
     }
   }
 
-  /** How often a leader told a follower here to truncate committed records. */
+  /** How often a follower on this broker had to truncate committed records. */
   public long truncationsBelowHighWatermark() {
     return truncationsBelowHighWatermark;
   }

@@ -1,4 +1,4 @@
-/** One class for each role of a replica; in-sync replicas, high watermark, acknowledgement. */
+/** The leader and follower roles of a replica, with the ISR, high watermark and acknowledgements. */
 @NullMarked
 package dev.tidemark.replica;
 

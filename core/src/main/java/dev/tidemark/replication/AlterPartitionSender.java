@@ -19,12 +19,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/**
- * Asks the controller to commit ISRs (AlterPartition, KIP-497). What is proposed in one moment, and
- * while a request is under way, goes out in one request. Owned by the data shard.
- */
+/** Sends ISR proposals to the controller (AlterPartition, KIP-497). Proposals made in one event, or while a request is in flight, are batched into one request. Owned by the data shard. */
 final class AlterPartitionSender implements IsrProposals {
-  /** An answer that takes longer is given up; the leader asks again. */
+  /** The request timeout, after which the leader retries. */
   private static final long TIMEOUT_MS = 5_000;
 
   private final int brokerId;
@@ -144,6 +141,6 @@ final class AlterPartitionSender implements IsrProposals {
     }
   }
 
-  /** How an answer names a partition. */
+  /** Identifies a partition in a response. */
   private record TopicPartitionId(Uuid topicId, int partition) {}
 }

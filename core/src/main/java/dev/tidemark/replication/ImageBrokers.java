@@ -5,7 +5,7 @@ import dev.tidemark.replica.BrokerRegistry;
 import java.util.function.LongSupplier;
 import org.apache.kafka.metadata.BrokerRegistration;
 
-/** The brokers as the newest cluster metadata describe them. Owned by the data shard. */
+/** A broker registry backed by the latest metadata image. Owned by the data shard. */
 final class ImageBrokers implements BrokerRegistry {
   private final MetadataView view;
   private final LongSupplier ownEpoch;

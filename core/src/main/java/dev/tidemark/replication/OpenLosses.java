@@ -28,22 +28,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The elections that this broker won and of which it is not known yet what they cost. One is
- * settled when the old leader has fetched from here what does not diverge: what it cut off before
- * stands in its own list. Where others lead by now, it is settled once the old leader is in their
- * in-sync replicas, unless it has come back without the log that it had.
+ * The elections that this broker won and whose losses are not yet confirmed. An entry is settled when the old leader fetches from this broker without diverging; its own list then has the records that it truncated. If another broker leads by then, the entry is settled once the old leader rejoins the ISR, unless it returned without its log.
  *
- * <p>They are kept in one file, which is written in the background soon after each change: an
- * election waits for no disk, and of one in the last moments before a crash nothing is kept. Owned
- * by the data shard.
+ * <p>The entries are kept in one file, which is written in the background soon after each change. An election therefore never waits for the disk, and the entry of one just before a crash is lost. Owned by the data shard.
  */
 public final class OpenLosses implements MetadataListener {
-  /**
-   * The name of the file: each line has ids of the topic and of the old log's folder, and an entry.
-   */
+  /** The file's name. Each line has the topic id, the directory id of the old leader's log, and an entry. */
   static final String FILE = "tidemark-open-losses";
 
-  /** More are not kept of one partition: the oldest make room. */
+  /** The limit on entries per partition. The oldest are evicted. */
   static final int MAX_OF_PARTITION = 10;
 
   private static final Logger LOG = LoggerFactory.getLogger(OpenLosses.class);
@@ -67,9 +60,7 @@ public final class OpenLosses implements MetadataListener {
   private boolean failing;
   private boolean stopped;
 
-  /**
-   * One of them, and the folder of the old leader's log: it has none when its replica was removed.
-   */
+  /** An open loss, with the directory id of the old leader's log; {@code LOST} once that replica was removed. */
   private static final class Open {
     private final ElectionLoss loss;
     private final boolean restored;
@@ -101,11 +92,11 @@ public final class OpenLosses implements MetadataListener {
   }
 
   /**
-   * From now on they are kept in a file of {@code directory}, and what stands in it is known.
-   *
-   * @param own the lines of the file that this shard reads and replaces
-   * @param sharedQueues where the work of all shards on the file runs
-   */
+ * Loads the entries from the file in {@code directory}, and persists later changes there.
+ *
+ * @param own the partitions whose lines this shard reads and replaces
+ * @param sharedQueues the queues on which all shards access the file
+ */
   public void keepIn(Directory directory, Share own, Background sharedQueues) {
     share = own;
     queues = sharedQueues;
@@ -119,7 +110,7 @@ public final class OpenLosses implements MetadataListener {
           if (file != null) {
             takeIn(file, directory);
           } else {
-            LOG.warn("{}/{} cannot be read: {}", directory.path(), FILE, text(failure));
+            LOG.warn("Failed to read {}/{}: {}", directory.path(), FILE, text(failure));
           }
           writeChanges();
           awaitingFile.forEach(Runnable::run);
@@ -159,13 +150,13 @@ public final class OpenLosses implements MetadataListener {
         kept.computeIfAbsent(id, any -> new ArrayList<>())
             .add(new Open(new ElectionLoss(entry), of, true));
       } catch (IllegalArgumentException e) {
-        LOG.error("A line of {}/{} is skipped: {}", directory.path(), FILE, e.getMessage());
+        LOG.error("Skipping an invalid line of {}/{}: {}", directory.path(), FILE, e.getMessage());
       }
     }
     kept.forEach(
         (id, losses) -> {
           List<Open> known = of(id);
-          known.addAll(0, losses); // what was noted meanwhile is newer
+          known.addAll(0, losses); // entries recorded meanwhile are newer
           makeRoom(known);
         });
   }
@@ -180,7 +171,7 @@ public final class OpenLosses implements MetadataListener {
     return byPartition.computeIfAbsent(id, key -> new ArrayList<>());
   }
 
-  /** This broker was elected. */
+  /** Records that this broker was elected. */
   void note(LogId id, ElectionLoss loss) {
     if (loss.certainty() == State.EXACT) {
       return; // a complete handover
@@ -191,7 +182,7 @@ public final class OpenLosses implements MetadataListener {
     makeRoom(known);
     if (!changed) {
       changed = true;
-      shard.timers().schedule(0, this::writeChanges); // once for all that one event changes
+      shard.timers().schedule(0, this::writeChanges); // one write for all changes of this event
     }
   }
 
@@ -201,7 +192,7 @@ public final class OpenLosses implements MetadataListener {
         : DirectoryId.LOST;
   }
 
-  /** Whose replica is removed, or begins anew in another folder, comes back without its log. */
+  /** An old leader whose replica is removed or recreated in another log directory returns without its log. */
   @Override
   public void onMetadataUpdate(MetadataDelta delta, MetadataImage image) {
     if (delta.topicsDelta() != null) {
@@ -214,7 +205,7 @@ public final class OpenLosses implements MetadataListener {
     PartitionRegistration state = view.partition(id.topicId(), id.partition());
     for (Open one : losses) {
       if (one.loss.certainty() == State.GONE && one.noted != State.GONE) {
-        one.noted = State.GONE; // or the next run takes its return to the ISR for a truncation
+        one.noted = State.GONE; // or after a restart its return to the ISR would look like a truncation
         changed = true;
       }
       if (state != null && !one.hasItsLog(state) && !one.folder.equals(DirectoryId.LOST)) {
@@ -225,7 +216,7 @@ public final class OpenLosses implements MetadataListener {
     }
   }
 
-  /** All that are open, by topic and partition, the oldest first. */
+  /** All open entries, ordered by topic and partition, oldest first. */
   public List<LostTailEntry> all() {
     forgetSettled();
     List<LostTailEntry> entries = new ArrayList<>();
@@ -233,7 +224,7 @@ public final class OpenLosses implements MetadataListener {
     return entries;
   }
 
-  /** Forgets one by its entry's name; false when there is none. */
+  /** Removes an entry by name. Returns false if there is none. */
   public boolean drop(String topic, int partition, String name) {
     boolean found = false;
     for (Map.Entry<LogId, List<Open>> one : byPartition.entrySet()) {
@@ -297,7 +288,7 @@ public final class OpenLosses implements MetadataListener {
         (done, failure) -> written(failure));
   }
 
-  /** In the background. */
+  /** Reads the lines of other shards. Runs in the background. */
   private static String linesOfOthers(Directory directory, Share own) throws IOException {
     if (own.equals(Share.ALL) || !directory.exists(FILE)) {
       return "";
@@ -311,7 +302,7 @@ public final class OpenLosses implements MetadataListener {
           kept.append(line).append('\n');
         }
       } catch (IllegalArgumentException e) {
-        LOG.debug("A line of {}/{} is dropped: {}", directory.path(), FILE, e.getMessage());
+        LOG.debug("Dropping an invalid line of {}/{}: {}", directory.path(), FILE, e.getMessage());
       }
     }
     return kept.toString();
@@ -336,7 +327,7 @@ public final class OpenLosses implements MetadataListener {
   private void written(@Nullable Throwable failure) {
     writing = false;
     if (failure != null && !failing) {
-      LOG.warn("{} cannot be written, it is tried again: {}", FILE, text(failure));
+      LOG.warn("Failed to write {}; retrying: {}", FILE, text(failure));
     }
     failing = failure != null;
     changed |= failing;

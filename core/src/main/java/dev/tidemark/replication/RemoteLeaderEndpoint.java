@@ -26,12 +26,9 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The way to one leader broker over its inter-broker listener. Where that is stands in the broker's
- * registration; a new registration may tell another place. Owned by the data shard.
- */
+/** A connection to one leader broker's inter-broker listener. The address comes from the broker's registration, and may change with a new registration. Owned by the data shard. */
 final class RemoteLeaderEndpoint implements LeaderConnection, LeaderChannel {
-  /** Each request has one version; it goes up in the release after the first that answers it. */
+  /** Each request uses a fixed version, which is raised one release after the first that supports it. */
   static final short FETCH_VERSION = 18;
 
   static final short LIST_OFFSETS_VERSION = 9;
@@ -108,7 +105,7 @@ final class RemoteLeaderEndpoint implements LeaderConnection, LeaderChannel {
         });
   }
 
-  /** Hears one offset. */
+  /** Receives one offset. */
   @FunctionalInterface
   private interface OffsetReply {
     void onReply(Errors error, long offset);
@@ -185,7 +182,7 @@ final class RemoteLeaderEndpoint implements LeaderConnection, LeaderChannel {
     }
   }
 
-  /** To where the leader is now; null when nobody knows. */
+  /** The connection to the leader's current address; null if that is unknown. */
   private @Nullable PeerConnection connection() {
     BrokerRegistration broker = view.image().cluster().broker(leaderId);
     Endpoint now = broker == null ? null : broker.listeners().get(settings.listener());

@@ -22,12 +22,7 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One fetcher for each shard of a broker that leads partitions which this one follows; it begins
- * with the first of them and ends with the last. Whoever changes its leader does so at the end of
- * the event, so that what one piece of metadata changes goes out in one fetch. Owned by the data
- * shard.
- */
+/** Assigns followers to fetchers, one fetcher per shard of each leader broker. A fetcher starts with its first follower and stops with its last. Followers change fetchers at the end of the event, so that one metadata update results in one Fetch request. Owned by the data shard. */
 final class ReplicaFetchers implements RoleListener {
   private static final int NOBODY = -1;
 
@@ -48,7 +43,7 @@ final class ReplicaFetchers implements RoleListener {
   private Set<PartitionFollower> moving = new LinkedHashSet<>();
   private boolean stopped;
 
-  /** {@code elections} hears of what was followed and is led now. */
+  /** {@code elections} is notified when a follower becomes the leader. */
   ReplicaFetchers(
       Timers timers,
       IntFunction<ShardPlacement> placements,
@@ -93,7 +88,7 @@ final class ReplicaFetchers implements RoleListener {
         follower.leaderId(), placement.share(placement.ownerOf(id.topic(), id.partition())));
   }
 
-  /** A leader may have registered again with another number of shards. */
+  /** A leader may have registered again with a different number of shards. */
   void onBrokersChanged() {
     if (byLeader.keySet().stream()
         .anyMatch(one -> !one.share().placement().equals(placements.apply(one.brokerId())))) {
@@ -111,7 +106,7 @@ final class ReplicaFetchers implements RoleListener {
     for (PartitionFollower follower : all) {
       Source leader = sourceOf(follower);
       if (Objects.equals(leaders.get(follower), leader)) {
-        continue; // it has come back to where it was
+        continue; // its leader has changed back
       }
       leave(follower);
       if (leader != null) {
@@ -143,7 +138,7 @@ final class ReplicaFetchers implements RoleListener {
             });
   }
 
-  /** How many brokers are fetched from. */
+  /** The number of fetchers. */
   int size() {
     return byLeader.size();
   }

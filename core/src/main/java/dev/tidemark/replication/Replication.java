@@ -49,9 +49,11 @@ public final class Replication {
   private final ReplicationThrottles throttles;
 
   /**
-   * @param dialer of the data shard
-   * @param ownEpoch the epoch of this broker's registration
-   */
+ * Creates one data shard's replication.
+ *
+ * @param dialer the data shard's dialer
+ * @param ownEpoch this broker's broker epoch
+ */
   public Replication(
       int nodeId,
       Shard shard,
@@ -93,11 +95,11 @@ public final class Replication {
   }
 
   /**
-   * What the replicas in one data folder share.
-   *
-   * @param slowWork where work on that folder runs
-   * @param checkpoints what is written down of the folder's logs
-   */
+ * Creates the context for the replicas in one log directory.
+ *
+ * @param slowWork the log directory's background queues
+ * @param checkpoints the log directory's checkpoint
+ */
   public ReplicaContext context(Background slowWork, Checkpoints checkpoints) {
     return new ReplicaContext(
         nodeId,
@@ -137,47 +139,44 @@ public final class Replication {
     return state != null && Replicas.contains(state.isr, nodeId);
   }
 
-  /** Who fetches for followers. */
+  /** The listener that assigns followers to fetchers. */
   public RoleListener followers() {
     return fetchers;
   }
 
-  /** What elections on this broker may have cost. */
+  /** The unconfirmed losses of the elections that this broker won. */
   public OpenLosses losses() {
     return losses;
   }
 
-  /** False of a broker that is alone: nobody else has replicas, and nobody fetches as one. */
+  /** False for a standalone node, which has no followers and follows no other broker. */
   public boolean hasOthers() {
     return !settings.standalone();
   }
 
-  /** For the fetches of one connection of a follower broker. */
+  /** Creates the fetch session for one connection of a follower broker. */
   public ServedSession newSession(LedPartitions partitions) {
     return new ServedSession(partitions, settings.serving(), throttles.ofLeaders(), shared);
   }
 
-  /** How often leaders look for followers that lag, at least 1. */
+  /** The interval at which leaders check for lagging followers, at least 1. */
   public long lagCheckIntervalMs() {
     return Math.max(1, settings.lag().timeMaxMs() / 2);
   }
 
-  /** How often high watermarks and recovery points are written down. */
+  /** The interval at which high watermarks and recovery points are checkpointed. */
   public long checkpointIntervalMs() {
     return settings.checkpointIntervalMs();
   }
 
-  /** Nothing is fetched any more. */
+  /** Stops all fetching. */
   public void stop() {
     fetchers.stop();
     readPointChannels.forEach(RemoteLeaderEndpoint::drop);
     losses.stop();
   }
 
-  /**
-   * Followers may fetch only on the inter-broker listener: this broker's, or the one that they
-   * registered, which differs while a rolling restart changes it.
-   */
+  /** Followers may fetch only on the inter-broker listener: either this broker's or the one that the follower registered. The two differ during a rolling restart that changes it. */
   public boolean servesFollowersOn(int followerId, String listenerName) {
     if (!hasOthers() || settings.listener().equals(listenerName)) {
       return hasOthers();

@@ -15,10 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Keeps both throttles of a broker as the configs of brokers and topics say (KIP-73). Owned by the
- * data shard.
- */
+/** Keeps a broker's leader and follower throttles in line with the broker and topic configs (KIP-73). Owned by the data shard. */
 final class ReplicationThrottles implements MetadataListener {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicationThrottles.class);
 
@@ -34,17 +31,17 @@ final class ReplicationThrottles implements MetadataListener {
     this.ofFollowers = shared.ofFollowers().forShard();
   }
 
-  /** Of what this broker sends to followers. */
+  /** The throttle for the records that this broker sends to followers. */
   ReplicationThrottle ofLeaders() {
     return ofLeaders;
   }
 
-  /** Of what the followers on this broker fetch. */
+  /** The throttle for the records that this broker's followers fetch. */
   ReplicationThrottle ofFollowers() {
     return ofFollowers;
   }
 
-  /** Applies what the image says, at the start. */
+  /** Applies the initial metadata image. */
   void apply(MetadataImage image) {
     applyRates(image);
     image.configs().resourceData().keySet().forEach(resource -> applyReplicas(image, resource));
@@ -77,7 +74,7 @@ final class ReplicationThrottles implements MetadataListener {
     try {
       return DynamicOnlyKeys.parseLong(key, levels.get(0).value());
     } catch (IllegalArgumentException e) {
-      LOG.warn("{}; replication is not throttled by it", e.getMessage());
+      LOG.warn("{}; ignoring this replication throttle", e.getMessage());
       return Long.MAX_VALUE;
     }
   }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * topic in UTF-8. The response's field is JSON, so that later releases can add to it.
  */
 public final class CheckField {
-  /** The request version to send. */
+  /** The DescribeLogDirs version to send. */
   public static final short VERSION = 4;
 
   private static final int TAG = 10_071;
@@ -78,7 +78,7 @@ public final class CheckField {
     return new DescribeLogDirsResponseData().setErrorCode(Errors.REPLICA_NOT_AVAILABLE.code());
   }
 
-  /** Returns the result in a response; throws with the reason if it has none. */
+  /** Parses the result from a response. Throws with the reason if there is none. */
   public static RangeCheck checkIn(ApiMessage response) throws IOException {
     byte[] json = find(response);
     if (json == null) {

@@ -1,9 +1,9 @@
 package dev.tidemark.scrub;
 
 /**
- * Asks a broker to check the beginning of an offset range of its replica.
+ * A request to scan the first part of an offset range of a broker's replica.
  *
- * @param endOffset exclusive; the replica's high watermark caps it
+ * @param endOffset exclusive; capped at the replica's high watermark
  * @param withBatches whether to return the valid batches too
  */
 public record CheckQuery(

@@ -5,6 +5,6 @@ import dev.tidemark.log.Damage;
 /**
  * Damage that the scrubber could not repair yet. Component names are part of the wire format.
  *
- * @param attempts the repairs that have failed
+ * @param attempts the number of failed repairs
  */
 public record DamagedRange(String topic, int partition, Damage damage, int attempts) {}

@@ -26,7 +26,7 @@ final class KnownDamage {
     return entries.isEmpty();
   }
 
-  /** The failed repairs of a known range that overlaps this one; -1 if none is known. */
+  /** The number of failed repairs of a known range that overlaps this one, or -1 if there is none. */
   int attempts(LogId id, Damage damage) {
     return entries.stream()
         .filter(overlapping(id, damage.startOffset(), damage.endOffset()))
@@ -35,7 +35,7 @@ final class KnownDamage {
         .orElse(-1);
   }
 
-  /** Replaces the ranges that it overlaps; returns false if too many are known. */
+  /** Adds a range, replacing those that it overlaps. Returns false if a limit is reached. */
   boolean put(LogId id, Damage damage, int attempts) {
     clear(id, damage.startOffset(), damage.endOffset());
     return entries.size() < MAX_RANGES

@@ -18,7 +18,7 @@ final class LocalChecks {
 
   private static final Logger LOG = LoggerFactory.getLogger(LocalChecks.class);
 
-  /** How often a scan starts over because its segment was replaced under it. */
+  /** Bounds the retries of a scan whose segment is replaced while it runs. */
   private static final int MAX_ATTEMPTS = 8;
 
   private final Partitions partitions;
@@ -32,7 +32,7 @@ final class LocalChecks {
     this.logs = logs;
   }
 
-  /** Calls back, possibly at once, with null if the replica cannot be scanned now. */
+  /** Calls back, possibly immediately, with the result, or null if the replica cannot be scanned now. */
   void check(CheckQuery query, Consumer<@Nullable Scanned> callback) {
     check(query, 1, callback);
   }
@@ -62,7 +62,7 @@ final class LocalChecks {
         });
   }
 
-  /** Whether the log is still its partition's, and its files are not about to change hands. */
+  /** Whether the log is still the partition's current log, and the shard's logs are open. */
   boolean isHosted(PartitionLog log) {
     return logs.isOpen() && partitions.replicaOf(log) != null;
   }

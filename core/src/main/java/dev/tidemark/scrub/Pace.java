@@ -2,9 +2,9 @@ package dev.tidemark.scrub;
 
 import dev.tidemark.env.Timers;
 
-/** Spaces the scrubber's reads. Nothing runs after {@link #stop}. Owned by the data shard. */
+/** Throttles the scrubber's reads. No task runs after {@link #stop}. Owned by the data shard. */
 final class Pace {
-  /** What a scan counts as at least, so that many small partitions are throttled too. */
+  /** The minimum size charged for a scan, so that many small partitions are throttled too. */
   private static final long MIN_BYTES = 64 << 10;
 
   private final Timers timers;

@@ -12,7 +12,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
 
-/** Asks other brokers to scan their replicas, one request at a time. Owned by the data shard. */
+/** Requests scans of other brokers' replicas, one at a time. Owned by the data shard. */
 public final class PeerChecks {
   private static final long TIMEOUT_MS = 30_000;
 
@@ -32,7 +32,7 @@ public final class PeerChecks {
     this.listener = listener;
   }
 
-  /** Calls back, possibly at once, with null if the broker or its replica is not available. */
+  /** Calls back, possibly immediately, with the result, or null if the broker or its replica is unavailable. */
   void check(int brokerId, CheckQuery query, Consumer<@Nullable RangeCheck> callback) {
     BrokerRegistration broker = view.image().cluster().broker(brokerId);
     Endpoint at = broker == null || broker.fenced() ? null : broker.listeners().get(listener);

@@ -10,11 +10,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One attempt to repair one damaged range. It patches the range from any replica whose batches fit.
- * Failing that, it has the whole replica copied again, but only if the partition can spare it. See
- * docs/decisions/0036-the-scrubber-patches-in-place.md. Owned by the data shard.
- */
+/** One attempt to repair one damaged range. It patches the range from any replica whose batches fit. Failing that, the whole replica is copied again, but only if the other ISR members meet min ISR. See docs/decisions/0036-the-scrubber-patches-in-place.md. Owned by the data shard. */
 final class Repair {
   enum Outcome {
     PATCHED,
@@ -22,7 +18,7 @@ final class Repair {
     FAILED
   }
 
-  /** What all repairs of a broker use. */
+  /** The dependencies shared by all repairs. */
   record Context(LocalChecks local, PeerChecks peers, ReplicaPeers replicas, Pace pace) {}
 
   private final Context context;
@@ -32,7 +28,7 @@ final class Repair {
   private final boolean mayCopy;
   private final Consumer<Outcome> callback;
 
-  /** Waiting will not bring a patch: the damage is too large, or intact batches did not fit. */
+  /** Retrying a patch will not help: the damage is too large, or intact batches did not fit. */
   private boolean needsCopy;
 
   Repair(
@@ -63,13 +59,13 @@ final class Repair {
     }
   }
 
-  /** The other replica may have rolled its segments elsewhere, and a scan ends with its segment. */
+  /** May take several scans: each ends with its segment, and the other replica may have rolled at other offsets. */
   private void collect(int broker, long offset, byte[] before, Runnable otherwise) {
     ask(
         broker,
         new CheckQuery(id.topic(), id.partition(), offset, damage.endOffset(), true),
         check -> {
-          // What another replica has deleted is about to be deleted here too.
+          // A range that another replica has deleted is about to be deleted here too.
           if (check == null || check.logStartOffset() >= damage.endOffset()) {
             otherwise.run();
             return;
@@ -109,10 +105,7 @@ final class Repair {
     }
   }
 
-  /**
-   * Whoever it will copy from must be intact up to its high watermark: the leader, or any successor
-   * of its own.
-   */
+  /** Checks that every possible source of the copy is intact up to this replica's high watermark: the leader or, if this replica leads, each possible successor. */
   private void verify(List<Integer> sources, int index, long offset) {
     long endOffset = found.check().highWatermark();
     if (index == sources.size()) {
@@ -143,7 +136,7 @@ final class Repair {
     }
   }
 
-  /** Calls back after the throttle's pause; with null unless a part of the range was intact. */
+  /** Calls back after the throttle delay, with null unless the scan found an intact part of the range. */
   private void ask(int broker, CheckQuery query, Consumer<@Nullable RangeCheck> next) {
     context
         .peers()

@@ -35,7 +35,7 @@ public final class ReplicaPeers {
     return others.size() >= minIsr ? others : List.of();
   }
 
-  /** Those of {@code inSync} that must be intact before this replica is copied again. */
+  /** The members of {@code inSync} that must be intact before this replica is copied again. */
   List<Integer> sources(LogId id, List<Integer> inSync) {
     PartitionRegistration state = view.partition(id.topicId(), id.partition());
     return state != null && inSync.contains(state.leader) ? List.of(state.leader) : inSync;

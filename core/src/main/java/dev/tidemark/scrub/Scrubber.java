@@ -21,11 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Reads all committed batches of this broker's replicas in throttled passes, and repairs the damage
- * that it or a {@link CheckQuery} finds. One scan or repair runs at a time. Between passes it holds
- * one timer. Owned by the data shard.
- */
+/** Reads all committed batches of this broker's replicas in throttled passes, and repairs the damage that a pass or a {@link CheckQuery} finds. One scan or repair runs at a time. Between passes it holds one timer. Owned by the data shard. */
 public final class Scrubber {
   private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
   private static final long FIRST_PASS_MS = 600_000;
@@ -104,7 +100,7 @@ public final class Scrubber {
           if (scanned != null) {
             boolean isNew = note(scanned, query.startOffset());
             Damage damage = scanned.check().damage();
-            // Two replicas with the same damage must not keep waking each other's repairs.
+            // Two replicas with the same damage must not keep triggering each other's repairs.
             if (damage != null && (isNew || !query.withBatches())) {
               suspect(scanned.log().id(), damage);
             }
@@ -113,12 +109,12 @@ public final class Scrubber {
         });
   }
 
-  /** Updates the known damage from a scan; returns whether it has added a range. */
+  /** Updates the known damage from a scan. Returns whether a range was added. */
   private boolean note(LocalChecks.Scanned scanned, long startOffset) {
     LogId id = scanned.log().id();
     Damage damage = scanned.check().damage();
     long intactTo = damage == null ? scanned.check().nextOffset() : damage.startOffset();
-    // A scan that begins inside a known range may have skipped its damaged bytes.
+    // A scan that starts inside a known range may have skipped its damaged bytes.
     known.removeIf(
         one ->
             one.id().equals(id)
@@ -140,9 +136,7 @@ public final class Scrubber {
     }
   }
 
-  /**
-   * Looks for damage at an offset that could not be read, and then below it, from the log's start.
-   */
+  /** Scans for damage at an offset that could not be read, and then from the log start offset up to it. */
   public void suspect(LogId id, long offset) {
     if (pace.isOn() && suspects.stream().noneMatch(one -> one.id().equals(id))) {
       suspects.add(new Range(id, offset, offset + 1));
@@ -159,7 +153,8 @@ public final class Scrubber {
             all.add(new Range(replica.log().id(), 0, replica.highWatermark()));
           }
         });
-    // Progress is not stored, so a broker that restarts often must not always begin at one place.
+    // Progress is not stored, so a broker that restarts often must not always start with the same
+    // partition.
     Collections.rotate(all, Math.floorMod(shard.clock().wallMs(), Math.max(1, all.size())));
     pass = new ArrayDeque<>(all);
     isInPass = true;
@@ -218,7 +213,8 @@ public final class Scrubber {
   private void repair(LocalChecks.Scanned scanned, Damage damage, Runnable next) {
     LogId id = scanned.log().id();
     int attempt = Math.max(0, known.attempts(id, damage)) + 1;
-    // Not at first, as a read error may pass; then ever more rarely, as it reads whole replicas.
+    // Not on the first attempt, since a read error may be transient. Then with exponential backoff,
+    // since the check reads whole replicas.
     boolean mayCopy = attempt > 1 && Integer.bitCount(attempt) == 1;
     Consumer<Repair.Outcome> onDone =
         outcome -> {

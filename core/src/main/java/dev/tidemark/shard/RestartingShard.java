@@ -16,7 +16,7 @@ public final class RestartingShard implements Shard, Timers, Background {
   private final String component;
   private final Runnable restart;
 
-  /** {@code restart} releases what the component holds, and schedules its next event. */
+  /** {@code restart} releases the component's resources and schedules its next event. */
   public RestartingShard(Shard shard, String component, Runnable restart) {
     this.shard = shard;
     this.component = component;

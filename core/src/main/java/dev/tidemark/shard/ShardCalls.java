@@ -12,9 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Calls from one data shard to an object of which each shard has its own instance.
  *
- * <p>A call to the caller's own shard is a plain method call. Any other runs as an event of the
- * target shard, and its callbacks as events of the caller's. Calls from one shard to another start
- * in the order in which they were made, and so do the callbacks.
+ * <p>A call to the caller's own shard is a plain method call. Any other call runs as an event of the target shard, and its callbacks run as events of the calling shard. Calls from one shard to another start in the order in which they were made, and so do the callbacks.
  */
 public final class ShardCalls<T> {
   private final List<Shard> shards;
@@ -22,7 +20,7 @@ public final class ShardCalls<T> {
   private final IntFunction<T> instances;
   private final ShardPlacement placement;
 
-  /** An operation that calls {@code done} once, at once or later. */
+  /** An operation that calls {@code done} once, immediately or later. */
   @FunctionalInterface
   public interface Call<T, R> {
     void start(T target, Consumer<R> done);
@@ -34,16 +32,18 @@ public final class ShardCalls<T> {
     void release();
   }
 
-  /** A call that may wait for long. It returns the action that cancels it. */
+  /** A call that may wait for a long time. It returns an action that cancels the wait. */
   @FunctionalInterface
   public interface Wait<T, R> {
     Runnable start(T target, Consumer<R> done, Consumer<RuntimeException> onFailure);
   }
 
   /**
-   * @param here the index of the calling shard
-   * @param instances by shard index; each is asked for on its own shard only
-   */
+ * Creates the calls of one shard.
+ *
+ * @param here the index of the calling shard
+ * @param instances by shard index; each instance is looked up only on its own shard
+ */
   public ShardCalls(List<Shard> shards, int here, IntFunction<T> instances) {
     this.shards = List.copyOf(shards);
     this.here = here;
@@ -51,12 +51,12 @@ public final class ShardCalls<T> {
     this.placement = new ShardPlacement(shards.size());
   }
 
-  /** The same calls to a part of each instance. */
+  /** Returns calls between the same shards that target a part of each instance. */
   public <U> ShardCalls<U> map(Function<T, U> part) {
     return new ShardCalls<>(shards, here, index -> part.apply(instances.apply(index)));
   }
 
-  /** Calls between the same shards to other objects. */
+  /** Returns calls between the same shards that target other objects. */
   public <U> ShardCalls<U> with(IntFunction<U> others) {
     return new ShardCalls<>(shards, here, others);
   }
@@ -94,10 +94,10 @@ public final class ShardCalls<T> {
   }
 
   /**
-   * Calls one shard.
-   *
-   * @param onFailure receives what the call or {@code done} throws outside the caller's event
-   */
+ * Calls one shard.
+ *
+ * @param onFailure receives exceptions that the call or {@code done} throws outside the caller's event
+ */
   public <R> void call(
       int index, Call<T, R> call, Consumer<R> done, Consumer<RuntimeException> onFailure) {
     if (index == here) {
@@ -115,9 +115,7 @@ public final class ShardCalls<T> {
         });
   }
 
-  /**
-   * Like {@link #call}. A result that was already on its way still arrives after a cancellation.
-   */
+  /** Like {@link #call}, but cancelable. A result that is already in flight still arrives after a cancellation. */
   public <R> Runnable await(
       int index, Wait<T, R> wait, Consumer<R> done, Consumer<RuntimeException> onFailure) {
     Runnable[] cancel = {() -> {}}; // used on the target shard only
@@ -149,7 +147,7 @@ public final class ShardCalls<T> {
     }
   }
 
-  /** Runs {@code action} once every shard has started all calls that were made from here before. */
+  /** Runs {@code action} once every shard has started all earlier calls from this shard. */
   public void afterEarlierCalls(Runnable action) {
     with(index -> true)
         .<Boolean>gather(

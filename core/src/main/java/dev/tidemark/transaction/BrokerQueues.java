@@ -20,10 +20,9 @@ import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Batches work for other brokers, with one connection and one request in flight for each. Owned by
- * the data shard.
+ * Batches work for other brokers, with one connection and one request in flight for each. Owned by the data shard.
  *
- * @param <T> what is queued
+ * @param <T> the type of the queued items
  */
 final class BrokerQueues<T> implements MetadataListener {
   private static final long REQUEST_TIMEOUT_MS = 10_000;
@@ -33,7 +32,7 @@ final class BrokerQueues<T> implements MetadataListener {
   interface Codec<T> {
     ApiMessage request(List<T> batch);
 
-    /** {@code response} is null if there was none; the request may have taken effect even so. */
+    /** {@code response} is null if none arrived; the request may still have taken effect. */
     void onResponse(List<T> batch, @Nullable ApiMessage response);
 
     /** Two items with the same key never share a request. */
@@ -147,7 +146,8 @@ final class BrokerQueues<T> implements MetadataListener {
 
     @Override
     public void onFailed(PeerConnection.Failure failure) {
-      // Or items with one key would wait out one timeout each. Their senders retry.
+      // A timeout fails the whole queue, or items with the same key would each wait out a timeout.
+      // Their senders retry.
       List<T> overdue = List.of();
       if (failure == PeerConnection.Failure.TIMED_OUT) {
         overdue = List.copyOf(queued);

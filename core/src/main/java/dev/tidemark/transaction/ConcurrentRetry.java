@@ -11,7 +11,7 @@ import org.apache.kafka.common.protocol.Errors;
  * outside the one request that a leader has in flight to that broker, so it delays no other id.
  */
 final class ConcurrentRetry {
-  /** The backoff is this fraction of the wait so far, which it therefore prolongs by no more. */
+  /** The backoff is the wait so far divided by this, which bounds the delay that it adds. */
   private static final int BACKOFF_DIVISOR = 4;
 
   private final Shard shard;

@@ -6,9 +6,9 @@ import dev.tidemark.metadata.MetadataView;
 import java.util.function.LongSupplier;
 
 /**
- * How this broker reaches the others from its data shard.
+ * The ports through which a data shard reaches other brokers.
  *
- * @param brokerEpoch the epoch of this broker's registration
+ * @param brokerEpoch this broker's broker epoch
  * @param listener the name of the inter-broker listener
  */
 public record InterBroker(

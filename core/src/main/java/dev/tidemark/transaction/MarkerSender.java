@@ -40,7 +40,7 @@ public final class MarkerSender {
   private @Nullable List<Delivery> held;
   private long sequence;
 
-  /** {@code localWriter} takes the markers for partitions that this broker leads. */
+  /** {@code localWriter} appends the markers for partitions that this broker leads. */
   public MarkerSender(
       InterBroker peers, BiConsumer<TransactionMarker, Consumer<Errors>> localWriter) {
     this.peers = peers;
@@ -98,7 +98,8 @@ public final class MarkerSender {
       }
       PartitionRegistration state = TopicPartitions.find(peers.view().image(), partition);
       if (state == null) {
-        // It was deleted: a topic that an earlier coordinator knew is older than this election.
+        // The partition was deleted. It cannot be newer than this broker's metadata, since any
+        // topic that an earlier coordinator knew predates this election.
         countDown();
         return;
       }
@@ -126,7 +127,7 @@ public final class MarkerSender {
       if (error == Errors.NONE) {
         countDown();
       } else if (error == Errors.INVALID_PRODUCER_EPOCH) {
-        // No retry can succeed, and waiting would block the transactional id for good.
+        // No retry can succeed, and waiting would block the transactional id forever.
         LOG.warn(
             "{} rejected the marker of producer {}, because it has seen a later epoch than {}",
             partition,

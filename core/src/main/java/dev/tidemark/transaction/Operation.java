@@ -9,7 +9,7 @@ final class Operation {
   /** Receives the result. */
   @FunctionalInterface
   interface Callback {
-    /** {@code record} is the state that the request left, or null if it failed. */
+    /** {@code record} is the state after the request, or null if it failed. */
     void onResult(Errors error, @Nullable TransactionRecord record);
   }
 

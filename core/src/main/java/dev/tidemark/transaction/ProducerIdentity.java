@@ -35,7 +35,7 @@ record ProducerIdentity(long id, short epoch, short lastEpoch, long previousId, 
     return new ProducerIdentity(id, epoch, lastEpoch, previousId, newId);
   }
 
-  /** The producer has shown that it knows this identity, so no retry of an older one is left. */
+  /** The producer has used this identity, so no retry with an older one can follow. */
   ProducerIdentity inUse() {
     return new ProducerIdentity(id, epoch, NONE, NONE, NONE);
   }

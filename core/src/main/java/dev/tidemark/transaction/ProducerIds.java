@@ -5,12 +5,9 @@ import java.util.ArrayDeque;
 import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
 import org.apache.kafka.server.common.ProducerIdsBlock;
 
-/**
- * Hands out producer ids from blocks that the controller reserved. Owned by the data shard. A block
- * is asked for when the last one is used up; who comes meanwhile waits.
- */
+/** Allocates producer ids from blocks that the controller has reserved. The next block is requested when the current one is exhausted, and callers wait for it. Owned by the data shard. */
 public final class ProducerIds {
-  /** Callers that wait for a block; more than these are told to try again. */
+  /** The limit on callers that wait for a block. Further callers get a retriable error. */
   private static final int MAX_WAITING = 10_000;
 
   private final BlockSource source;
@@ -22,26 +19,26 @@ public final class ProducerIds {
     this.source = source;
   }
 
-  /** Where blocks come from; replies on the data shard. */
+  /** Supplies blocks; replies on the data shard. */
   @FunctionalInterface
   public interface BlockSource {
     void next(Reply<ProducerIdsBlock> reply);
   }
 
-  /** Asks for a block ahead of the first producer. */
+  /** Requests a block before the first producer needs one. */
   public void prefetch() {
     if (block.equals(ProducerIdsBlock.EMPTY)) {
       ask();
     }
   }
 
-  /** Gives the next id, now or later. */
+  /** Allocates the next id, immediately or once a block arrives. */
   public void next(Reply<Long> reply) {
     var id = block.claimNextId();
     if (id.isPresent()) {
       reply.succeed(id.get());
     } else if (waiting.size() >= MAX_WAITING) {
-      reply.fail(new CoordinatorLoadInProgressException("Too many producers wait for an id"));
+      reply.fail(new CoordinatorLoadInProgressException("Too many producers are waiting for a producer id"));
     } else {
       waiting.add(reply);
       ask();
@@ -73,7 +70,7 @@ public final class ProducerIds {
   }
 
   private void serveWaiting() {
-    int count = waiting.size(); // who does not get one of this block asks for the next
+    int count = waiting.size(); // callers that this block cannot serve wait again
     for (int i = 0; i < count; i++) {
       next(waiting.remove());
     }

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 final class StateLog implements HighWatermarkListener {
   private static final Logger LOG = LoggerFactory.getLogger(StateLog.class);
 
-  /** Bytes loaded per event, so that the shard serves others in between. */
+  /** Bytes loaded per event, so that the shard can run other events in between. */
   private static final int LOAD_STEP_BYTES = 256 << 10;
 
   private static final long LOAD_RETRY_BACKOFF_MS = 5_000;
@@ -51,10 +51,7 @@ final class StateLog implements HighWatermarkListener {
     return leader.leaderEpoch();
   }
 
-  /**
-   * Replays the whole log, and runs {@code done} once all of it is committed. Acting earlier could
-   * send markers for a decision that the next failover loses.
-   */
+  /** Replays the whole log, and runs {@code done} once all of it is committed. Acting earlier could send markers for a decision that the next failover loses. */
   void load(BiConsumer<String, @Nullable TransactionRecord> replay, Runnable done) {
     shard.execute(() -> loadFrom(0, replay, done));
   }
@@ -98,7 +95,7 @@ final class StateLog implements HighWatermarkListener {
     }
   }
 
-  /** Returns {@code NONE}, or the retriable error of an append that took no effect. */
+  /** Returns {@code NONE}, or a retriable error if the append failed. */
   Errors append(ByteBuffer batch) {
     if (isStopped()) {
       return Errors.NOT_COORDINATOR;
@@ -115,10 +112,7 @@ final class StateLog implements HighWatermarkListener {
     }
   }
 
-  /**
-   * Runs {@code action} in a later event, once all that is appended now is committed; never if the
-   * leadership ends first. There is no timeout, since an appended record may always commit later.
-   */
+  /** Runs {@code action} in a later event, once everything appended so far is committed. It never runs if the leadership ends first. There is no timeout, since an appended record may always commit later. */
   void whenCommitted(Runnable action) {
     waiters.add(new Waiter(leader.log().logEndOffset(), action));
     onHighWatermark(leader);

@@ -49,7 +49,7 @@ final class StatePartition {
     return log;
   }
 
-  /** Why requests cannot be served now, or {@code NONE}. */
+  /** The error for requests while the partition is unavailable, or {@code NONE}. */
   Errors availability() {
     if (log.isStopped()) {
       return Errors.NOT_COORDINATOR;
@@ -114,7 +114,7 @@ final class StatePartition {
     }
   }
 
-  /** A wall clock that is behind the one that began the transaction adds at most one timeout. */
+  /** If this wall clock is behind the one that started the transaction, the deadline is at most one timeout from now. */
   void trackTimeout(TransactionalId id, TransactionRecord record) {
     if (record.isOngoing()) {
       long ageMs = Math.max(0, context.clock().wallMs() - record.startMs());

@@ -39,14 +39,14 @@ public final class TransactionCoordinator {
     }
   }
 
-  /** What the coordinator needs of its broker. */
+  /** The broker services that the coordinator needs. */
   public record Ports(
       IntFunction<@Nullable PartitionLeader> stateLeaders,
       BooleanSupplier holdsLease,
       ProducerIds producerIds,
       MarkerSender markers) {}
 
-  /** Starts to coordinate, and follows {@code view} from now on. */
+  /** Starts the coordinator, which follows the leadership changes in {@code view}. */
   public TransactionCoordinator(
       int nodeId, TransactionConfig config, Shard shard, MetadataView view, Ports ports) {
     this.context =
@@ -63,7 +63,7 @@ public final class TransactionCoordinator {
     partitions.followLeadership();
   }
 
-  /** Gives a producer the next epoch of its transactional id, and aborts what is open. */
+  /** Gives a producer the next epoch of its transactional id, and aborts any open transaction. */
   public void initProducerId(InitProducerIdRequestData request, Consumer<Result> done) {
     int timeoutMs = request.transactionTimeoutMs();
     if (timeoutMs <= 0 || timeoutMs > context.config().maxTimeoutMs()) {

@@ -4,7 +4,7 @@ import dev.tidemark.env.Clock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Estimates the heap that transactional ids take, and admits new ones while some is left. */
+/** Estimates the heap usage of transactional ids, and admits new ones while it is below the limit. */
 final class TransactionHeapUsage {
   private static final Logger LOG = LoggerFactory.getLogger(TransactionHeapUsage.class);
   private static final int ID_BYTES = 256;
@@ -32,7 +32,7 @@ final class TransactionHeapUsage {
     return ID_BYTES + 2L * id.length();
   }
 
-  /** InitProducerId's response has no message, so the reason of a rejection is logged. */
+  /** The InitProducerId response has no error message, so the reason for a rejection is logged. */
   boolean admitsNewId() {
     if (usedBytes >= maxBytes && clock.monotonicMs() >= nextWarningMs) {
       nextWarningMs = clock.monotonicMs() + WARNING_INTERVAL_MS;

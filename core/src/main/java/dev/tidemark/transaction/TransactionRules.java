@@ -112,7 +112,7 @@ final class TransactionRules {
       if (!checked.equals(Transition.UNCHANGED)) {
         return checked;
       }
-      // A producer cannot know whether a failed Produce began a transaction, so it may always
+      // A producer cannot know whether a failed Produce started a transaction, so it may always
       // abort.
       return commit && !current.isOngoing()
           ? WRONG_STATE
@@ -126,7 +126,7 @@ final class TransactionRules {
         open.equals(current) ? fence(open, clusterBumpsEpochs, newId, nowMs) : Transition.UNCHANGED;
   }
 
-  /** The markers carry a new epoch, so partitions reject what the producer still sends. */
+  /** The markers carry a new epoch, so partitions reject the producer's later writes. */
   private static Transition fence(
       TransactionRecord open, boolean version2, long newId, long nowMs) {
     return version2

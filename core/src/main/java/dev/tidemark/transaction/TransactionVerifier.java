@@ -19,11 +19,7 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Asks a producer's coordinator, before a partition's first transactional write, whether the
- * partition is in the transaction (KIP-890). Without that, nobody might ever write its marker.
- * Owned by the data shard.
- */
+/** Verifies with a producer's coordinator that a partition is in the transaction, before the first transactional write to it (KIP-890). Otherwise its marker might never be written. Owned by the data shard. */
 public final class TransactionVerifier implements WriteVerifier {
   private static final short REQUEST_VERSION = 5;
 
@@ -106,7 +102,7 @@ public final class TransactionVerifier implements WriteVerifier {
     return state == null ? -1 : state.leader;
   }
 
-  /** Every producer retries NOT_ENOUGH_REPLICAS, so Kafka uses it for a coordinator's trouble. */
+  /** Every producer retries NOT_ENOUGH_REPLICAS, so Kafka uses it for coordinator errors. */
   private static Errors forClient(@Nullable Errors error, Mode mode) {
     if (error == null) {
       return Errors.NOT_ENOUGH_REPLICAS;

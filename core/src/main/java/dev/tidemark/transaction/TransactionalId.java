@@ -14,10 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the requests of one transactional id, one at a time.
  *
- * <p>A record stays pending until it commits or the leadership ends, even if its request has timed
- * out. Memory therefore never disagrees with the log. Requests that arrive meanwhile, or while
- * markers are written, wait here in order instead of being retried after a backoff. Only those that
- * share a response with other ids do not: their sender asks again ({@link ConcurrentRetry}).
+ * <p>A record stays pending until it commits or the leadership ends, even if its request has timed out. Memory therefore never disagrees with the log. Requests that arrive meanwhile, or while markers are written, wait here in order instead of being retried after a backoff. The exception is a request that shares a response with other ids: its sender retries it ({@link ConcurrentRetry}).
  */
 final class TransactionalId {
   private static final long COMMIT_TIMEOUT_MS = 5_000;
@@ -206,11 +203,7 @@ final class TransactionalId {
     }
   }
 
-  /**
-   * Nothing waits for this record's commit. If it is lost, the next coordinator repeats the
-   * markers, which is harmless: no later transaction can begin without a record that commits after
-   * this one.
-   */
+  /** Appends the completion record without waiting for its commit. If it is lost, the next coordinator repeats the markers. That is harmless, because no later transaction can start without a record that commits after this one. */
   private void complete(TransactionRecord prepared) {
     TransactionRecord completed = prepared.completed(context().clock().wallMs());
     if (partition.log().append(encode(completed)) == Errors.NONE) {

@@ -3,7 +3,7 @@ package dev.tidemark.transaction;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** What {@link TransactionRules} make of a request. */
+/** The decision of {@link TransactionRules} on a request. */
 sealed interface Transition {
   Transition UNCHANGED = new Respond(Errors.NONE);
 
@@ -19,15 +19,15 @@ sealed interface Transition {
   /** Allocate a producer id, then decide again. */
   record NeedsProducerId() implements Transition {}
 
-  /** One request. It is never asked while a write or the markers of its id are pending. */
+  /** The rule for one request. It is never evaluated while a write or the markers of its id are pending. */
   @FunctionalInterface
   interface Rule {
     /**
-     * Decides on the committed state.
-     *
-     * @param current null if the transactional id is unknown
-     * @param newProducerId -1 until the rule has asked for one
-     */
+ * Decides on the committed state.
+ *
+ * @param current null if the transactional id is unknown
+ * @param newProducerId -1 until the rule has requested one
+ */
     Transition decide(@Nullable TransactionRecord current, long newProducerId, long nowMs);
   }
 }

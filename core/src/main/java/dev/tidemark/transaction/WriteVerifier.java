@@ -7,7 +7,7 @@ import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The {@link TransactionVerifier} as any data shard reaches it. */
+/** Gives any data shard access to the {@link TransactionVerifier}. */
 @FunctionalInterface
 public interface WriteVerifier {
   /**

@@ -187,7 +187,7 @@ class LargeRequestsTest {
     assertThat(response.groups().get(0).topics().get(0).partitions()).hasSize(MANY);
   }
 
-  /** The hashes of these names lie close together. */
+  /** These names have nearly equal hash codes. */
   @Test
   void theNamesOfALargeClusterAreAnswered() {
     node = SimBroker.create(Map.of("authorizer.class.name", AuthorizerConfigs.STANDARD_AUTHORIZER));
@@ -240,7 +240,7 @@ class LargeRequestsTest {
     assertThat(node.image().topics().topicsById()).hasSize(1_000);
   }
 
-  /** The first ACL takes the caller's permission, and the last one gives it back. */
+  /** The first ACL revokes the caller's permission, and the last one restores it. */
   @Test
   void theAclsOfARequestChangeTogether() {
     node =
@@ -322,7 +322,8 @@ class LargeRequestsTest {
     for (int i = 0; i < 2_048; i++) {
       String name = Integer.toBinaryString(2_048 + i).replace("0", "Aa").replace("1", "BB");
       heartbeat.subscribedTopicNames().add(name);
-      // The name's hash grows by 31, and that of the pair stays.
+      // The name's hash grows by 31 while the partition falls by 1, so all pairs have the same
+      // hash.
       var topic = new DescribeLogDirsRequestData.DescribableLogDirTopic();
       dirs.topics().add(topic.setTopic((char) ('a' + i) + "t").setPartitions(List.of(2_048 - i)));
     }

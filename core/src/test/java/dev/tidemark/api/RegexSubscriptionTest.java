@@ -15,7 +15,7 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest;
 import org.apache.kafka.common.requests.FindCoordinatorResponse;
 import org.junit.jupiter.api.Test;
 
-/** An expression within all limits can take many seconds for a thousand topics. */
+/** An expression within all limits can still take many seconds to match a thousand topics. */
 class RegexSubscriptionTest {
   private final SimBroker node = SimBroker.create(Map.of("offsets.topic.num.partitions", "1"));
   private final ConsumerGroupHeartbeatRequestData member =

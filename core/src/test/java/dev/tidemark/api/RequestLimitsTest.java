@@ -49,7 +49,7 @@ import org.apache.kafka.common.requests.OffsetFetchResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.Test;
 
-/** What few bytes of a client may ask for. */
+/** Limits on the work and the response size that a small request can cause. */
 class RequestLimitsTest {
   private static final int OFTEN = 20_000;
 

@@ -76,7 +76,7 @@ import org.apache.kafka.common.requests.DescribeAclsRequest;
 import org.apache.kafka.common.requests.DescribeQuorumRequest;
 import org.junit.jupiter.api.Test;
 
-/** Every version of every request: what answers fill in must fit what the version has room for. */
+/** Sends every version of every request: a response may set only the fields that its version has. */
 class RequestVersionsTest {
   private static final byte TOPIC = ConfigResource.Type.TOPIC.id();
 

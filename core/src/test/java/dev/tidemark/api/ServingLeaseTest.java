@@ -34,7 +34,7 @@ import org.apache.kafka.common.requests.OffsetCommitRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.Test;
 
-/** What requests and their answers meet when the leader's lease lapses. */
+/** Requests and responses when the leader's lease expires. */
 class ServingLeaseTest {
   private static final long SESSION_MS = 9_000;
   private static final long MARGIN_MS = 1_000;
@@ -164,7 +164,7 @@ class ServingLeaseTest {
   void anAnswerThatTellsHowThingsStandDoesNotLeaveAfterTheLease() {
     granted.renew();
     receive(heartbeat(), 1);
-    shard.advance(SESSION_MS - MARGIN_MS); // the process stood still
+    shard.advance(SESSION_MS - MARGIN_MS); // the process was paused
     handled.remove().answer(new HeartbeatResponseData());
     assertThat(peer.answered()).isEmpty();
     assertThat(peer.closed).isTrue();

@@ -12,10 +12,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/**
- * The core does the same for the same inputs: time, chance, threads, files and sockets reach it
- * through {@code dev.tidemark.env} alone, so that the simulator can supply its own.
- */
+/** The core is deterministic: it gets time, randomness, threads, files and sockets only through {@code dev.tidemark.env}, so that the simulator can supply them. */
 @AnalyzeClasses(packages = "dev.tidemark", importOptions = CoreClasses.class)
 class DeterminismTest {
   private static final String WHY = "the simulator must be able to repeat a run from its seed";
@@ -67,7 +64,7 @@ class DeterminismTest {
           .dependOnClassesThat()
           .haveNameMatching(
               "java\\.util\\.concurrent\\.(Executors|ForkJoinPool|ThreadLocalRandom|Timer|.*Executor"
-                  + "|(?!AbstractExecutorService).*ExecutorService" // that one has no threads
+                  + "|(?!AbstractExecutorService).*ExecutorService" // AbstractExecutorService has no threads
                   + "|locks\\..*|CountDownLatch|Semaphore|.*BlockingQueue)")
           .orShould()
           .callMethodWhere(target(nameMatching("parallelStream")))
@@ -86,10 +83,7 @@ class DeterminismTest {
                   + "|Paths)|java\\.net\\.(Socket|ServerSocket|URL)")
           .because(WHY);
 
-  /**
-   * {@code Set.of} and {@code Map.of} iterate in an order that each JVM draws anew. Those who only
-   * ask whether something is in one may have it, and are listed here.
-   */
+  /** The iteration order of {@code Set.of} and {@code Map.of} differs between JVMs. Classes that use them only for lookups are listed as exceptions. */
   @ArchTest
   static final ArchRule NO_UNMODIFIABLE_SETS_AND_MAPS_TO_ITERATE =
       noClasses()
@@ -118,13 +112,13 @@ class DeterminismTest {
                   .and(target(nameMatching("toUnmodifiable(Set|Map)"))))
           .because(WHY);
 
-  /** An empty one has no order. */
+  /** An empty collection has no order. */
   private static DescribedPredicate<JavaCall<?>> hasArguments() {
     return DescribedPredicate.describe(
         "with arguments", call -> !call.getTarget().getRawParameterTypes().isEmpty());
   }
 
-  /** Their order differs from run to run, or between JVMs. */
+  /** The iteration order of these collections differs between runs or JVMs. */
   @ArchTest
   static final ArchRule NO_COLLECTIONS_ORDERED_BY_CHANCE =
       noClasses()

@@ -16,7 +16,7 @@ import dev.tidemark.partition.PartitionRouter;
 import java.util.Arrays;
 import java.util.stream.Stream;
 
-/** Which package of the core may use which: the table of docs/architecture.md. */
+/** Enforces the package dependencies in the table of docs/architecture.md. */
 @AnalyzeClasses(packages = "dev.tidemark", importOptions = CoreClasses.class)
 class ModuleTableTest {
   private static final String ROOT = "dev.tidemark.";
@@ -128,7 +128,7 @@ class ModuleTableTest {
           .dependOnClassesThat()
           .resideInAnyPackage("io.netty..", "picocli..", "java.util.logging..");
 
-  /** Kafka's unstable insides are used in one place per purpose. */
+  /** Kafka's unstable internals are used in one place per purpose. */
   @ArchTest
   static final ArchRule KAFKA_INTERNALS_STAY_IN_THEIR_ADAPTERS =
       noClasses()

@@ -136,7 +136,7 @@ class BrokerConfigTest {
     assertThat(settings.bootstrapServers())
         .containsExactly(new QuorumAddress("a", 1), new QuorumAddress("::1", 2));
     told.put("listeners", "PLAINTEXT://:9092,CONTROLLER://:9093");
-    assertThatThrownBy(() -> BrokerConfig.parse(told)).hasMessageContaining("only a broker");
+    assertThatThrownBy(() -> BrokerConfig.parse(told)).hasMessageContaining("a broker-only node cannot have a controller listener");
   }
 
   @Test
@@ -150,7 +150,7 @@ class BrokerConfigTest {
     assertThat(settings.cluster().interBrokerListener()).isEmpty();
     controller.put("listeners", "CONTROLLER://:9093,PLAINTEXT://:9092");
     assertThatThrownBy(() -> BrokerConfig.parse(controller))
-        .hasMessageContaining("no listener for clients");
+        .hasMessageContaining("cannot have a listener for clients");
   }
 
   @Test
@@ -162,7 +162,7 @@ class BrokerConfigTest {
     assertThatThrownBy(() -> BrokerConfig.parse(node))
         .isInstanceOf(InvalidConfigException.class)
         .hasMessageContaining("listeners")
-        .hasMessageContaining("controller.listener.names names, which is 'CONTROLER'");
+        .hasMessageContaining("a listener from controller.listener.names, which is 'CONTROLER'");
   }
 
   @Test
@@ -210,7 +210,7 @@ class BrokerConfigTest {
   void a_key_that_is_only_set_while_brokers_run_is_warned_of_with_the_command_that_sets_it() {
     assertThat(BrokerConfig.parse(Map.of("leader.replication.throttled.rate", "1000")).warnings())
         .containsExactly(
-            "leader.replication.throttled.rate=1000 of this file does not count, it is set while brokers run: with 'tidemark config set --cluster leader.replication.throttled.rate=1000' (or --broker ID).");
+            "leader.replication.throttled.rate=1000 is ignored in this file, because it is a dynamic config. Set it with 'tidemark config set --cluster leader.replication.throttled.rate=1000' (or --broker ID).");
   }
 
   @Test
@@ -230,7 +230,7 @@ class BrokerConfigTest {
         .hasMessage(
             "Invalid value '12' for compression.gzip.level: must be a whole number from -1 to 9.");
     assertThatThrownBy(() -> BrokerConfig.parse(Map.of("process.roles", "broker")))
-        .hasMessageContaining("must be told the name of the controllers' listener");
+        .hasMessageContaining("needs the name of the controller listener");
     assertThatThrownBy(() -> BrokerConfig.parse(Map.of("auto.create.topics.enable", "yes")))
         .hasMessageContaining("must be true or false");
     assertThatThrownBy(() -> BrokerConfig.parse(Map.of("offsets.topic.num.partitions", "none")))

@@ -10,10 +10,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/**
- * The tables in docs/configuration.md are those of the code. {@code
- * -Dsurefire.extra=-Dtidemark.rewrite.docs=true} on Maven's command line writes them anew.
- */
+/** Checks that the tables in docs/configuration.md match the code. Pass {@code -Dsurefire.extra=-Dtidemark.rewrite.docs=true} to Maven to regenerate them. */
 class ConfigurationDocTest {
   private static final Path DOC = Path.of("../docs/configuration.md");
 

@@ -53,7 +53,7 @@ class HeapBudgetTest {
     assertThat(Errors.forCode(rejected.errorCode()).exception())
         .isInstanceOf(RetriableException.class);
     assertThat(rejected.errorMessage())
-        .contains("t-0 takes no new producers", "100 entries", "-Xmx");
+        .contains("t-0 rejects new producers", "100 entries", "-Xmx");
     assertThat(produce(0, 0, 0)).as("a retry of the oldest producer").isEqualTo(Errors.NONE);
     assertThat(client.latest("t")).isEqualTo(max);
     assertThat(produce(0, 1, 1)).as("a known producer").isEqualTo(Errors.NONE);

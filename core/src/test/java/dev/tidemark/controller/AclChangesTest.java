@@ -27,7 +27,7 @@ class AclChangesTest {
 
   private final MetadataImage image = withAcls();
 
-  /** One for each user, all on the same topic. */
+  /** One ACL per user, all on the same topic. */
   private static MetadataImage withAcls() {
     MetadataDelta delta = new MetadataDelta.Builder().setImage(MetadataImage.EMPTY).build();
     for (int i = 0; i < ACLS; i++) {

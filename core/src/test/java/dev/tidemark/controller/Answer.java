@@ -4,7 +4,7 @@ import dev.tidemark.metadata.Reply;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps a reply for a test. */
+/** Captures a reply for a test to inspect. */
 final class Answer<T> implements Reply<T> {
   @Nullable T result;
   @Nullable Throwable failure;

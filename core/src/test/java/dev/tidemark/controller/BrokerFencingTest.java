@@ -77,7 +77,7 @@ class BrokerFencingTest {
     assertThat(cluster.partition("t").partitionEpoch).isEqualTo(1);
   }
 
-  /** KAFKA-13173: the second was elected by the fencing of the first. */
+  /** KAFKA-13173: fencing the first broker elects the second. */
   @Test
   void a_broker_that_was_elected_by_the_same_decision_is_fenced_there_as_well() {
     cluster.create("t", 1, 2, 3);

@@ -50,7 +50,7 @@ class BrokerHeartbeatTest {
 
     assertThat(answer.isFenced()).isTrue();
     assertThat(cluster.partition("t").leader).isEqualTo(-1);
-    for (int i = 0; i < 9; i++) { // its lease ends
+    for (int i = 0; i < 9; i++) { // until its lease expires
       cluster.control.advance(1_000);
       cluster.control.runAll();
       cluster.beat(2);
@@ -72,11 +72,11 @@ class BrokerHeartbeatTest {
   void a_heartbeat_is_answered_after_a_record_that_was_appended_after_it_came() {
     cluster.join(1);
     cluster.log.hold();
-    cluster.controller.unregisterBroker(1, new Answer<>()); // in flight when the heartbeat comes
+    cluster.controller.unregisterBroker(1, new Answer<>()); // in flight when the heartbeat arrives
     Answer<BrokerHeartbeatResponseData> answer = cluster.send(cluster.heartbeat(1));
 
     cluster.log.releaseOne();
-    assertThat(answer.isThere()).isTrue(); // refused: that grants nothing
+    assertThat(answer.isThere()).isTrue(); // an error, which grants no lease
     assertThat(error(ControlledCluster.answer(answer))).isEqualTo(Errors.BROKER_ID_NOT_REGISTERED);
   }
 
@@ -111,7 +111,7 @@ class BrokerHeartbeatTest {
     assertThat(cluster.log.batches).hasSize(batches + 1);
   }
 
-  /** One broker's heartbeat was answered an interval ago. */
+  /** Completes a heartbeat of this broker, then waits one heartbeat interval. */
   private void rest(int brokerId) {
     cluster.beat(brokerId);
     cluster.control.advance(2_000);
@@ -172,7 +172,7 @@ class BrokerHeartbeatTest {
   void who_may_have_lost_its_lease_does_not_wait_for_others() {
     cluster.join(1);
     rest(1);
-    cluster.control.advance(3_000); // half its lease is over
+    cluster.control.advance(3_000); // half its lease has elapsed
     assertThat(isAnsweredWithin(cluster.heartbeat(1), ClusterControl.ACK_TICK_MS)).isTrue();
 
     rest(1);
@@ -180,7 +180,7 @@ class BrokerHeartbeatTest {
     assertThat(isAnsweredWithin(cluster.heartbeat(1), ClusterControl.ACK_TICK_MS)).isTrue();
 
     cluster.beat(1);
-    cluster.control.advance(500); // it beats at once after it has lost the controller
+    cluster.control.advance(500); // a broker heartbeats at once after losing the controller
     assertThat(isAnsweredWithin(cluster.heartbeat(1), ClusterControl.ACK_TICK_MS)).isTrue();
   }
 
@@ -197,7 +197,7 @@ class BrokerHeartbeatTest {
         .isTrue();
 
     rest(1);
-    cluster.send(cluster.heartbeat(1).setWantShutDown(true)); // begins to stop, by its own record
+    cluster.send(cluster.heartbeat(1).setWantShutDown(true)); // starts the shutdown, with a record of its own
     cluster.control.advance(2_000);
     assertThat(
             isAnsweredWithin(

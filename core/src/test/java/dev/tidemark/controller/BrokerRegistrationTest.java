@@ -199,7 +199,7 @@ class BrokerRegistrationTest {
     assertThat(Replicas.toList(cluster.partition("t").isr)).containsExactly(1);
   }
 
-  /** It sends no heartbeats, so that it would not come back before its next start. */
+  /** A standalone broker sends no heartbeats, so it would not register again until its next start. */
   @Test
   void the_broker_of_a_lone_node_is_not_forgotten() {
     BrokerIncarnation lone =

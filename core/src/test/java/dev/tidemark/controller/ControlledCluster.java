@@ -37,7 +37,7 @@ import org.apache.kafka.metadata.LeaderRecoveryState;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 
-/** A controller with brokers that do what a test says, in virtual time. */
+/** A controller in virtual time, with brokers whose requests the test sends. */
 final class ControlledCluster {
   static final BrokerControlSettings DEFAULTS =
       new BrokerControlSettings("", 9_000, 9_000, true, true, 300_000, false);
@@ -57,7 +57,7 @@ final class ControlledCluster {
   Controller controller;
   private int runs;
 
-  /** A question of the controller to the network that the test answers. */
+  /** A probe that the controller has started and the test completes. */
   record Probed(int brokerId, Consumer<BrokerProbe.Outcome> whenDone) {}
 
   ControlledCluster() {
@@ -65,7 +65,7 @@ final class ControlledCluster {
     start();
   }
 
-  /** Brokers 1 to {@code brokers} are alive. */
+  /** Creates a cluster in which brokers 1 to {@code brokers} are alive. */
   static ControlledCluster of(int brokers) {
     ControlledCluster cluster = new ControlledCluster();
     for (int id = 1; id <= brokers; id++) {
@@ -74,7 +74,7 @@ final class ControlledCluster {
     return cluster;
   }
 
-  /** Another controller takes over; it knows what is in the log and nothing else. */
+  /** Fails over to a new controller, whose only state is the metadata log. */
   void failOver() {
     control.reseed();
     controller = newController(DEFAULTS);
@@ -118,7 +118,7 @@ final class ControlledCluster {
     return new Uuid(1_000 + brokerId, 1);
   }
 
-  /** What broker {@code id} sends when it starts on its one folder, after an unclean stop. */
+  /** The registration of broker {@code id} with one log directory, after an unclean shutdown. */
   BrokerRegistrationRequestData registration(int id) {
     BrokerRegistrationRequestData request =
         BrokerRegistering.request(
@@ -148,7 +148,7 @@ final class ControlledCluster {
     return answer;
   }
 
-  /** Starts a broker; it is unfenced afterwards. */
+  /** Registers and unfences a broker. */
   void join(int id) {
     register(registrationAfterCleanStop(id)).get();
     beat(id);
@@ -172,7 +172,7 @@ final class ControlledCluster {
     return answer;
   }
 
-  /** A heartbeat of a broker that has applied everything, and its answer. */
+  /** Sends the heartbeat of a broker that has applied all metadata, and returns the response. */
   BrokerHeartbeatResponseData beat(int id) {
     return answered(heartbeat(id));
   }
@@ -184,7 +184,7 @@ final class ControlledCluster {
     return request;
   }
 
-  /** A heartbeat that reports a log with so many records of epoch 0. */
+  /** Sends a heartbeat that reports a log with this end offset, all in epoch 0. */
   void report(int id, String topic, long logEndOffset) {
     report(id, topic, logEndOffset, List.of(new EpochStart(0, 0)));
   }
@@ -212,7 +212,7 @@ final class ControlledCluster {
     return answer(answer);
   }
 
-  /** As it goes over the wire. */
+  /** Returns the response in its wire form. */
   static BrokerHeartbeatResponseData answer(Answer<BrokerHeartbeatResponseData> answer) {
     return answer.failure == null
         ? answer.get()
@@ -220,7 +220,7 @@ final class ControlledCluster {
             .setErrorCode(Errors.forException(answer.failure).code());
   }
 
-  /** Lets time pass in which only these brokers send heartbeats, with all they know. */
+  /** Advances time while only these brokers send heartbeats, with up-to-date metadata. */
   void pass(long ms, Integer... alive) {
     long left = ms;
     while (left > 0) {
@@ -287,7 +287,7 @@ final class ControlledCluster {
     return Replicas.toList(partition(topic).elr);
   }
 
-  /** The proposal of a partition's leader that knows all that is committed. */
+  /** An ISR proposal from a leader with up-to-date metadata. */
   AlterPartitionRequestData.PartitionData proposal(String topic, Integer... isr) {
     PartitionRegistration state = partition(topic);
     AlterPartitionRequestData.PartitionData proposal =
@@ -322,7 +322,7 @@ final class ControlledCluster {
     return answer.get().topics().get(0).partitions().get(0);
   }
 
-  /** The leader gives its partition another ISR. */
+  /** Changes the ISR as the partition's leader. */
   Errors setIsr(String topic, Integer... isr) {
     int leader = partition(topic).leader;
     return Errors.forCode(propose(leader, topic, proposal(topic, isr)).errorCode());

@@ -26,7 +26,7 @@ class ControlledShutdownTest {
     assertThat(cluster.partition("t").leader).isEqualTo(2);
 
     cluster.beat(2);
-    assertThat(wantShutDown(1).shouldShutDown()).isFalse(); // broker 3 does not know it yet
+    assertThat(wantShutDown(1).shouldShutDown()).isFalse(); // broker 3 has not applied the change yet
     cluster.beat(3);
     BrokerHeartbeatResponseData last = wantShutDown(1);
     assertThat(last.shouldShutDown()).isTrue();

@@ -104,12 +104,12 @@ final class ControllerNode {
     control.execute(() -> event.accept(current));
   }
 
-  /** The metadata as this node has published them. */
+  /** The last metadata image that this node published. */
   MetadataImage image() {
     return view.image();
   }
 
-  /** All that was published in this life, in order. */
+  /** All images published in this incarnation, in order. */
   List<MetadataImage> images() {
     return images;
   }

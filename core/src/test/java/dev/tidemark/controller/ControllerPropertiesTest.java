@@ -23,7 +23,7 @@ import org.apache.kafka.image.TopicImage;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Random histories of a cluster, from a seed, against what must hold always. */
+/** Checks the controller's invariants over random, seeded histories of a cluster. */
 class ControllerPropertiesTest {
   private static final int BROKERS = 5;
   private static final int STEPS = 400;
@@ -171,7 +171,7 @@ class ControllerPropertiesTest {
       }
     }
 
-    /** A refusal is told only of a process that does not run. */
+    /** A probe reports a refused connection only for a process that is not running. */
     private void answerProbes() {
       List<ControlledCluster.Probed> asked = List.copyOf(cluster.probes);
       cluster.probes.clear();
@@ -332,7 +332,7 @@ class ControllerPropertiesTest {
       }
     }
 
-    /** All run, time passes: every partition that anyone may lead is led. */
+    /** Starts all brokers and advances time: every partition with an electable replica must get a leader. */
     private void heal() {
       for (ModelBroker broker : brokers) {
         if (broker.isRunning()) {

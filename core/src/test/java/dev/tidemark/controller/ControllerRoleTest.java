@@ -15,7 +15,7 @@ import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.junit.jupiter.api.Test;
 
-/** Deciding begins and ends with the leadership of the metadata log. */
+/** A controller is active exactly while it leads the metadata log. */
 class ControllerRoleTest {
   private final ControlledCluster cluster = ControlledCluster.of(1);
 
@@ -81,6 +81,6 @@ class ControllerRoleTest {
 
     assertThatThrownBy(controller::start)
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("first metadata records");
+        .hasMessageContaining("bootstrap metadata records");
   }
 }

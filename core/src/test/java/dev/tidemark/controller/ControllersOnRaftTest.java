@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Three controllers decide on real kafka-raft, in virtual time. */
+/** Three controllers on real kafka-raft, in virtual time. */
 class ControllersOnRaftTest {
   private static final long WALL_MS = 1_700_000_000_000L;
   private static final long LIMIT_MS = 20_000;
@@ -41,7 +41,7 @@ class ControllersOnRaftTest {
   private final VirtualNetwork network = new VirtualNetwork(scheduler, 11);
   private final List<ControllerNode> nodes = new ArrayList<>();
 
-  /** What one call led to. */
+  /** Captures the result of one call. */
   private static final class Got<T> implements Reply<T> {
     @Nullable T result;
     @Nullable Throwable failure;
@@ -140,7 +140,7 @@ class ControllersOnRaftTest {
     return got;
   }
 
-  /** As a broker does, it sends again while the node does not decide yet. */
+  /** Retries, as a broker does, until the node is the active controller. */
   private BrokerHeartbeatResponseData answered(ControllerNode on, int brokerId, long epoch) {
     for (int i = 0; i < 100; i++) {
       Got<BrokerHeartbeatResponseData> got = beat(on, brokerId, epoch);

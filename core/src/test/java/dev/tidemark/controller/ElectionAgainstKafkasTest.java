@@ -21,12 +21,12 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.common.MetadataVersion;
 import org.junit.jupiter.api.Test;
 
-/** What a proven stop of a broker means for a partition is what Kafka's controller decides. */
+/** Once a broker is known to have stopped, a partition changes exactly as under Kafka's controller. */
 class ElectionAgainstKafkasTest {
   private static final PartitionKey KEY = new PartitionKey(new Uuid(1, 2), 0);
   private static final int SEEDS = 3_000;
 
-  /** A partition as it can be, and who is alive. */
+  /** A possible partition state, and the set of live brokers. */
   private static final class Case {
     final List<Integer> replicas = new ArrayList<>(List.of(1, 2, 3, 4));
     final List<Integer> isr = new ArrayList<>();
@@ -127,7 +127,7 @@ class ElectionAgainstKafkasTest {
     }
   }
 
-  /** All that are alive may lead; the old leader has stopped. */
+  /** Every live broker may lead, and the old leader has stopped. */
   private record Facts(Case one) implements PartitionChange.Facts {
     @Override
     public int commitSlack() {

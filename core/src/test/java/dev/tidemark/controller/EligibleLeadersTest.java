@@ -40,7 +40,7 @@ class EligibleLeadersTest {
     return Replicas.toList(cluster.partition("t").lastKnownElr);
   }
 
-  /** Stops a broker in order, in one step. */
+  /** Shuts a broker down cleanly, in one step. */
   private void stop(int id) {
     cluster.register(cluster.registrationAfterCleanStop(id)).get();
   }
@@ -124,7 +124,7 @@ class EligibleLeadersTest {
     assertThat(cluster.elr("t")).isEmpty();
   }
 
-  /** After an outage, each broker that registers passes the lead to one that is still down. */
+  /** After an outage, each broker that registers passes the leadership to one that is still down. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void having_led_last_decides_between_diverged_logs_unless_the_disk_was_restored(
@@ -207,7 +207,7 @@ class EligibleLeadersTest {
     assertThat(error(refused)).isEqualTo(Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE);
     assertThat(result(refused).errorMessage())
         .isEqualTo(
-            "t-0: none of the brokers [1, 2, 3], which have its replicas, is there. Start one of them");
+            "t-0: none of its replicas, on brokers [1, 2, 3], is available. Start one of them");
     cluster.beat(3);
 
     assertThat(electUncleanly()).isEqualTo(Errors.NONE);
@@ -215,7 +215,7 @@ class EligibleLeadersTest {
     assertThat(electUncleanly()).isEqualTo(Errors.ELECTION_NOT_NEEDED);
   }
 
-  /** A new controller does not know who led, so that it waits for the leases of all. */
+  /** A new controller does not know which brokers hold a lease, so it waits for all leases to expire. */
   @Test
   void an_unclean_election_that_is_asked_for_too_early_is_held_until_no_old_leader_may_serve() {
     stop(3);

@@ -15,7 +15,7 @@ import org.apache.kafka.image.writer.ImageWriter;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.jspecify.annotations.Nullable;
 
-/** A metadata log in memory, which can hold commits back and fail. */
+/** An in-memory metadata log that can delay or fail commits. */
 public class FakeMetadataLog implements MetadataLog {
   final List<MetadataBatch> batches = new ArrayList<>();
   private final List<Runnable> held = new ArrayList<>();
@@ -57,7 +57,7 @@ public class FakeMetadataLog implements MetadataLog {
     hearer.onLeaderChange(new Leadership(1, ++epoch, true));
   }
 
-  /** Another node leads from now on; what is under way fails. */
+  /** Gives the leadership to another node and fails the appends in flight. */
   void depose() {
     Listener deposed = listener;
     listener = null;

@@ -17,7 +17,7 @@ import org.apache.kafka.image.writer.RecordListWriter;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.junit.jupiter.api.Test;
 
-/** A controller that does not decide follows the log, over snapshots too. */
+/** A standby controller follows the metadata log, including snapshots. */
 class FollowingControllerTest {
   private final ControlledCluster cluster = ControlledCluster.of(2);
   private final MetadataView view = new MetadataView();

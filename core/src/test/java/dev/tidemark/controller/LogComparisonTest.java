@@ -47,7 +47,7 @@ class LogComparisonTest {
         List.of());
   }
 
-  /** Broker 3 led last. */
+  /** Broker 3 was the last leader. */
   private static LogComparison of(ReplicaReport... reports) {
     return new LogComparison(List.of(1, 2, 3), List.of(3), id -> reports[id - 1]);
   }

@@ -12,7 +12,7 @@ import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 
-/** What holds of partitions after every committed batch. */
+/** Checks the partition invariants after every committed batch. */
 final class MetadataInvariants implements MetadataListener {
   private final PartitionPolicy policy =
       new PartitionPolicy(new EffectiveConfigs(9, java.util.Map.of()));

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Controllers and brokers whose session timeouts differ. An empty value is one that is not set. */
+/** Controllers and brokers whose session timeouts differ. An empty value means that the config is not set. */
 class MixedSessionsTest {
   private static final long SLACK_MS = 400;
 

@@ -14,10 +14,7 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A broker as the controller's promises to it are written: it applies metadata when it likes, and
- * leads what that says under a lease that it counts from when it sent a heartbeat.
- */
+/** A model of a broker's contract with the controller. It applies metadata after arbitrary delays, and leads under a lease that counts from the sending of a heartbeat. */
 final class ModelBroker {
   private static final long MARGIN_MS = 500;
   private static final long NEVER = Long.MIN_VALUE / 2;
@@ -47,7 +44,7 @@ final class ModelBroker {
     this.images = images;
   }
 
-  /** It lost records, and the controller has not heard of that yet. */
+  /** Whether the broker has lost records without the controller knowing yet. */
   boolean isSecretlyEmptied() {
     return !isRunning && !stoppedCleanly;
   }
@@ -64,7 +61,7 @@ final class ModelBroker {
     return epoch;
   }
 
-  /** The metadata as this broker knows them. */
+  /** The metadata that this broker has applied. */
   MetadataImage image() {
     return images.get(applied);
   }
@@ -81,20 +78,20 @@ final class ModelBroker {
     request.setPreviousBrokerEpoch(stoppedCleanly ? epoch : -1);
     Answer<Long> answer = cluster.register(request);
     if (answer.result == null) {
-      isRunning = false; // it would try again
+      isRunning = false; // a real broker would retry
     } else {
       epoch = answer.result;
     }
   }
 
-  /** The process ends; all it wrote is in the kernel's memory still. */
+  /** Kills the process. Its writes survive in the page cache. */
   void die() {
     isRunning = false;
     leaseFromMs = NEVER;
     stoppedCleanly = true;
   }
 
-  /** The machine ends, too. */
+  /** Powers off the machine as well. */
   void losePower() {
     die();
     stoppedCleanly = false;
@@ -108,7 +105,7 @@ final class ModelBroker {
     isFrozen = false;
   }
 
-  /** Applies some more of the metadata, at most all. */
+  /** Applies up to this many more metadata batches. */
   void apply(int batches) {
     applied = Math.min(images.size() - 1, applied + batches);
   }
@@ -117,7 +114,7 @@ final class ModelBroker {
     wantsShutDown = true;
   }
 
-  /** {@code wantFence}: it gives up what it leads. */
+  /** With {@code wantFence}, the broker gives up its leaderships. */
   void heartbeat(boolean wantFence) {
     long sentMs = cluster.control.clock().monotonicMs();
     if (wantFence) {
@@ -167,7 +164,7 @@ final class ModelBroker {
         < ControlledCluster.SESSION_MS - MARGIN_MS;
   }
 
-  /** Whether it answers as the leader of a partition now. */
+  /** Whether the broker currently serves the partition as its leader. */
   boolean serves(PartitionKey key) {
     PartitionRegistration state = state(key);
     return isReachable() && hasLease() && state != null && state.leader == id;

@@ -24,10 +24,7 @@ import org.apache.kafka.metadata.LeaderRecoveryState;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 
-/**
- * The records of a cluster of model brokers. What was acknowledged stays in its place in the log of
- * every leader, unless the controller has said that the election was an unclean one.
- */
+/** The records in a cluster of model brokers. An acknowledged record must keep its offset in every leader's log, unless the controller marked the election as unclean. */
 final class ModelData implements MetadataListener {
   private final ControlledCluster cluster;
   private final List<ModelBroker> brokers;
@@ -45,7 +42,7 @@ final class ModelData implements MetadataListener {
     this.random = random;
   }
 
-  /** Elections by which an acknowledged record could have been lost and was not. */
+  /** The number of elections that could have lost an acknowledged record and did not. */
   int cleanElections() {
     return cleanElections;
   }
@@ -56,7 +53,7 @@ final class ModelData implements MetadataListener {
         .computeIfAbsent(broker, any -> new ModelReplica());
   }
 
-  /** The broker's replica, as a leader, after it took in the metadata it has applied. */
+  /** Returns the leader's replica, updated from the metadata that its broker has applied. */
   private ModelReplica led(ModelBroker broker, PartitionKey key, PartitionRegistration state) {
     ModelReplica replica = replica(key, broker.id);
     replica.lead(state.leaderEpoch, state.partitionEpoch, new TreeSet<>(Replicas.toSet(state.isr)));
@@ -101,7 +98,7 @@ final class ModelData implements MetadataListener {
     return logs.stream().noneMatch(one -> logs.stream().allMatch(one::containsAll));
   }
 
-  /** Each broker does some of what it would do with a partition. */
+  /** Lets each broker take some of its steps for a partition. */
   void work(PartitionKey key) {
     for (ModelBroker broker : brokers) {
       PartitionRegistration state = broker.state(key);
@@ -140,7 +137,7 @@ final class ModelData implements MetadataListener {
     acknowledge(leader, key, leaders, from);
   }
 
-  /** Answers what the high watermark has passed. */
+  /** Acknowledges the records below the high watermark. */
   private void acknowledge(
       ModelBroker broker, PartitionKey key, PartitionRegistration state, ModelReplica leader) {
     leader.advance(broker.id, floor(broker, key, state));
@@ -174,7 +171,7 @@ final class ModelData implements MetadataListener {
     leader.proposed.addAll(wanted);
     Answer<AlterPartitionResponseData> answer = send(broker, key, state, leader, wanted);
     if (answer.result == null) {
-      return; // nobody knows whether it will be there
+      return; // the proposal may or may not commit
     }
     var result = answer.result.topics().get(0).partitions().get(0);
     if (result.errorCode() == Errors.NONE.code() && result.leaderEpoch() == leader.leaderEpoch()) {
@@ -219,7 +216,7 @@ final class ModelData implements MetadataListener {
     return answer;
   }
 
-  /** The machine of a broker that does not run lost power: what was not synced is gone. */
+  /** Drops the unsynced records of a stopped broker, as a power loss does. */
   void losePower(ModelBroker broker) {
     for (Map<Integer, ModelReplica> some : replicas.values()) {
       ModelReplica replica = some.get(broker.id);
@@ -229,7 +226,7 @@ final class ModelData implements MetadataListener {
     }
   }
 
-  /** A new leader has all that was acknowledged, or the controller says that it may lack some. */
+  /** Checks that a new leader has every acknowledged record, unless the election was unclean. */
   @Override
   public void onMetadataUpdate(MetadataDelta delta, MetadataImage image) {
     if (delta.topicsDelta() == null) {
@@ -251,7 +248,7 @@ final class ModelData implements MetadataListener {
   private void onElected(PartitionKey key, PartitionRegistration old, PartitionRegistration state) {
     List<ModelReplica.Entry> known = acknowledged.get(key);
     if (known == null || brokers.get(state.leader - 1).isSecretlyEmptied()) {
-      return; // it will not serve before it has registered, and another is elected then
+      return; // the broker must register before it serves, which elects another leader
     }
     List<ModelReplica.Entry> log = replica(key, state.leader).log;
     int common = 0;

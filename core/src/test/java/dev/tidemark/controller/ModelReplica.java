@@ -9,17 +9,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
-/**
- * A replica's log, and what its broker knows while it leads: enough to tell which records are
- * acknowledged with acks=all, by the rules of the design.
- */
+/** A replica's log and leader state: enough to decide which records acks=all acknowledges. */
 final class ModelReplica {
   private static final int NONE = -1;
 
-  /** A record; what it holds is its number. */
+  /** A record, whose only content is its number. */
   record Entry(int leaderEpoch, int number) {}
 
-  /** A follower as the leader saw it fetch last. */
+  /** A follower's state at its last fetch. */
   record Follower(int endOffset, long brokerEpoch) {}
 
   final List<Entry> log = new ArrayList<>();
@@ -28,7 +25,7 @@ final class ModelReplica {
   /** The committed ISR, as the leader knows it. */
   Set<Integer> isr = new TreeSet<>();
 
-  /** What was proposed and has neither committed nor been refused. */
+  /** The proposed ISR members, until the proposal is committed or rejected. */
   Set<Integer> proposed = new TreeSet<>();
 
   int partitionEpoch = NONE;
@@ -36,7 +33,7 @@ final class ModelReplica {
   private int leaderEpoch = NONE;
   private int startOffset;
 
-  /** The broker leads in this epoch; of its followers nothing is known when it is a new one. */
+  /** Leads in this epoch. A new epoch clears the follower states. */
   void lead(int epoch, int newPartitionEpoch, Set<Integer> newIsr) {
     if (epoch != leaderEpoch) {
       leaderEpoch = epoch;
@@ -56,13 +53,13 @@ final class ModelReplica {
     return leaderEpoch;
   }
 
-  /** It may join the ISR: it has reached the high watermark and the start of this epoch. */
+  /** Whether the follower has reached the high watermark and the start of this epoch. */
   boolean mayJoin(int follower) {
     Follower known = followers.get(follower);
     return known != null && known.endOffset >= highWatermark && known.endOffset >= startOffset;
   }
 
-  /** Moves the high watermark, unless the committed ISR is below {@code floor}. */
+  /** Advances the high watermark, unless the committed ISR is below min ISR. */
   void advance(int self, int floor) {
     if (isr.size() < floor) {
       return;
@@ -79,7 +76,7 @@ final class ModelReplica {
     highWatermark = Math.max(highWatermark, lowest);
   }
 
-  /** Cuts what contradicts the leader; returns the end of what is left. */
+  /** Truncates the records that diverge from the leader's and returns the new end offset. */
   int truncateTo(ModelReplica leader) {
     int common = 0;
     while (common < Math.min(log.size(), leader.log.size())

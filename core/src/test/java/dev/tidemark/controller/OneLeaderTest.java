@@ -154,7 +154,7 @@ class OneLeaderTest {
     assertThat(cluster.register(successor).failure).isNull();
   }
 
-  /** The replica may have been on its way there, and still serve from its old directory. */
+  /** The replica may have been moving to that directory, and may still serve from its old one. */
   @Test
   void aLeaderWhoseLogDirectoryFailsIsReplacedOnlyWhenItKnows() {
     Uuid second = new Uuid(5_000, 1);

@@ -199,6 +199,6 @@ class PlacementTest {
         .containsExactly(Errors.NONE, Errors.UNKNOWN_TOPIC_OR_PARTITION);
     assertThat(cluster.partition("t").directory(1)).isEqualTo(lost);
     cluster.beat(1); // acknowledges that it has lost the leadership
-    assertThat(cluster.partition("t").leader).isEqualTo(2); // that folder is not online
+    assertThat(cluster.partition("t").leader).isEqualTo(2); // that log directory is not online
   }
 }

@@ -12,7 +12,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Never two serving leaders: whoever may still serve is waited for. */
+/** Planned leader changes wait until the old leader cannot serve, so that two leaders never serve at once. */
 class PlannedMovesTest {
   private static final byte PREFERRED = 0;
   private static final byte UNCLEAN = 1;
@@ -122,22 +122,22 @@ class PlannedMovesTest {
   void a_preferred_leader_that_is_not_in_sync_or_away_is_named_with_what_to_do() {
     assertThat(cluster.setIsr("t", 2, 3)).isEqualTo(Errors.NONE);
     preferredIsRefused(
-        "broker 1, the preferred leader, is not in sync; in sync are [2, 3]. Elect again once it has caught up");
+        "broker 1, the preferred leader, is not in sync; the ISR is [2, 3]. Elect again once it has caught up");
 
     Uuid folder = cluster.partition("t").directory(1);
     cluster.register(cluster.registration(1).setLogDirs(List.of(folder, new Uuid(1, 77)))).get();
     preferredIsRefused(
-        "broker 1, the preferred leader, is away. Start it, or see its log if it runs, and elect again once it is in sync");
+        "broker 1, the preferred leader, is down or fenced. Start it, or check its log if it is running, and elect again once it is in sync");
 
     cluster.beat(1);
     cluster.create("other", 1, 2);
     cluster.answered(cluster.heartbeat(1).setOfflineLogDirs(List.of(folder)));
     preferredIsRefused(
-        "the data folder of the partition on broker 1, the preferred leader, is offline. Repair its disk, and elect again once it is in sync");
+        "the partition's log directory on broker 1, the preferred leader, is offline. Repair its disk, and elect again once it is in sync");
 
     cluster.answered(cluster.heartbeat(1).setWantShutDown(true));
     preferredIsRefused(
-        "broker 1, the preferred leader, is about to stop. Elect again once it is back and in sync");
+        "broker 1, the preferred leader, is shutting down. Elect again once it is back and in sync");
   }
 
   @Test

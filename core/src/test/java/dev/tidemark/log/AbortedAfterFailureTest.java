@@ -9,7 +9,7 @@ import java.io.IOException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An aborted record is never readable as committed, wherever a change to its log has stopped. */
+/** An aborted record is never readable as committed, no matter at which step a change to its log fails. */
 class AbortedAfterFailureTest {
   private static final int PRODUCER = 7;
   private static final String CHECKSUM = "tidemark-txnindex-00000000000000000000";
@@ -44,7 +44,7 @@ class AbortedAfterFailureTest {
             });
   }
 
-  /** As a consumer with read_committed sees it, once the whole log is committed. */
+  /** Whether a read_committed consumer would get the record once the whole log is committed. */
   private static boolean servesTheAbortedRecord(PartitionLog log) throws OffsetOutOfRange {
     try {
       LogRead read = log.read(0, 1, true, log.lastStableOffset(log.logEndOffset()));
@@ -109,7 +109,7 @@ class AbortedAfterFailureTest {
         if (faults.startsWith("no checksum")) {
           fixture.folder().delete(CHECKSUM);
         } else if (faults.startsWith("stale checksum")) {
-          fixture.overwrite(CHECKSUM, 0, new byte[12]); // that of an empty index
+          fixture.overwrite(CHECKSUM, 0, new byte[12]); // the checksum of an empty index
         }
         fixture.folder().delete(FileNames.of(0, FileNames.TIME_INDEX));
         fixture.disk.writeBack();

@@ -10,7 +10,7 @@ import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Whatever is done to logs that idle, their files are closed again, and few are open at once. */
+/** Any work on idle logs closes their files afterwards, and keeps few of them open at once. */
 class ActiveLogsTest {
   private static final int LOGS = 20;
   private static final int MAX_OPEN = 4;
@@ -29,7 +29,7 @@ class ActiveLogsTest {
     void run(PartitionLog log) throws Exception;
   }
 
-  /** Logs of three segments each, of which nothing is known but that they stopped in order. */
+  /** Opens logs of three segments each after a clean shutdown, without a checkpoint entry. */
   @BeforeEach
   void open() throws Exception {
     for (int i = 0; i < LOGS; i++) {
@@ -49,7 +49,7 @@ class ActiveLogsTest {
     return PartitionLog.open(id, disk.root().directory(id.folderName()), settings, opening, clock);
   }
 
-  /** What periodic work does, some rounds of it. */
+  /** Runs several rounds of periodic work. */
   private void rest() {
     for (int round = 0; round < 3; round++) {
       for (PartitionLog log : logs) {

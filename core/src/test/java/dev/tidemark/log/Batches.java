@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class Batches {
   private Batches() {}
 
-  /** One batch of a client, with these values at this time. */
+  /** One client batch with these values and this timestamp. */
   public static ByteBuffer plain(long timestampMs, String... values) {
     return built(Compression.NONE, timestampMs, -1, (short) -1, -1, false, values);
   }
@@ -82,10 +82,7 @@ public final class Batches {
     return direct(builder.build().buffer());
   }
 
-  /**
-   * A batch of keys and values in turn; a null value makes a tombstone. Not of a producer when
-   * {@code producerId} is -1.
-   */
+  /** A batch of alternating keys and values; a null value makes a tombstone. A {@code producerId} of -1 means no producer. */
   public static ByteBuffer keyed(
       long producerId,
       int epoch,
@@ -117,7 +114,7 @@ public final class Batches {
     return direct(builder.build().buffer());
   }
 
-  /** One batch of a record without a key. */
+  /** A batch with one record that has no key. */
   public static ByteBuffer keyless(long timestampMs, String value) {
     byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
     return direct(

@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Leader epochs that are learned from the batches of a compacted log. */
+/** Leader epochs that are rebuilt from the batches of a compacted log. */
 class CompactedEpochsTest {
   private final LogFixture fixture = new LogFixture();
   private PartitionLog log;

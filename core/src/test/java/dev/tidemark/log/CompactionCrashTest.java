@@ -35,19 +35,19 @@ class CompactionCrashTest {
     }
   }
 
-  /** Tombstones that two passes had not read, and that the second one removed before the values. */
+  /** Regression: the second pass removed tombstones that no pass had read, before their values. */
   @Test
   void aLifeInWhichTombstonesWentBeforeTheirValuesAgrees() throws Exception {
     new CompactionLife(992, new VirtualDisk(992)).run(300);
   }
 
-  /** A restart had forgotten how far the log was compacted, and told a place within a batch. */
+  /** Regression: a restart lost the cleaner's offset, and the dirty section then started within a batch. */
   @Test
   void aDirtySectionThatBeginsWithinABatchHasRoomForWhatFollowsOnly() throws Exception {
     new CompactionLife(14_388, new VirtualDisk(14_388), true).run(300);
   }
 
-  /** The index of aborted transactions had not got its name yet, and was thrown away. */
+  /** Regression: the transaction index had not been renamed yet, and was discarded. */
   @Test
   void abortedTransactionsStayHiddenAfterAnInterruptedReplacement() throws Exception {
     assertThat(crashAt(235, 128, true)).isEqualTo(1);

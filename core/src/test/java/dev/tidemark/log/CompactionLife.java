@@ -19,10 +19,7 @@ import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A compacted log that a seed fills with values, tombstones and transactions and compacts now and
- * then, beside all records that were ever appended.
- */
+/** A seeded history of values, tombstones, transactions and compactions, checked against all records ever appended. */
 final class CompactionLife {
   private static final LogId ID = new LogId("c", 0, new Uuid(7, 8));
   private static final long START_MS = 1_700_000_000_000L;
@@ -48,7 +45,7 @@ final class CompactionLife {
   private final Map<Long, int[]> sequences = new HashMap<>();
   private final Map<Long, Long> open = new HashMap<>();
 
-  /** What a record is; aborted ones are marked when their transaction ends. */
+  /** An appended record. It is marked as aborted when its transaction aborts. */
   private static final class Appended {
     final String key;
     final @Nullable String value;
@@ -66,10 +63,7 @@ final class CompactionLife {
     this(seed, disk, false);
   }
 
-  /**
-   * With {@code forgetful} few keys fit into memory, tombstones are often due, and a restart may
-   * forget how far the log was compacted.
-   */
+  /** With {@code forgetful}, few keys fit in memory, tombstones expire often, and a restart may lose the cleaner's offset. */
   CompactionLife(long seed, VirtualDisk disk, boolean forgetful) throws IOException {
     this.disk = disk;
     this.forgetful = forgetful;
@@ -170,7 +164,7 @@ final class CompactionLife {
     checkpoint = log.recoveryPoint();
   }
 
-  /** Compacts all there is; between steps the log goes on. */
+  /** Compacts the whole log, which keeps changing between the steps. */
   void compact() throws Exception {
     DirtySection section = log.compaction().dirtySection(firstDirty, log.logEndOffset());
     if (section == null) {
@@ -215,7 +209,7 @@ final class CompactionLife {
     check();
   }
 
-  /** After a power loss: what was synced is there. */
+  /** Recovers from a power loss and checks that all synced records survived. */
   void recoverAndCheck() throws Exception {
     long mustBeThere = checkpoint;
     log = open(false);
@@ -226,7 +220,7 @@ final class CompactionLife {
     assertThat(folder().list()).noneMatch(name -> name.endsWith(".swap"));
   }
 
-  /** Every record is as it was appended, and a reader of committed data comes to the same end. */
+  /** Checks that every record is unchanged, and that a read_committed consumer reaches the same final state. */
   void check() throws Exception {
     long end = log.lastStableOffset(log.logEndOffset());
     Map<String, String> expected = new TreeMap<>();

@@ -54,7 +54,7 @@ class DamagedHeaderTest {
     assertThat(ExpectedEndMarker.read(fixture.folder())).isEqualTo(ExpectedEndMarker.UNKNOWN);
   }
 
-  /** A replica of a topic that syncs stays eligible after a power loss, unless it is marked. */
+  /** A replica of a syncing topic stays eligible after a power loss unless it is marked as damaged. */
   @ParameterizedTest
   @CsvSource({"4, 8, 4", "5, 10, 1", "4, 11, 1", "4, 16, 0", "1, 16, 3"})
   void aDamagedLengthOrMagicIsNotTakenForAnInterruptedWrite(int offset, int field, byte value)
@@ -251,7 +251,7 @@ class DamagedHeaderTest {
         .hasMessageContaining("leader epoch");
   }
 
-  /** A lowered one would skip the record, and a raised one would serve an older one instead. */
+  /** A lowered base offset would skip the record, and a raised one would serve an older record instead. */
   @ParameterizedTest
   @CsvSource({"4, 0, 4", "4, 99, 5", "3, 5, 5", "3, 1, 3"})
   void aReadDoesNotGoByABaseOffsetThatIsOutOfOrder(int damaged, long baseOffset, long wanted)
@@ -264,9 +264,7 @@ class DamagedHeaderTest {
         .hasMessageContaining("out of order");
   }
 
-  /**
-   * The list of aborted transactions in a Fetch response reaches as far as the read says it does.
-   */
+  /** The aborted transactions in a Fetch response are listed up to the end offset that the read reports. */
   @ParameterizedTest
   @ValueSource(ints = {1, 5_000})
   void aReadDoesNotEndBelowItsBatchesIfTheNextBaseOffsetWasLowered(int valueBytes)

@@ -67,7 +67,7 @@ class DamagedLookupTest {
     assertThatThrownBy(() -> log.read(3, 1_000, true, 9)).isInstanceOf(CorruptLog.class);
   }
 
-  /** Nothing repairs an index, so a follower would get the same error for ever. */
+  /** Nothing repairs an index, so a follower would get the same error forever. */
   @ParameterizedTest
   @ValueSource(ints = {-1, 1, 64})
   void aWrongIndexPositionDoesNotFailARead(int error) throws Exception {

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class DigestScanTest {
   private static final CleanerBounds BOUNDS = new CleanerBounds(1 << 16, 0.9, 1 << 12);
 
-  /** One replica, on a disk of its own. */
+  /** One replica, on its own disk. */
   private static final class Replica {
     final LogFixture fixture = new LogFixture();
     PartitionLog log;

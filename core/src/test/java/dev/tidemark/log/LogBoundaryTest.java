@@ -11,7 +11,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
-/** Reads, look-ups, retention and deletions at the edges of a log. */
+/** Reads, lookups, retention and deletions at the edges of a log. */
 class LogBoundaryTest {
   private static final long FAR = 3L + Integer.MAX_VALUE;
 

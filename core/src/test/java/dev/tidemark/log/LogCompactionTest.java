@@ -54,7 +54,7 @@ class LogCompactionTest {
         AppendOrigin.COORDINATOR);
   }
 
-  /** Compacts all up to here; false when there is nothing to do. */
+  /** Compacts the whole log. Returns false if there was nothing to compact. */
   private boolean compact() throws Exception {
     return compact(log.logEndOffset());
   }
@@ -82,12 +82,12 @@ class LogCompactionTest {
     return true;
   }
 
-  /** Compacts with room for two keys. */
+  /** Compacts with an offset map that holds two keys. */
   private void compactTightly() throws Exception {
     assertThat(compact(log.logEndOffset(), new CleanerBounds(24 * 3, 0.9, 1 << 12))).isTrue();
   }
 
-  /** "offset key=value" of all records that are there, markers as "offset marker". */
+  /** Returns "offset key=value" for each record, and "offset marker" for each marker. */
   private List<String> records() throws Exception {
     List<String> found = new ArrayList<>();
     for (StoredBatch stored : StoredBatch.read(log, log.logStartOffset(), 1 << 20)) {
@@ -144,7 +144,7 @@ class LogCompactionTest {
     append("a", "1");
     inTransaction(7, 0, "a", "2");
     append("b", "1", "b", "2");
-    assertThat(compact()).isFalse(); // one segment, which the transaction is in
+    assertThat(compact()).isFalse(); // the only segment holds the transaction
     end(7, true);
     compact();
     assertThat(records()).containsExactly("1 a=2", "3 b=2", "4 marker");
@@ -186,7 +186,7 @@ class LogCompactionTest {
     compact();
     assertThat(records()).contains("0 a=1", "2 marker");
     append("e", "1");
-    compact(); // only now no batch of the transaction is left, and the marker's time begins
+    compact(); // no batch of the transaction is left, so the marker's retention starts
     fixture.clock.advanceMs(DELETE_RETENTION_MS);
     append("f", "1");
     compact();
@@ -401,7 +401,7 @@ class LogCompactionTest {
     log.roll();
     log.flushAndWait();
     for (int position = 0; position < 140; position++) {
-      boolean leaderEpoch = position % 70 >= 12 && position % 70 < 16; // nothing covers it
+      boolean leaderEpoch = position % 70 >= 12 && position % 70 < 16; // no CRC covers it
       fixture.disk.rot(LogFixture.ID.folderName() + "/00000000000000000000.log", position);
       Cleaner cleaner = log.compaction().clean(log.compaction().dirtySection(-1, 2), BOUNDS);
       if (!leaderEpoch) {
@@ -417,7 +417,7 @@ class LogCompactionTest {
     append("a", "3");
   }
 
-  /** Whoever lost the checkpoints reads all segments, and those do not meet any more. */
+  /** Without a checkpoint, recovery reads all segments, and compaction has left gaps between them. */
   @Test
   void aCompactedLogIsWholeAlsoWhenNobodyKnowsWhatWasSynced() throws Exception {
     fixture.settings = fixture.settings.withSegmentBytes(600);

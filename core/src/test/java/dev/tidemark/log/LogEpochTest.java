@@ -76,7 +76,7 @@ class LogEpochTest {
     fixture.append(log, 1, "a", "b");
     fixture.append(log, 2, "c");
     log.advanceLogStartOffset(2, 3);
-    log.close(true); // writes the epochs from there on; the checkpoint with the start never came
+    log.close(true); // writes the epochs from the new start; the log start offset is never checkpointed
     PartitionLog again = fixture.openAfterKill(3);
     assertThat(again.logStartOffset()).isZero();
     assertThat(again.epochStarts()).containsExactly(new EpochStart(1, 0), new EpochStart(2, 2));

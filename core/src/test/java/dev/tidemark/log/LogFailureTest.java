@@ -41,7 +41,7 @@ class LogFailureTest {
     }
   }
 
-  /** A clean shutdown would otherwise keep what the exception left half done. */
+  /** A clean shutdown would otherwise preserve the half-finished append. */
   @Test
   void anUnexpectedExceptionAtAnyStepOfAnAppendFailsTheLog() throws Exception {
     for (int step = 0; ; step++) {
@@ -141,7 +141,7 @@ class LogFailureTest {
     }
   }
 
-  /** Whether its files are read or it goes on from a summary. */
+  /** Covers both recovery from the files and resuming from a summary. */
   @Test
   void whatAKilledProcessCouldNotSyncIsSyncedByTheNext() throws Exception {
     for (int seed = 0; seed < 40; seed++) {
@@ -152,7 +152,7 @@ class LogFailureTest {
       log.flushAndWait();
       own.append(log, 1, "b");
       boolean goesOn = seed >= 20;
-      if (!goesOn) { // there is no summary of a segment that has just ended
+      if (!goesOn) { // a segment that was just rolled has no summary
         log.roll();
       }
       own.append(log, 1, "c");

@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 
-/** A log on a virtual disk, and what tests do with it. */
+/** A log on a virtual disk, with the operations that tests share. */
 final class LogFixture {
   static final LogId ID = new LogId("orders", 0, new Uuid(5, 6));
 
@@ -54,7 +54,7 @@ final class LogFixture {
     return batch.putLong(0, baseOffset).putInt(12, epoch);
   }
 
-  /** Rolls the log and compacts all of it. */
+  /** Rolls the log and compacts it completely. */
   void compact(PartitionLog log) throws IOException {
     log.roll();
     log.flushAndWait();
@@ -70,7 +70,7 @@ final class LogFixture {
     log.compaction().noteCompacted(cleaner.cleanEndOffset());
   }
 
-  /** Base offsets of what can be read. */
+  /** The base offsets of all readable batches. */
   static List<Long> bases(PartitionLog log) throws Exception {
     return StoredBatch.read(log, log.logStartOffset(), 1 << 20).stream()
         .map(StoredBatch::baseOffset)

@@ -135,7 +135,7 @@ class LogProducerTest {
     assertThat(append(0, 21, "d").baseOffset()).isEqualTo(21);
   }
 
-  /** All that a client may have under way are kept, so that a restart makes no duplicates. */
+  /** Every batch that a client may have in flight is kept, so that a restart causes no duplicates. */
   @Test
   void ofASnapshotTheLastFiveBatchesKeepTheirOffsetsAndOlderOnesAreDuplicates() throws Exception {
     log.roll(); // takes a snapshot
@@ -295,7 +295,7 @@ class LogProducerTest {
     TransactionGuard guard = TransactionChecks.guard(log, ID, (short) 0);
 
     log.truncateTo(100);
-    end(false, 0); // below the offset at which the verification began
+    end(false, 0); // below the offset at which the verification started
 
     ByteBuffer batch = Batches.transactional(ID, 0, 0, fixture.clock.wallMs(), "t");
     BatchHeader header = new BatchHeader().wrap(batch, batch.position());

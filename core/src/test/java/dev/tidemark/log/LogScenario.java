@@ -16,16 +16,13 @@ import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A life of a log that a seed determines, beside a model of it in plain collections: what was
- * appended, what is synced, what the broker's checkpoints say.
- */
+/** A seeded history of a log, checked against a model in plain collections: the appended batches, the synced offset and the broker's checkpoints. */
 final class LogScenario {
   static final LogId ID = new LogId("t", 0, new Uuid(3, 4));
   private static final long START_MS = 1_700_000_000_000L;
   private static final int PRODUCERS = 4;
 
-  /** Producers with an id below it write transactions only. */
+  /** Producers with a lower id write only transactions. */
   private static final int TRANSACTIONAL = 2;
 
   final VirtualDisk disk;
@@ -48,7 +45,7 @@ final class LogScenario {
   private @Nullable Long emptiedAt;
   private long highestEnd;
 
-  /** What a checkpoint told last; null when a cut made it void. */
+  /** The summary in the last checkpoint; null if a truncation invalidated it. */
   private @Nullable LogSummary known;
 
   int resumptions;
@@ -205,7 +202,7 @@ final class LogScenario {
     resetSequences();
   }
 
-  /** After a cut the producers go on from what the log still has. */
+  /** After a truncation, producers continue from their last remaining batch. */
   private void resetSequences() {
     for (Map.Entry<Long, int[]> producer : producers.entrySet()) {
       ProducerEntry entry = log.producers().entry(producer.getKey());
@@ -266,7 +263,7 @@ final class LogScenario {
     resetSequences();
   }
 
-  /** Opens the log after a power loss and compares. */
+  /** Opens the log after a power loss and compares it with the model. */
   void recoverAndCheck() throws Exception {
     log = open(false);
     check();
@@ -337,11 +334,7 @@ final class LogScenario {
     assertThat(actual).isEqualTo(expected);
   }
 
-  /**
-   * Compares open and aborted transactions with what the batches say: all that were ever appended
-   * and still count, or, when a power loss took a snapshot of what retention deleted, only those
-   * that are left. Both hide exactly the same of what can be read.
-   */
+  /** Compares the log's open and aborted transactions with those derived from its batches. The log may reflect all batches ever appended or, if a power loss destroyed the snapshot that covered deleted segments, only the remaining ones. Both hide the same readable records. */
   private void checkTransactions(Map<Long, StoredBatch> all, List<StoredBatch> left)
       throws Exception {
     Transactions ever = new Transactions(all.values());
@@ -354,7 +347,7 @@ final class LogScenario {
     assertThat(found.keySet()).containsAll(still.aborted.keySet());
     for (Map.Entry<Long, Long> txn : found.entrySet()) {
       long first = ever.aborted.get(txn.getKey());
-      // What it says of offsets below the start of the log is all the same.
+      // Any first offset below the log start offset is equivalent.
       long latest = still.aborted.getOrDefault(txn.getKey(), log.logStartOffset());
       assertThat(txn.getValue()).isBetween(first, Math.max(first, latest));
     }
@@ -362,7 +355,7 @@ final class LogScenario {
         .isBetween(ever.lastStableOffset(), still.lastStableOffset());
   }
 
-  /** Transactions by the batches that show them. */
+  /** The transactions derived from a list of batches. */
   private final class Transactions {
     private final Map<Long, Long> open = new TreeMap<>();
     private final Map<Long, Long> aborted = new TreeMap<>();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Whether a folder is as it was when its log was summed up. */
+/** Detects whether a partition directory has changed since its log's summary was taken. */
 class LogSummaryTest {
   private final LogFixture fixture = new LogFixture();
 

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Real files, for tests that let other programs look at them. */
+/** A directory of real files, for tests that pass them to other programs. */
 public final class NioDirectory implements Directory {
   private final Path path;
 

@@ -41,7 +41,7 @@ public final class PageCache {
             });
   }
 
-  /** Evicts all that was written to the files, which must still be open. */
+  /** Evicts all written bytes. The files must still be open. */
   public void evictAll() throws IOException {
     for (LogFile file : opened) {
       evicted.get(file.path()).set(0, (int) file.size());

@@ -68,7 +68,7 @@ class PrefetchTest {
     assertThat(disk.slicesInUse()).isZero();
   }
 
-  /** As in a compacted log, where a read that starts in a gap may go on in the next segment. */
+  /** As in a compacted log, where a read that starts in a gap may continue in the next segment. */
   @Test
   void aReadInAGapFindsTheBatchesAfterItLoaded() throws Exception {
     log.updateSettings(LogSettings.defaults().withCompact(true));

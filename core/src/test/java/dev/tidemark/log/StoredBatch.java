@@ -47,7 +47,7 @@ record StoredBatch(
     return batches;
   }
 
-  /** All batches from an offset to the end, read in pieces of some bytes. */
+  /** Reads all batches from an offset to the log end, {@code maxBytes} at a time. */
   static List<StoredBatch> read(PartitionLog log, long from, int maxBytes) throws Exception {
     List<StoredBatch> batches = new ArrayList<>();
     long offset = from;
@@ -62,7 +62,7 @@ record StoredBatch(
     return batches;
   }
 
-  /** True for an abort marker, in a control batch. */
+  /** Whether this control batch holds an abort marker. */
   boolean isAbort() {
     EndMarker marker = BatchRecords.endMarker(bytes, 0);
     return marker != null && !marker.commit();

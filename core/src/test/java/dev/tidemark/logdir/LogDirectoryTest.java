@@ -11,7 +11,7 @@ import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
 class LogDirectoryTest {
-  /** Else the empty log of a replica that comes back is taken for one that has lost its files. */
+  /** Otherwise the empty log of a returning replica would look like one that has lost its files. */
   @Test
   void whatWasSyncedOfAPartitionThatHasLeftIsNotExpectedOfTheNextOne() throws IOException {
     LogDirectory folder = LogDirectory.load(new VirtualDisk(1).root(), new Uuid(1, 1), "boot");

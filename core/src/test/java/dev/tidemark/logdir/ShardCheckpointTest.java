@@ -20,7 +20,7 @@ class ShardCheckpointTest {
   private static final LogId ID = id(0);
   private static final ShardPlacement TWO = new ShardPlacement(2);
 
-  /** Whether each of the two files exists, and its content. */
+  /** Per checkpoint read: an existence check and a read for each of the two files. */
   private static final int LOOKS_OF_ONE = 4;
 
   private final VirtualDisk disk = new VirtualDisk(1);
@@ -87,7 +87,7 @@ class ShardCheckpointTest {
     shard.runAll();
     long before = disk.looksInto("data");
     for (int partition = 0; partition < 100; partition++) {
-      checkpoint.lower(id(partition), 60, this::ok); // above all that is known
+      checkpoint.lower(id(partition), 60, this::ok); // above every checkpointed offset
     }
     shard.runAll();
     assertThat(disk.looksInto("data") - before).isLessThanOrEqualTo(LOOKS_OF_ONE);

@@ -12,20 +12,20 @@ import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** Retention takes segments of a log away while it is compacted ({@code compact,delete}). */
+/** Retention deletes segments of a log while it is being compacted ({@code compact,delete}). */
 class CleanerAndRetentionTest {
   private static final String TOPIC = "both";
 
-  /** One step of the cleaner may read and write 2 MiB, so this is one step in 20 s. */
+  /** A cleaner step may read and write 2 MiB, so this rate allows one step every 20 s. */
   private static final Map<String, String> SLOW_CLEANER =
       Map.of("log.cleaner.io.max.bytes.per.second", "" + 2 * (1 << 20) / 20);
 
-  // The cleaner looks every 15 s. Its first step begins at 15 s, the second would at 35 s.
+  // The cleaner checks every 15 s. Its first step starts at 15 s, and the second would at 35 s.
   private static final long SECOND_WRITE_MS = 10_000;
-  private static final long RETENTION_MS = 25_000; // looked at first after 30 s
+  private static final long RETENTION_MS = 25_000; // first checked after 30 s
   private static final long SECOND_STEP_MS = 36_000;
   private static final long AGAIN_MS = 80_000; // a quarantine would last until 95 s
-  private static final long DONE_MS = 300_000; // before the second look of retention
+  private static final long DONE_MS = 300_000; // before the second retention check
 
   private final VirtualDisk disk = new VirtualDisk(1);
   private final VirtualClock clock = new VirtualClock(1_700_000_000_000L);

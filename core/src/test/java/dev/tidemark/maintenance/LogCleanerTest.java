@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compaction in a whole broker. */
+/** Compaction on a complete broker. */
 class LogCleanerTest {
   private static final String[] COMPACT = {
     "cleanup.policy", "compact", "internal.segment.bytes", "2000"
@@ -45,7 +45,7 @@ class LogCleanerTest {
     return new SimClient(broker, clock);
   }
 
-  /** Ten keys, over and over. */
+  /** Writes the same ten keys in each round. */
   private void write(String topic, int rounds) {
     for (int i = 0; i < rounds; i++) {
       assertThat(client().produce(topic, 10)).isEqualTo(Errors.NONE);
@@ -151,7 +151,7 @@ class LogCleanerTest {
 
     assertThat(client().fetchError("compacted")).isEqualTo(Errors.NONE);
     assertThat(client().latest("compacted")).isEqualTo(500);
-    broker.advanceMs(5 * SOON_MS); // the cleaner leaves it out for a minute
+    broker.advanceMs(5 * SOON_MS); // the cleaner skips the log for a minute
     assertThat(size("compacted")).isLessThan(full / 5);
     assertThat(client().produce("compacted", 1)).isEqualTo(Errors.NONE);
   }
@@ -200,7 +200,7 @@ class LogCleanerTest {
         .create(
             "compacted",
             with("max.compaction.lag.ms", "3600000", "min.cleanable.dirty.ratio", "0.9"));
-    for (int i = 0; i < 300; i++) { // different keys: all of it stays
+    for (int i = 0; i < 300; i++) { // distinct keys, so nothing is removed
       client().produce("compacted", 0, Batches.plain(clock.wallMs(), "key" + i));
     }
     broker.advanceMs(SOON_MS);
@@ -295,7 +295,7 @@ class LogCleanerTest {
             folder().directory("compacted-0").readAll("partition.metadata"),
             StandardCharsets.UTF_8);
     Uuid topicId = Uuid.fromString(metadata.substring(metadata.lastIndexOf(' ')).strip());
-    // As of a replica that was lost, and is about to be copied again.
+    // The entry of a replica that was lost and is about to be replicated again.
     CleanerCheckpoint.write(folder(), Map.of(new LogId("compacted", 0, topicId), 450L));
     broker = broker.killedAndStarted();
     write("compacted", 49);

@@ -25,7 +25,7 @@ import org.apache.kafka.metadata.BrokerRegistration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A broker's life with the controller in its process, on fake shards. */
+/** A broker's lifecycle with the controller in the same process, on fake shards. */
 class BrokerLifecycleTest {
   private static final String CLUSTER = "the-cluster";
   private static final int ID = 4;
@@ -56,7 +56,7 @@ class BrokerLifecycleTest {
     pass(0);
   }
 
-  /** Lets time pass on both shards. */
+  /** Advances time on both shards. */
   private void pass(long ms) {
     for (long passed = 0; passed <= ms; passed += 10) {
       for (int i = 0; i < 5; i++) {
@@ -217,7 +217,7 @@ class BrokerLifecycleTest {
     assertThat(told)
         .singleElement()
         .asString()
-        .contains("initial.broker.registration.timeout.ms", "not reached");
+        .contains("initial.broker.registration.timeout.ms", "controller is unreachable");
   }
 
   @Test
@@ -236,7 +236,7 @@ class BrokerLifecycleTest {
     BrokerLifecycle second = life(CLUSTER, new Uuid(2, 2));
     second.start();
     pass(61_000);
-    assertThat(told).singleElement().asString().contains("is broker 4 of this cluster", "node.id");
+    assertThat(told).singleElement().asString().contains("is, or recently was, broker 4 of this cluster", "node.id");
     assertThat(registered().incarnationId()).isEqualTo(new Uuid(1, 1));
     assertThat(first.brokerEpoch()).isEqualTo(registered().epoch());
   }

@@ -2,7 +2,7 @@ package dev.tidemark.membership;
 
 import dev.tidemark.env.Clock;
 
-/** A lease that a test grants and takes away. */
+/** A lease that a test grants and revokes. */
 public final class GrantedLease {
   private final Clock clock;
   private final LeaderLease lease;
@@ -23,7 +23,7 @@ public final class GrantedLease {
     renew(sessionMs);
   }
 
-  /** The same from a controller with another session timeout. */
+  /** Renews the lease as a controller with this session timeout would. */
   public void renew(long grantedSessionMs) {
     lease.grant(clock.monotonicMs(), clock.wallMs(), grantedSessionMs);
   }

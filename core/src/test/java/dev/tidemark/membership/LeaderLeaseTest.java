@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.tidemark.env.Clock;
 import org.junit.jupiter.api.Test;
 
-/** When a broker may serve as a leader. */
+/** The lease that allows a broker to serve as a leader. */
 class LeaderLeaseTest {
   private static final long SESSION_MS = 9_000;
   private static final long MARGIN_MS = 1_000;

@@ -16,7 +16,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A lost connection revokes the lease, so an election must not close it without need. */
+/** A lost connection revokes the lease, so an election must not close the connection needlessly. */
 class RoutedChannelTest implements PeerConnection.Answer {
   private final FakeShard shard = new FakeShard();
   private final KnownController known = new KnownController();

@@ -22,7 +22,7 @@ import java.util.OptionalInt;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
-/** The lives of several brokers under one controller, on fake shards. */
+/** The lifecycles of several brokers under one controller, on fake shards. */
 class SharedHeartbeatsTest {
   private static final String CLUSTER = "the-cluster";
   private static final int STEP_MS = 10;
@@ -36,7 +36,7 @@ class SharedHeartbeatsTest {
   private final List<BrokerLifecycle> lives = new ArrayList<>();
   private final List<LeaderLease> leases = new ArrayList<>();
 
-  /** Brokers 1 to {@code brokers} lead; the times of their heartbeats lie apart. */
+  /** Starts brokers 1 to {@code brokers}, with staggered heartbeats. */
   private void run(int brokers, int intervalMs, int sessionMs) throws IOException {
     Controller controller =
         new Controller(
@@ -114,7 +114,7 @@ class SharedHeartbeatsTest {
     }
   }
 
-  /** Lets a minute pass in which all leases hold; how many records it brings. */
+  /** Advances one minute, in which all leases must hold, and returns the number of records appended. */
   private long recordsInAMinute() {
     long before = log.state().logEndOffset();
     for (int passed = 0; passed < MINUTE_MS; passed += STEP_MS) {
@@ -126,7 +126,7 @@ class SharedHeartbeatsTest {
     return log.state().logEndOffset() - before;
   }
 
-  /** A record every interval, or every other; four more while they do not meet yet. */
+  /** Expects a record every one or two intervals, and up to four more before the heartbeats align. */
   private void assertSettles(long intervalsAMinute) {
     long settling = recordsInAMinute();
 
@@ -146,7 +146,7 @@ class SharedHeartbeatsTest {
     assertSettles(120);
   }
 
-  /** Half a lease is shorter than an interval: nobody waits for others. */
+  /** Half a lease is shorter than an interval, so no broker waits for others. */
   @Test
   void aShortSessionIsNeverRiskedForOthers() throws IOException {
     run(3, 2_000, 3_000);
@@ -171,7 +171,7 @@ class SharedHeartbeatsTest {
     pass(10_000);
     List<String> told = new ArrayList<>();
     lives.get(2).leave(() -> told.add("gone"));
-    pass(2_200); // the others tell within an interval that they know
+    pass(2_200); // the other brokers acknowledge within an interval
 
     assertThat(told).containsExactly("gone");
   }

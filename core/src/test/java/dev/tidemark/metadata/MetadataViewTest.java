@@ -27,7 +27,7 @@ class MetadataViewTest {
                     new MetadataDelta.Builder().setImage(MetadataImage.EMPTY).build(),
                     MetadataImage.EMPTY))
         .isInstanceOf(MetadataNotApplied.class)
-        .hasMessageContaining("cannot follow the metadata log to offset -1")
+        .hasMessageContaining("failed to apply the metadata up to offset -1")
         .hasMessageContaining("for this test");
   }
 

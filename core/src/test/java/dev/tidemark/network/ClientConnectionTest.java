@@ -209,7 +209,7 @@ class ClientConnectionTest {
     assertThat(peer.closed).isFalse();
   }
 
-  /** Kafka's error answer of this API goes through a list that a client may leave out. */
+  /** Kafka builds this API's error response by iterating over a list that a client may omit. */
   @Test
   void aRequestForWhichThereIsNotEvenAnErrorAnswerEndsItsConnection() {
     receive(

@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 
-/** A peer that keeps what it is sent. */
+/** A connection that records the frames sent to it. */
 public final class FakeConnection implements Connection {
   public final List<OutboundFrame> sent = new ArrayList<>();
   boolean paused;
@@ -22,7 +22,7 @@ public final class FakeConnection implements Connection {
   InetAddress address = InetAddress.getLoopbackAddress();
   int maxFrameBytes = Integer.MAX_VALUE;
 
-  /** The correlation ids of the answers, in the order in which they were sent. */
+  /** The correlation ids of the responses, in the order sent. */
   public List<Integer> answered() {
     List<Integer> ids = new ArrayList<>();
     for (OutboundFrame frame : sent) {

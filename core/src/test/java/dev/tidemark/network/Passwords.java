@@ -12,7 +12,7 @@ import javax.security.sasl.SaslServer;
 import org.apache.kafka.common.security.plain.PlainAuthenticateCallback;
 import org.apache.kafka.common.security.plain.internals.PlainSaslServer;
 
-/** PLAIN under two names, where each user's password is its name followed by "-secret". */
+/** PLAIN under two mechanism names. Each user's password is the user name followed by "-secret". */
 final class Passwords implements SaslMechanisms {
   static final String OTHER = "OTHER";
 

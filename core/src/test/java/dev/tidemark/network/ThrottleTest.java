@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Clients that ignore the throttle time and send as fast as they are read, in virtual time. */
+/** Clients that ignore the throttle time and send as fast as the broker reads, in virtual time. */
 class ThrottleTest {
   private static final int RATE = 100_000;
   private static final int SECONDS = 60;
@@ -224,7 +224,7 @@ class ThrottleTest {
     assertThat(shard.timers().size()).isZero();
   }
 
-  /** Each connection waits for its own requests, yet together they always owe more than a hold. */
+  /** Each connection waits for its own requests, but their combined debt always exceeds the longest hold. */
   @ParameterizedTest
   @CsvSource({"true, 20", "false, 60"})
   void aNewConnectionIsServedWhileOthersKeepTheQuotaBusy(boolean produces, int connections) {

@@ -16,7 +16,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.junit.jupiter.api.Test;
 
-/** Records from a file that are in no answer after all. */
+/** File slices that were read for a response but may not be sent. */
 class UnsentRecordsTest {
   private static final short VERSION_WITHOUT_SESSIONS = 6;
 
@@ -67,7 +67,7 @@ class UnsentRecordsTest {
 
   @Test
   void areGivenBackWhenTheAnswerCannotBeWritten() {
-    answerWith(responseWithRecords().setSessionId(5)); // which that version cannot tell
+    answerWith(responseWithRecords().setSessionId(5)); // which this version cannot encode
     assertThat(released).isEqualTo(1);
   }
 

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** Why an API of Kafka's client is not answered; docs/compatibility.md says so. */
+/** The reasons, listed in docs/compatibility.md, why some of Kafka's APIs are not supported. */
 final class AbsentApis {
   private static final Map<String, List<ApiKeys>> REASONS = reasons();
 
   private AbsentApis() {}
 
-  /** The APIs without an answer, by reason. Each must have one. */
+  /** Groups the unsupported APIs by reason. Each must have one. */
   static Map<String, List<String>> byReason(List<ApiKeys> absent) {
     Map<String, List<String>> all = new LinkedHashMap<>();
     REASONS.forEach(

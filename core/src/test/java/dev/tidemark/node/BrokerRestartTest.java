@@ -17,7 +17,7 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a broker makes of the folder that another run left. */
+/** A broker's startup on the log directory that a previous incarnation left. */
 class BrokerRestartTest {
   private static final String TOPIC = "events";
   private static final long ONE_CHECKPOINT_MS = 61_000;
@@ -127,7 +127,7 @@ class BrokerRestartTest {
     client().create(TOPIC);
     client().produce(TOPIC, 1);
     client().delete(TOPIC);
-    // As if the broker had died between the decision and the renaming.
+    // As if the broker had died between the controller's decision and the rename.
     String deleted =
         folder().list().stream().filter(name -> name.endsWith("-delete")).findFirst().get();
     folder().rename(deleted, "events-0");
@@ -162,7 +162,7 @@ class BrokerRestartTest {
     client().produce(TOPIC, 20);
     Uuid id = broker.leader(TOPIC).log().id().topicId();
     broker = broker.stoppedAndStarted();
-    // As a run left it whose metadata did not know the topic.
+    // As left by an incarnation whose metadata lacked the topic.
     folder().rename("events-0", "events-0." + id.toString().replace('-', '_') + "-stray");
     folder().delete("tidemark-checkpoint");
     broker = broker.killedAndStarted();
@@ -236,7 +236,7 @@ class BrokerRestartTest {
     client().produce(TOPIC, 1);
     int rewritten = 0;
     for (int seed = 0; seed < 10; seed++) {
-      broker = broker.stoppedAndStarted(); // all that is there is synced
+      broker = broker.stoppedAndStarted(); // syncs everything
       long end = client().latest(TOPIC);
       int before = client().leaderEpoch(TOPIC);
       client().produce(TOPIC, 1);

@@ -16,10 +16,7 @@ import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.junit.jupiter.api.Test;
 
-/**
- * The table of APIs in docs/compatibility.md is what the code advertises. {@code
- * -Dsurefire.extra=-Dtidemark.rewrite.docs=true} on Maven's command line writes it anew.
- */
+/** Checks that the API table in docs/compatibility.md matches the advertised APIs. Pass {@code -Dsurefire.extra=-Dtidemark.rewrite.docs=true} to Maven to regenerate it. */
 class CompatibilityDocTest {
   private static final Path DOC = Path.of("../docs/compatibility.md");
   private static final String BEGIN = "<!-- from the code: begin -->\n";

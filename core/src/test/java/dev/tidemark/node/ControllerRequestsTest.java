@@ -47,7 +47,7 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What brokers ask of the controller, in frames. */
+/** Brokers' requests to the controller, sent as frames. */
 class ControllerRequestsTest {
   private static final long ACK_MS = 100;
 
@@ -136,7 +136,7 @@ class ControllerRequestsTest {
     new TreeMap<>(dev.tidemark.metadata.ClusterFeatures.supported())
         .forEach(
             (name, range) ->
-                // Versions before 4 have no room for a feature that is off at its lowest level.
+                // Versions before 4 cannot encode a feature whose minimum level is 0.
                 request
                     .features()
                     .add(

@@ -190,7 +190,7 @@ class DynamicConfigsTest {
 
   @Test
   void blanks_and_control_characters_around_a_value_are_no_part_of_it() {
-    // Starts the coordinator, which applies the configs of groups from now on.
+    // Starts the coordinator, which applies group configs from here on.
     node.send(new ListGroupsRequest.Builder(new ListGroupsRequestData()).build());
     createTopic("t");
     List<String> set = new ArrayList<>();
@@ -201,14 +201,14 @@ class DynamicConfigsTest {
     assertThat(set)
         .contains("segment.bytes", "producer.id.expiration.ms", "consumer.session.timeout.ms");
     TopicSettings settings =
-        new TopicConfigs(1, PROPERTIES, 1).of(node.image(), "t"); // as a partition has them
+        new TopicConfigs(1, PROPERTIES, 1).of(node.image(), "t"); // parses them as a partition does
     assertThat(settings.log().producerIdExpirationMs()).isEqualTo(86_400_000);
     assertThat(settings.log().segmentBytes()).isEqualTo(1 << 30);
     assertThat(describe(ConfigResource.Type.GROUP, "g", "consumer.session.timeout.ms").get(0))
         .returns("45000", DescribeConfigsResourceResult::value);
   }
 
-  /** Sets each key to its default with blanks around; those that were taken. */
+  /** Sets each key to its default padded with whitespace, and returns the accepted keys. */
   private List<String> setPadded(
       ConfigResource.Type type, String name, Map<String, ConfigKey> keys) {
     List<String> taken = new ArrayList<>();

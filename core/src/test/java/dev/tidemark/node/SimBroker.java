@@ -34,7 +34,7 @@ import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.image.MetadataImage;
 
-/** A whole broker on a virtual disk and a virtual clock, spoken to in frames. */
+/** A complete broker on a virtual disk and clock, driven by request frames. */
 public final class SimBroker {
   private final VirtualDisk disk;
   private final VirtualClock clock;
@@ -57,7 +57,7 @@ public final class SimBroker {
     this.properties = properties;
     this.disk = disk;
     this.clock = clock;
-    // Another run must not draw the ids of the one before.
+    // A new incarnation must not draw the same ids as the previous one.
     long run = disk.faults().changes();
     this.data = new FakeShard(clock, 2 * run);
     this.control = new FakeShard(clock, 2 * run + 1);
@@ -82,15 +82,12 @@ public final class SimBroker {
     return folders.stream().map(name -> disk.root().directory(name)).toList();
   }
 
-  /**
-   * Starts a broker on a disk and a clock of its own. Its controller writes the first metadata
-   * records.
-   */
+  /** Starts a broker on its own disk and clock. Its controller writes the first metadata records. */
   public static SimBroker create(Map<String, String> properties) {
     return create(properties, NodeControls.none());
   }
 
-  /** The same with a process that its configs change, until it is restarted. */
+  /** Starts a broker whose config changes go to {@code controls}, until it is restarted. */
   static SimBroker create(Map<String, String> properties, NodeControls controls) {
     VirtualDisk disk = new VirtualDisk(1);
     VirtualClock clock = new VirtualClock(1_000_000);
@@ -114,13 +111,13 @@ public final class SimBroker {
     return formatted(disk, clock, List.of("data"));
   }
 
-  /** Formats the disk and starts a broker with these settings on it. */
+  /** Formats the disk and starts a broker with these configs on it. */
   public static SimBroker formatted(
       VirtualDisk disk, VirtualClock clock, Map<String, String> properties) throws IOException {
     return formatted(disk, clock, List.of("data"), properties);
   }
 
-  /** Formats several folders and starts a broker on them. */
+  /** Formats several log directories and starts a broker on them. */
   public static SimBroker formatted(VirtualDisk disk, VirtualClock clock, List<String> folders)
       throws IOException {
     return formatted(disk, clock, folders, Map.of());
@@ -139,17 +136,17 @@ public final class SimBroker {
     return started(disk, clock, folders, properties);
   }
 
-  /** Why the broker has to stop; empty as long as it can go on. */
+  /** The fatal errors that the broker has reported; empty while it can continue. */
   public List<String> lastWords() {
     return lastWords;
   }
 
-  /** Starts a broker on what the disk holds. */
+  /** Starts a broker on the disk's existing files. */
   public static SimBroker started(VirtualDisk disk, VirtualClock clock) {
     return started(disk, clock, List.of("data"));
   }
 
-  /** Starts a broker on these folders of the disk. */
+  /** Starts a broker on these log directories. */
   public static SimBroker started(VirtualDisk disk, VirtualClock clock, List<String> folders) {
     return started(disk, clock, folders, Map.of());
   }
@@ -160,13 +157,13 @@ public final class SimBroker {
         new SimBroker(disk, clock, folders, properties, HeapBudget.UNLIMITED, NodeControls.none()));
   }
 
-  /** The broker stops in order; a new one starts with this heap. */
+  /** Shuts the broker down cleanly and starts a new one with this heap budget. */
   public SimBroker restartedWith(HeapBudget heap) {
     stop();
     return start(new SimBroker(disk, clock, folders, properties, heap, NodeControls.none()));
   }
 
-  /** The broker shuts down; a new one starts and advertises this host. */
+  /** Shuts the broker down and starts a new one that advertises this host. */
   SimBroker restartedAdvertising(String host) {
     stop();
     return start(
@@ -206,25 +203,25 @@ public final class SimBroker {
     };
   }
 
-  /** The process ends as by kill -9; a new one starts. */
+  /** Kills the broker, as kill -9 does, and starts a new one. */
   public SimBroker killedAndStarted() {
     disk.processKill();
     return started(disk, clock, folders, properties);
   }
 
-  /** The machine loses power; the seed decides what is left of the unsynced. */
+  /** Restarts after a power loss. The seed decides which unsynced writes survive. */
   public SimBroker afterPowerLoss(long seed) {
     disk.powerLoss(seed);
     return started(disk, clock, folders, properties);
   }
 
-  /** The broker stops in order; a new one starts. */
+  /** Shuts the broker down cleanly and starts a new one. */
   public SimBroker stoppedAndStarted() {
     stop();
     return started(disk, clock, folders, properties);
   }
 
-  /** The broker stops in order. */
+  /** Shuts the broker down cleanly. */
   public void stop() {
     boolean[] done = {false};
     broker.stop(outcome(done, new ArrayList<>()));
@@ -232,7 +229,7 @@ public final class SimBroker {
     requireStopped(done);
   }
 
-  /** The same; {@code meanwhile} happens before its logs are closed. */
+  /** Shuts the broker down, and runs {@code meanwhile} before its logs are closed. */
   void stop(Runnable meanwhile) {
     boolean[] done = {false};
     hold(PartitionLeader.SYNCS);
@@ -253,12 +250,12 @@ public final class SimBroker {
     return broker.insight().transactions();
   }
 
-  /** How often periodic work looked at a partition. */
+  /** The number of times that periodic work visited a partition. */
   public long visits() {
     return broker.insight().maintenanceVisits();
   }
 
-  /** Lets time pass; timers run. */
+  /** Advances time and runs the timers that are due. */
   public void advanceMs(long ms) {
     for (long passed = 0; passed < ms; passed += 100) {
       clock.advanceMs(Math.min(100, ms - passed));
@@ -270,51 +267,51 @@ public final class SimBroker {
 
   private void runAll() {
     while (runNext()) {
-      // until all is quiet
+      // until all shards are idle
     }
   }
 
-  /** Slow work of queues whose name begins so waits until {@link #release}. */
+  /** Holds the background work of queues with this name prefix until {@link #release}. */
   public void hold(String queue) {
     data.hold(queue);
   }
 
-  /** What was held is done. */
+  /** Runs the held background work. */
   public void release() {
     data.release();
     runAll();
   }
 
-  /** How many timers wait on the data shard. */
+  /** The number of pending timers on the data shard. */
   public int timers() {
     return data.timers().size();
   }
 
-  /** The role of this node in a partition that it hosts. */
+  /** The leader of a partition that this node hosts. */
   public PartitionLeader leader(String topic) {
     return (PartitionLeader) Objects.requireNonNull(broker.insight().replica(topic, 0));
   }
 
-  /** Sends a request on a new connection; the answer may come later. */
+  /** Sends a request on a new connection. The response may come later. */
   public SimExchange send(AbstractRequest request) {
     SimExchange exchange = new SimExchange(broker.acceptor(0), request);
     runAll();
     return exchange;
   }
 
-  /** Runs the next event of each shard; false when there is none. */
+  /** Runs the next event of each shard. Returns false if there is none. */
   public boolean runNext() {
     boolean more = control.runNext();
     more |= data.runNext();
     return more;
   }
 
-  /** Sends a request without running any event; what it leads to runs with the next ones. */
+  /** Queues a request without running any event. */
   public SimExchange post(AbstractRequest request) {
     return new SimExchange(broker.acceptor(0), request);
   }
 
-  /** Sends a request on a new connection; the answer has to come without time passing. */
+  /** Sends a request on a new connection. The response must arrive without advancing time. */
   public <R extends AbstractResponse> R call(AbstractRequest request, Class<R> type) {
     return send(request).answer(type);
   }
@@ -332,7 +329,7 @@ public final class SimBroker {
     return broker.insight().applied();
   }
 
-  /** The APIs that it advertises. */
+  /** The APIs that the broker advertises. */
   public Set<ApiKeys> apis() {
     Set<ApiKeys> apis = EnumSet.noneOf(ApiKeys.class);
     call(new ApiVersionsRequest.Builder().build(), ApiVersionsResponse.class)
@@ -352,7 +349,7 @@ public final class SimBroker {
     }
   }
 
-  /** A read as the HTTP API makes it, which must not have to wait. */
+  /** Reads as the HTTP API does. The read must complete without waiting. */
   public RecordResult read(ContractRead read) {
     RecordResult[] result = {null};
     Runnable unused = broker.records().read(read, done -> result[0] = done);

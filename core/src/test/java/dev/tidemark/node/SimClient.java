@@ -76,7 +76,7 @@ import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.ProduceResponse;
 import org.jspecify.annotations.Nullable;
 
-/** What a client asks of a {@link SimBroker}, one call for each request. */
+/** Sends client requests to a {@link SimBroker}, one method per request. */
 public final class SimClient {
   private final SimBroker broker;
   private final VirtualClock clock;
@@ -86,7 +86,7 @@ public final class SimClient {
     this.clock = clock;
   }
 
-  /** Creates a topic of one partition; {@code configs} are keys and values in turn. */
+  /** Creates a topic with one partition; {@code configs} are alternating keys and values. */
   public Errors create(String topic, String... configs) {
     return create(topic, 1, configs);
   }
@@ -95,7 +95,7 @@ public final class SimClient {
     return Errors.forCode(created(topic, partitions, configs).errorCode());
   }
 
-  /** What somebody is told whose topic is not created; null when it is. */
+  /** Tries to create a topic and returns the error message, or null on success. */
   public @Nullable String whyNotCreated(String topic) {
     return created(topic, 1).errorMessage();
   }
@@ -133,7 +133,7 @@ public final class SimClient {
     broker.call(deleteRequest(topic), DeleteTopicsResponse.class);
   }
 
-  /** Asks for the deletion of a topic and does not wait. */
+  /** Sends DeleteTopics without waiting for the response. */
   public void beginDeletion(String topic) {
     broker.post(deleteRequest(topic));
   }
@@ -152,7 +152,7 @@ public final class SimClient {
     return last;
   }
 
-  /** What a refused producer is told; null when it is not refused. */
+  /** Tries to produce and returns the error message, or null on success. */
   public @Nullable String whyRefused(String topic) {
     return produceBatch(topic, 0, Batches.plain(clock.wallMs(), "v")).errorMessage();
   }
@@ -171,7 +171,7 @@ public final class SimClient {
     return broker.send(produceRequest(topic, 0, batch));
   }
 
-  /** What {@link #send} is answered. */
+  /** Returns the partition response to {@link #send}. */
   public static PartitionProduceResponse acknowledged(SimExchange sent) {
     return acknowledged(sent.answer(ProduceResponse.class));
   }
@@ -199,12 +199,12 @@ public final class SimClient {
     return new ProduceRequest(data, (short) 9);
   }
 
-  /** How a fetch from the start ends. */
+  /** Returns the error code of a fetch from the start. */
   public Errors fetchError(String topic) {
     return Errors.forCode(fetch(SimFetch.of(topic, earliest(topic))).errorCode());
   }
 
-  /** The first part of the answer to a fetch that need not wait. */
+  /** Returns the first partition of the response to a fetch that need not wait. */
   public PartitionData fetch(SimFetch fetch) {
     return SimFetch.parts(broker.call(fetch.request(), FetchResponse.class)).get(0);
   }
@@ -221,7 +221,7 @@ public final class SimClient {
     return offset(topic, partition, timestamp, IsolationLevel.READ_UNCOMMITTED);
   }
 
-  /** As a reader of committed records is told. */
+  /** Lists an offset with read_committed isolation. */
   public ListOffsetsPartitionResponse committedOffset(String topic, long timestamp) {
     return offset(topic, 0, timestamp, IsolationLevel.READ_COMMITTED);
   }
@@ -260,14 +260,14 @@ public final class SimClient {
         .get(0);
   }
 
-  /** Asks to move partition 0 of a topic to a folder. */
+  /** Requests a move of partition 0 to a log directory. */
   public Errors move(String topic, String path) {
     AlterReplicaLogDirsResponse response =
         broker.call(moveRequest(topic, path), AlterReplicaLogDirsResponse.class);
     return Errors.forCode(response.data().results().get(0).partitions().get(0).errorCode());
   }
 
-  /** Asks for the same and does not wait: nothing has happened yet. */
+  /** Queues that request without running any event. */
   public void beginMove(String topic, String path) {
     broker.post(moveRequest(topic, path));
   }
@@ -282,17 +282,17 @@ public final class SimClient {
         .build();
   }
 
-  /** The data folders, by path. */
+  /** The log directories, by path. */
   public Map<String, DescribeLogDirsResult> logDirs(short version) {
     return logDirs(broker.call(describeLogDirsRequest(version), DescribeLogDirsResponse.class));
   }
 
-  /** Asks for the data folders; the answer may come later. */
+  /** Sends DescribeLogDirs. The response may come later. */
   public SimExchange describeLogDirs() {
     return broker.send(describeLogDirsRequest((short) 4));
   }
 
-  /** What {@link #describeLogDirs} is answered, by path. */
+  /** Returns the response to {@link #describeLogDirs}, by path. */
   public static Map<String, DescribeLogDirsResult> logDirs(SimExchange asked) {
     return logDirs(asked.answer(DescribeLogDirsResponse.class));
   }
@@ -328,7 +328,7 @@ public final class SimClient {
     return offset(topic, ListOffsetsRequest.LATEST_TIMESTAMP).offset();
   }
 
-  /** Raises the log start of partition 0; returns the new one, or how it was refused. */
+  /** Raises the log start offset of partition 0. The result has the new offset or an error. */
   public DeleteRecordsPartitionResult deleteRecordsBelow(String topic, long offset) {
     return broker
         .call(deleteRecordsRequest(topic, offset), DeleteRecordsResponse.class)
@@ -339,12 +339,12 @@ public final class SimClient {
         .find(0);
   }
 
-  /** Sets a config of a topic, or takes it back if {@code value} is null. */
+  /** Sets a topic config, or deletes it if {@code value} is null. */
   public Errors alter(String topic, String key, @Nullable String value) {
     return alter(ConfigResource.Type.TOPIC, topic, key, value);
   }
 
-  /** The same of a config of all brokers. */
+  /** Sets or deletes a cluster-wide broker config. */
   public Errors alterBrokers(String key, @Nullable String value) {
     return alter(ConfigResource.Type.BROKER, "", key, value);
   }
@@ -369,7 +369,7 @@ public final class SimClient {
     return Errors.forCode(response.data().responses().get(0).errorCode());
   }
 
-  /** Raises the number of a topic's partitions. */
+  /** Increases a topic's partition count. */
   public Errors partitions(String topic, int count) {
     CreatePartitionsTopicCollection topics = new CreatePartitionsTopicCollection();
     topics.add(new CreatePartitionsTopic().setName(topic).setCount(count).setAssignments(null));
@@ -382,7 +382,7 @@ public final class SimClient {
     return Errors.forCode(response.data().results().get(0).errorCode());
   }
 
-  /** Where a leader epoch ends, asked by one who knows that of the leader as {@code current}. */
+  /** Requests the end offset of {@code epoch}, with {@code current} as the current leader epoch. */
   EpochEndOffset epochEnd(String topic, int epoch, int current) {
     OffsetForLeaderTopicCollection topics = new OffsetForLeaderTopicCollection();
     topics.add(
@@ -405,7 +405,7 @@ public final class SimClient {
         .get(0);
   }
 
-  /** Asks to delete all records that are committed now, and does not wait. */
+  /** Requests the deletion of all committed records without waiting for the response. */
   public void beginDeletingRecords(String topic) {
     broker.post(deleteRecordsRequest(topic, DeleteRecordsRequest.HIGH_WATERMARK));
   }

@@ -14,7 +14,7 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.jspecify.annotations.Nullable;
 
-/** One request to a {@link SimBroker}, on a connection of its own, and its answer once it comes. */
+/** One request to a {@link SimBroker} on its own connection, and its eventual response. */
 public final class SimExchange implements Connection {
   private final RequestHeader header;
   private final List<OutboundFrame> sent = new ArrayList<>();
@@ -32,7 +32,7 @@ public final class SimExchange implements Connection {
     return !sent.isEmpty();
   }
 
-  /** The answer, which must be there and may be taken once. */
+  /** Returns the response, which must have arrived and can be taken only once. */
   public <R extends AbstractResponse> R answer(Class<R> type) {
     if (sent.size() != 1) {
       throw new AssertionError(header + " has " + sent.size() + " answers");
@@ -41,7 +41,7 @@ public final class SimExchange implements Connection {
     return type.cast(AbstractResponse.parseResponse(answer, header));
   }
 
-  /** The response, which must be there and may be read again. */
+  /** Returns the response, which must have arrived and can be read repeatedly. */
   public AbstractResponse answer() {
     if (response == null) {
       response = answer(AbstractResponse.class);
@@ -49,7 +49,7 @@ public final class SimExchange implements Connection {
     return response;
   }
 
-  /** The client is gone. */
+  /** Disconnects the client. */
   public void abandon() {
     broker.onClosed(this);
   }

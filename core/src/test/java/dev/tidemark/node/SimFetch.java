@@ -10,19 +10,19 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 
-/** A consumer's Fetch request, put together step by step; at first one that does not wait. */
+/** Builds a consumer's Fetch request. By default it does not wait. */
 public final class SimFetch {
   private static final short LAST_VERSION_WITH_NAMES = 12;
 
   private final FetchRequestData data =
       new FetchRequestData().setReplicaId(-1).setMaxBytes(1 << 20).setMinBytes(1).setMaxWaitMs(0);
 
-  /** Of partition 0 of a topic, from {@code offset} on. */
+  /** Fetches partition 0 of a topic from {@code offset}. */
   public static SimFetch of(String topic, long offset) {
     return new SimFetch().and(topic, 0, offset);
   }
 
-  /** Of another partition too. */
+  /** Adds another partition. */
   public SimFetch and(String topic, int partition, long offset) {
     data.topics()
         .add(
@@ -37,7 +37,7 @@ public final class SimFetch {
     return this;
   }
 
-  /** Waits until there are so many bytes, or so long. */
+  /** Waits for {@code minBytes}, for at most {@code maxWaitMs}. */
   public SimFetch waitFor(int minBytes, int maxWaitMs) {
     data.setMinBytes(minBytes).setMaxWaitMs(maxWaitMs);
     return this;
@@ -52,14 +52,14 @@ public final class SimFetch {
     return new FetchRequest(data, LAST_VERSION_WITH_NAMES);
   }
 
-  /** The parts of an answer, in their order. */
+  /** The partitions of a response, in order. */
   public static List<PartitionData> parts(FetchResponse answer) {
     return answer.data().responses().stream()
         .flatMap(topic -> topic.partitions().stream())
         .toList();
   }
 
-  /** The offsets of the records in a part of an answer. */
+  /** The offsets of the records in one partition of a response. */
   public static List<Long> offsets(PartitionData part) {
     List<Long> offsets = new ArrayList<>();
     for (Record record : FetchResponse.recordsOrFail(part).records()) {

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Where the lifecycle of a standalone node differs from that in a cluster. */
+/** How the lifecycle of a standalone node differs from that of a cluster member. */
 class StandaloneNodeTest {
   private final SimBroker node = SimBroker.create(Map.of());
 
@@ -23,6 +23,6 @@ class StandaloneNodeTest {
   @Test
   void aFailedRegistrationEndsTheStartAtOnceWithItsCause() {
     assertThatThrownBy(() -> node.restartedAdvertising(""))
-        .hasMessageContaining("listener PLAINTEXT has the address ':9092'");
+        .hasMessageContaining("listener PLAINTEXT has the invalid address ':9092'");
   }
 }

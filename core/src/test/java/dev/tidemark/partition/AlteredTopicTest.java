@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Configs of a topic that are altered while its partitions serve. */
+/** Topic configs that change while the partitions are online. */
 class AlteredTopicTest {
   private static final String TOPIC = "events";
   private static final long ONE_RETENTION_MS = 301_000;

@@ -22,7 +22,7 @@ import org.apache.kafka.common.errors.NetworkException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The controller is told in which folder a partition was found until it has noted it. */
+/** A broker reports the log directory in which it found a partition until the controller has recorded it. */
 class AssignmentCorrectionsTest {
   private static final Uuid HERE = new Uuid(1, 1);
   private static final Uuid ELSEWHERE = new Uuid(1, 2);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A log directory move ends with what its source has then, not with what it had. */
+/** A log directory move ends with the source's final content, even if the source changes during the move. */
 class ChangingMoveSourceTest {
   private static final String TOPIC = "moving";
   private static final int RECORDS = 12;
@@ -62,7 +62,7 @@ class ChangingMoveSourceTest {
     return all;
   }
 
-  /** Runs so many events of a move; false if the partition has paused for its end by then. */
+  /** Runs this many events of a move. Returns false if the partition has already paused to finish the move. */
   private boolean moveFor(int events) {
     var source = broker.leader(TOPIC);
     client.beginMove(TOPIC, "/b");
@@ -131,7 +131,7 @@ class ChangingMoveSourceTest {
     assertThat(log().trueEndOffsetForEpoch(first.epoch()).endOffsetExclusive()).isEqualTo(2);
   }
 
-  /** The checksum does not cover it, and the scrubber would patch only the source. */
+  /** The CRC does not cover the leader epoch, and the scrubber would repair only the source. */
   @Test
   void aBatchWithADamagedLeaderEpochIsNotCopied() throws Exception {
     begin();

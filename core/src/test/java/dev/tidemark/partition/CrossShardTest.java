@@ -161,7 +161,7 @@ class CrossShardTest {
     assertThat(remote.log().logEndOffset()).isEqualTo(2);
   }
 
-  /** {@code knownName} is what the connection's shard has found for the id. */
+  /** {@code knownName} is the topic name that the connection's shard has resolved for the id. */
   private void produceById(String knownName, int sequence) {
     MemoryRecords records =
         MemoryRecords.withIdempotentRecords(

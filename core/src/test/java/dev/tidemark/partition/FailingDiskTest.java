@@ -14,7 +14,7 @@ import org.apache.kafka.common.requests.CreateTopicsResponse;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A disk that fails or is full while the broker runs, and answers again later. */
+/** A disk that fails or fills up while the broker runs, and later recovers. */
 class FailingDiskTest {
   private static final String TOPIC = "events";
   private static final long SOON_MS = 2_000;
@@ -63,7 +63,7 @@ class FailingDiskTest {
     assertThat(client().produce(TOPIC, 2)).isEqualTo(Errors.NONE);
     assertThat(client().leaderEpoch(TOPIC)).isEqualTo(epoch + 1);
     long end = client().latest(TOPIC);
-    assertThat(end).isBetween(5L, 6L); // the one that was refused may be there
+    assertThat(end).isBetween(5L, 6L); // the rejected record may have been stored
 
     disk.powerLoss(3);
     broker = SimBroker.started(disk, clock);
@@ -93,7 +93,7 @@ class FailingDiskTest {
     disk.faults().capacityBytes(disk.usedBytes() + 1_000_000);
     assertThat(client().create(TOPIC)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
     assertThat(client().whyNotCreated(TOPIC))
-        .startsWith("Broker 1 has no room for new partitions, nothing was created: /")
+        .startsWith("Broker 1 has no space for new partitions, so nothing was created: /")
         .contains(" bytes of free space; free at least ");
     disk.faults().capacityBytes(Long.MAX_VALUE);
     assertThat(client().create(TOPIC)).isEqualTo(Errors.NONE);

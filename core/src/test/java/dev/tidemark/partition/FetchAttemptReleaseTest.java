@@ -27,7 +27,7 @@ import org.apache.kafka.common.requests.FetchResponse;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A slice of a file that a fetch found and does not send is given back. */
+/** A fetch releases the file slices that it read but does not send. */
 class FetchAttemptReleaseTest {
   private static final LogId ID = new LogId("events", 0, new Uuid(1, 2));
   private static final String TRANSACTIONS = "events-0/00000000000000000000.txnindex";

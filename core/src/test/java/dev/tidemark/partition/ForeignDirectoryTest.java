@@ -12,7 +12,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** On a disk that ignores case, a partition's name can lead to another topic's directory. */
+/** On a case-insensitive file system, a partition's name can resolve to another topic's directory. */
 class ForeignDirectoryTest {
   private final VirtualDisk disk = new VirtualDisk(1);
   private final VirtualClock clock = new VirtualClock(1_000_000);

@@ -18,7 +18,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A broker with three data folders, of which one neither answers nor fails for a long time. */
+/** A broker with three log directories, one of which hangs. */
 class HangingDiskTest {
   private static final List<String> FOLDERS = List.of("a", "b", "c");
   private static final List<String> TOPICS = List.of("t0", "t1", "t2", "t3", "t4", "t5");

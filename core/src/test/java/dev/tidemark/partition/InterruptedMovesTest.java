@@ -18,10 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Moves of a partition from folder b to folder c, with something else happening after each of their
- * steps. Folder a holds the metadata log.
- */
+/** Moves of a partition from log directory b to c, interrupted after each of their steps. Directory a holds the metadata log. */
 class InterruptedMovesTest {
   private static final List<String> FOLDERS = List.of("a", "b", "c");
   private static final String TOPIC = "moving";
@@ -59,7 +56,7 @@ class InterruptedMovesTest {
     assertThat(folder("b").exists(PARTITION)).isTrue();
   }
 
-  /** Lets {@code what} happen when the move has taken no step, one, two and so on to its end. */
+  /** Runs {@code what} after zero, one, two and more steps of a move, up to its end. */
   private void atEachStepOfAMove(Happening what, Happening then) throws IOException {
     atEachStepOfAMove(() -> {}, what, then);
   }
@@ -96,7 +93,7 @@ class InterruptedMovesTest {
     broker = SimBroker.started(disk, clock, left);
   }
 
-  /** A start without the folder that holds the partition must not make it in another. */
+  /** A start without the partition's log directory must not recreate the partition in another. */
   private void assertNeverMadeAnew() throws IOException {
     String home = home();
     startWithout(home);
@@ -109,7 +106,7 @@ class InterruptedMovesTest {
     assertServes();
   }
 
-  /** Without a folder that may hold it there is all of it, or none; with all folders, all. */
+  /** Without one log directory, the partition is either complete or offline. With all of them, it is complete. */
   private void assertAllOrNothingWithout(String lost) {
     startWithout(lost);
     if (client().whyRefused(TOPIC) == null) {
@@ -246,7 +243,7 @@ class InterruptedMovesTest {
   void deletedRecordsStayDeletedAfterAKillOrShutdownAtAnyStep(boolean isClean) throws Exception {
     atEachStepOfAMove(
         () -> {
-          // The copy starts with a whole batch, so its files do not tell where the log starts.
+          // The copy starts with a whole batch, so its files do not show the log start offset.
           client().produce(TOPIC, 0, Batches.plain(clock.wallMs(), "deleted", "kept"));
           client().deleteRecordsBelow(TOPIC, RECORDS + 1);
         },

@@ -14,10 +14,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * A power loss can leave a partition directory without its topic id, also of a topic that is then
- * deleted.
- */
+/** A power loss can leave a partition directory without its topic id, and the topic may then be deleted. */
 class LeftoverDirectoryTest {
   private static final List<String> LOG_DIRS = List.of("a", "b");
   private static final String TOPIC = "events";

@@ -14,7 +14,7 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** Partitions that move between the folders of a broker. */
+/** Partition moves between a broker's log directories. */
 class LogDirMovesTest {
   private static final List<String> FOLDERS = List.of("a", "b");
   private static final String TOPIC = "moving";
@@ -33,7 +33,7 @@ class LogDirMovesTest {
     return disk.root().directory(name);
   }
 
-  /** A topic in folder a whose records are synced before they are acknowledged. */
+  /** Starts a broker with a syncing topic in log directory a. */
   private void begin(long seed) throws IOException {
     disk = new VirtualDisk(seed);
     clock = new VirtualClock(1_000_000);

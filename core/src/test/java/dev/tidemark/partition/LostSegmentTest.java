@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A standalone node that has lost a segment serves no hole, and loses nothing more. */
+/** A standalone node that has lost a segment does not serve a log with a hole, and loses no further records. */
 class LostSegmentTest {
   private static final String TOPIC = "events";
   private static final int RECORDS = 6;
@@ -54,7 +54,7 @@ class LostSegmentTest {
   /** Three segments of two batches, at offsets 0, 2 and 4. */
   private void write(String policy) throws IOException {
     broker = SimBroker.formatted(disk, clock, FOLDERS);
-    broker.advanceMs(60_000); // the first checkpoint notes the boot id
+    broker.advanceMs(60_000); // the first checkpoint records the boot id
     client()
         .create(
             TOPIC,

@@ -19,7 +19,7 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What partitions cost that nobody uses. */
+/** The cost of idle partitions. */
 class ManyPartitionsTest {
   private static final String TOPIC = "many";
   private static final int PARTITIONS = 300;

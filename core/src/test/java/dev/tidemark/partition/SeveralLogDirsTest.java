@@ -20,7 +20,7 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A broker with three data folders, of which one fails, is missing, or is another one. */
+/** A broker with three log directories, one of which fails, is missing or is replaced. */
 class SeveralLogDirsTest {
   private static final List<String> FOLDERS = List.of("a", "b", "c");
   private static final List<String> TOPICS = List.of("t0", "t1", "t2", "t3", "t4", "t5");
@@ -184,7 +184,7 @@ class SeveralLogDirsTest {
     folder("b").create();
     List<Errors> created = new ArrayList<>();
     for (String topic : List.of("new1", "new2", "new3")) {
-      created.add(client().create(topic)); // one in each folder
+      created.add(client().create(topic)); // one in each log directory
     }
     assertThat(created)
         .containsExactlyInAnyOrder(Errors.NONE, Errors.NONE, Errors.KAFKA_STORAGE_ERROR);

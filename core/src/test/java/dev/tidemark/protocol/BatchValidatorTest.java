@@ -82,7 +82,7 @@ class BatchValidatorTest {
     return new BatchHeader().wrap(batch, batch.position());
   }
 
-  /** Makes the CRC right again after a change. */
+  /** Recomputes the CRC after a change. */
   private static ByteBuffer sealed(ByteBuffer batch) {
     BatchHeader header = header(batch);
     long max = header.maxTimestampMs();

@@ -37,7 +37,7 @@ class PeerConnectionTest {
   private final List<String> ends = new ArrayList<>();
   private final Server server = new Server();
 
-  /** Answers each request with its key, unless it is told otherwise. */
+  /** Responds to each request with its key, unless the test overrides that. */
   private static final class Server implements Connection.Listener {
     private final List<String> asked = new ArrayList<>();
     private int connections;

@@ -30,7 +30,7 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** One voter: it does at once what a quorum does in time. */
+/** Raft with a single voter, which elects and commits synchronously. */
 class LoneRaftVoterTest {
   private static final long WALL_MS = 1_700_000_000_000L;
 
@@ -38,7 +38,7 @@ class LoneRaftVoterTest {
   private final VirtualNetwork network = new VirtualNetwork(scheduler, 1);
   private SimNode machine = new SimNode("n1", network, 1, WALL_MS, 0);
 
-  /** One run of a process, in events of its control shard. */
+  /** One incarnation of the process, run as events of its control shard. */
   private final class Life implements MetadataLog.Listener {
     private final List<String> topics = new ArrayList<>();
     private final List<Leadership> heard = new ArrayList<>();
@@ -95,7 +95,7 @@ class LoneRaftVoterTest {
       heard.add(leadership);
     }
 
-    /** Null once the topics are committed, else why not. */
+    /** Returns null once the topics are committed, or else the failure. */
     @Nullable Throwable append(String... added) {
       String topic = added[added.length - 1];
       Throwable[] end = {new AssertionError(topic + " has no end within the call")};
@@ -166,7 +166,7 @@ class LoneRaftVoterTest {
     }
     assertThat(life.append(tooMany))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("refused");
+        .hasMessageContaining("rejected");
     assertThat(life.append("next")).isNull();
     machine.powerLoss();
     assertThat(new Life().topics).hasSize(many.length + 1);
@@ -211,7 +211,7 @@ class LoneRaftVoterTest {
     assertThat(life.append("a")).isNull();
     machine.disk().faults().failNext(Change.WRITE, 0);
     assertThat(life.append("b")).isInstanceOf(IOException.class);
-    assertThat(life.append("c")).hasMessageContaining("failed a moment ago");
+    assertThat(life.append("c")).hasMessageContaining("offline after a failure");
     scheduler.runForMs(1_500);
     assertThat(life.append("d")).isNull();
     List<String> told = List.copyOf(life.topics);
@@ -368,7 +368,7 @@ class LoneRaftVoterTest {
     }
   }
 
-  /** A note that several batches were written with one sync spares what is below it a scan. */
+  /** The unsynced marker lets recovery skip the offsets below it, so only Raft's read finds the damage. */
   @Test
   void damageThatOnlyRaftComesUponStopsTheStartAndTellsWhatToDo() throws Exception {
     format();
@@ -395,6 +395,6 @@ class LoneRaftVoterTest {
     assertThatThrownBy(Life::new)
         .isInstanceOf(CorruptLog.class)
         .hasMessageContaining("__cluster_metadata-0 is damaged")
-        .hasMessageContaining("restore the folder");
+        .hasMessageContaining("restore the directory");
   }
 }

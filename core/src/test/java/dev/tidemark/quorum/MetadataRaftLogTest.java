@@ -31,7 +31,7 @@ import org.apache.kafka.snapshot.RawSnapshotReader;
 import org.apache.kafka.snapshot.RawSnapshotWriter;
 import org.junit.jupiter.api.Test;
 
-/** What raft relies on in its log, on a disk that lies. */
+/** The guarantees that Raft needs from its log, on a disk that loses unsynced writes. */
 class MetadataRaftLogTest {
   private final VirtualClock clock = new VirtualClock(1000);
   private VirtualDisk disk = new VirtualDisk(1);
@@ -135,7 +135,7 @@ class MetadataRaftLogTest {
     MetadataRaftLog log = open();
     assertThatThrownBy(() -> log.appendAsFollower(batch(1, 1, "a"), 1))
         .isInstanceOf(CorruptRecordException.class)
-        .hasMessageContaining("where 0 is due");
+        .hasMessageContaining("instead of 0");
     MemoryRecords damaged = batch(0, 1, "a");
     damaged.buffer().put(70, (byte) 99);
     assertThatThrownBy(() -> log.appendAsFollower(damaged, 1))
@@ -150,7 +150,7 @@ class MetadataRaftLogTest {
     log.appendAsLeader(batch(0, 1, "a"), 1);
     log.appendAsLeader(batch(1, 1, "b"), 1);
     log.updateHighWatermark(new LogOffsetMetadata(1));
-    assertThatThrownBy(() -> log.truncateTo(0)).hasMessageContaining("below 1 is committed");
+    assertThatThrownBy(() -> log.truncateTo(0)).hasMessageContaining("below 1 are committed");
     assertThat(log.truncateToEndOffset(new OffsetAndEpoch(1, 1))).isEqualTo(1);
     assertThat(topics(log)).containsExactly("a");
   }
@@ -170,7 +170,7 @@ class MetadataRaftLogTest {
     life();
     long changes = disk.faults().changes();
     assertThat(changes).isGreaterThan(20);
-    for (long change = 0; change < 8 * changes; change++) { // each with several losses of power
+    for (long change = 0; change < 8 * changes; change++) { // several power losses for each change
       disk = new VirtualDisk(3);
       disk.faults().powerOffAt(change % changes);
       List<String> synced = new ArrayList<>();
@@ -195,7 +195,7 @@ class MetadataRaftLogTest {
     life(new ArrayList<>());
   }
 
-  /** So many that a batch of them lies in several pages of the disk. */
+  /** Enough topics for their batch to span several disk pages. */
   private static String[] manyTopics(String begin) {
     String[] topics = new String[120];
     for (int i = 0; i < topics.length; i++) {
@@ -204,7 +204,7 @@ class MetadataRaftLogTest {
     return topics;
   }
 
-  /** Tells of what is synced. */
+  /** Adds each topic to {@code synced} once it is synced. */
   private void life(List<String> synced) throws IOException {
     MetadataRaftLog log = open();
     log.appendAsLeader(batch(0, 1, "a"), 1);
@@ -229,10 +229,10 @@ class MetadataRaftLogTest {
     log.close();
   }
 
-  /** Its pages count as synced for the system, so that one more sync would not write them. */
+  /** After a failed sync the kernel treats the pages as clean, so another sync alone would not write them. */
   @Test
   void whatAProcessCouldNotSyncBeforeItWasKilledIsSyncedByTheNext() throws IOException {
-    for (int batches = 0; batches < 4; batches++) { // of a follower; none of them: a leader's
+    for (int batches = 0; batches < 4; batches++) { // a follower's batches; 0 means a leader's append
       disk = new VirtualDisk(batches);
       disk.faults().failedSyncsDrop(true);
       MetadataRaftLog log = open();
@@ -255,7 +255,7 @@ class MetadataRaftLogTest {
     for (int i = 0; i < some.length; i++) {
       some[i] = batch(1 + i, 1, "b" + i);
     }
-    // The note of several batches is synced before them.
+    // With several batches, the unsynced marker is synced first.
     disk.faults().failNext(Change.SYNC, batches > 1 ? 1 : 0);
     assertThatThrownBy(
             () -> {
@@ -342,7 +342,7 @@ class MetadataRaftLogTest {
     MetadataRaftLog log = withTenTopics();
     log.appendAsLeader(batch(10, 1, "open"), 1);
     assertThatThrownBy(() -> log.createNewSnapshot(new OffsetAndEpoch(11, 1)))
-        .hasMessageContaining("not committed");
+        .hasMessageContaining("uncommitted records");
     writeSnapshot(log, 4, 1);
     assertThat(log.createNewSnapshot(new OffsetAndEpoch(4, 1))).isEmpty();
     try (RawSnapshotWriter dropped =

@@ -21,7 +21,7 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.junit.jupiter.api.Test;
 
-/** The metadata log with snapshots: whatever happens, it leads to the same topics. */
+/** The metadata log with snapshots must yield the same topics after any failure. */
 class MetadataSnapshotTest {
   private static final Uuid DIRECTORY = new Uuid(4, 4);
   private static final SnapshotSettings SMALL = new SnapshotSettings(600, 0);
@@ -29,7 +29,7 @@ class MetadataSnapshotTest {
   private final VirtualClock clock = new VirtualClock(1_700_000_000_000L);
   private VirtualDisk disk = new VirtualDisk(1);
 
-  /** A state machine as simple as can be: the topics in the order in which they came. */
+  /** A minimal state machine: the list of topics in commit order. */
   private final class Life implements MetadataLog.Completion {
     private final List<String> topics = new ArrayList<>();
     private final List<String> committed = new ArrayList<>();
@@ -221,7 +221,7 @@ class MetadataSnapshotTest {
     }
     assertThatThrownBy(() -> new Life(SMALL))
         .isInstanceOf(CorruptLog.class)
-        .hasMessageContaining("no snapshot there holds what was before")
+        .hasMessageContaining("no snapshot covers the earlier records")
         .hasMessageContaining("restore");
   }
 

@@ -27,10 +27,10 @@ final class QuorumCluster {
   }
 
   /**
-   * Formats the machines; nothing runs yet. Voters have the ids from 1 on, observers follow.
-   *
-   * @param reader gets a line for each event; null for the hash alone
-   */
+ * Formats the machines without starting them. Voter ids start at 1, and observer ids follow.
+ *
+ * @param reader receives a line for each event; null to compute only the hash
+ */
   QuorumCluster(
       long seed,
       int voterCount,
@@ -91,7 +91,7 @@ final class QuorumCluster {
     members.forEach(QuorumMember::start);
   }
 
-  /** The member that is active in the highest epoch; null without one. */
+  /** The active member with the highest epoch, or null. */
   @Nullable QuorumMember active() {
     QuorumMember newest = null;
     int newestEpoch = -1;
@@ -107,12 +107,12 @@ final class QuorumCluster {
     return newest;
   }
 
-  /** Lets time pass until a member is active. */
+  /** Advances time until a member is active. */
   QuorumMember awaitActive() {
     return awaitActiveOtherThan(0);
   }
 
-  /** Lets time pass until a member with another id is active. */
+  /** Advances time until a member with another id is active. */
   QuorumMember awaitActiveOtherThan(int id) {
     boolean came =
         scheduler.runUntil(
@@ -128,7 +128,7 @@ final class QuorumCluster {
     return active;
   }
 
-  /** Appends on a member and lets time pass until the end is known; true if it committed. */
+  /** Appends on a member and advances time until the append completes. Returns true if it committed. */
   boolean append(QuorumMember on, String topic, long limitMs) {
     Boolean[] committed = {null};
     on.append(
@@ -148,7 +148,7 @@ final class QuorumCluster {
     return committed[0] != null && committed[0];
   }
 
-  /** Lets time pass until all members that run were told of exactly these topics. */
+  /** Advances time until all running members have received exactly these topics. */
   boolean awaitTopics(List<String> expected) {
     return scheduler.runUntil(
         () ->

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Histories with faults from many seeds; each can be repeated from its seed. */
+/** Histories with faults from many seeds. A seed reproduces its history. */
 @Tag("slow")
 class QuorumFaultsTest {
   private static final long ROUNDS = Long.getLong("tidemark.rounds", 1);
@@ -67,7 +67,7 @@ class QuorumFaultsTest {
     }
   }
 
-  /** Prints the trace hash of the history of a seed, and with a second argument every event. */
+  /** Prints the trace hash of a seed's history and, with a second argument, every event. */
   public static void main(String[] args) throws IOException {
     List<String> lines = new ArrayList<>();
     long hash = hash(Long.parseLong(args[0]), lines);

@@ -15,10 +15,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A history of a quorum of three voters and two observers, drawn from a seed: topics are added all
- * along while nodes die, lose power, freeze and are cut off; then all is healed, and must agree.
- */
+/** A seeded history of three voters and two observers. Topics are added throughout while nodes die, lose power, freeze and are partitioned. Then the faults are healed, and all members must agree. */
 final class QuorumHistory {
   private static final int VOTERS = 3;
   private static final int OBSERVERS = 2;
@@ -29,7 +26,7 @@ final class QuorumHistory {
   final QuorumCluster cluster;
   final Map<String, Integer> faults = new TreeMap<>();
   final List<String> acknowledged = new ArrayList<>();
-  private final Map<String, Integer> acknowledgedBefore = new TreeMap<>(); // it was asked for
+  private final Map<String, Integer> acknowledgedBefore = new TreeMap<>(); // per topic: the number acknowledged before its append
   private final SeededRandomness random;
   private @Nullable QuorumMember losingPower;
   private boolean calm;
@@ -41,7 +38,7 @@ final class QuorumHistory {
     cluster.members.forEach(one -> one.machine().disk().faults().failedSyncsDrop(true));
   }
 
-  /** Lets so much time pass with faults, then heals and checks. */
+  /** Runs with faults for this long, then heals and checks. */
   void run(long ms) {
     cluster.startAll();
     later(BETWEEN_APPENDS_MS, this::appendNext);
@@ -53,7 +50,7 @@ final class QuorumHistory {
     check();
   }
 
-  /** A loss of power in the middle of a change of the disk ends the event in which it happens. */
+  /** A power loss during a disk change aborts the running event. */
   private void runFor(long ms) {
     long endNs = cluster.scheduler.nowNs() + ms * 1_000_000;
     while (cluster.scheduler.nowNs() < endNs) {
@@ -91,7 +88,7 @@ final class QuorumHistory {
 
             @Override
             public void onFailed(Throwable cause) {
-              // It may be there or not.
+              // The topic may or may not be committed.
             }
           });
     }
@@ -196,7 +193,7 @@ final class QuorumHistory {
     }
   }
 
-  // --- the end ---
+  // --- final checks ---
 
   private void check() {
     QuorumMember active = cluster.awaitActive();
@@ -209,15 +206,11 @@ final class QuorumHistory {
     assertThat(leading).as("active members").isEqualTo(1);
   }
 
-  /**
-   * What was acknowledged before something was asked for lies before it. No more: a leader that was
-   * frozen learns late that its last append was committed, and acknowledges it after its successor
-   * has acknowledged what came behind it.
-   */
+  /** Checks that a topic follows every topic that was acknowledged before its append started. Acknowledgment order proves no more: a frozen leader learns late that its last append committed, and acknowledges it after its successor has acknowledged later appends. */
   private void checkOrder(List<String> all) {
     Map<String, Integer> places = new TreeMap<>();
     all.forEach(topic -> places.put(topic, places.size()));
-    List<Integer> highestOfFirst = new ArrayList<>(List.of(-1)); // by how many acknowledged
+    List<Integer> highestOfFirst = new ArrayList<>(List.of(-1)); // indexed by the number acknowledged
     for (String topic : acknowledged) {
       int place = requireNonNull(places.get(topic));
       highestOfFirst.add(Math.max(highestOfFirst.get(highestOfFirst.size() - 1), place));

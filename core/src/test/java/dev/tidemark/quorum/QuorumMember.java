@@ -13,10 +13,7 @@ import org.apache.kafka.common.metadata.TopicRecord;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A node of the quorum on a simulated machine. Its state machine is as simple as can be: the names
- * of the topics, in the order in which they came.
- */
+/** A quorum node on a simulated machine. Its state machine is the list of topic names in commit order. */
 final class QuorumMember implements MetadataLog.Listener {
   static final int PORT = 9093;
   static final String LISTENER = "CONTROLLER";
@@ -73,12 +70,12 @@ final class QuorumMember implements MetadataLog.Listener {
     return log;
   }
 
-  /** The names it was told of in this life. */
+  /** The topic names received in this incarnation. */
   List<String> topics() {
     return topics;
   }
 
-  /** The leaders it was told of in this life. */
+  /** The leader changes received in this incarnation. */
   List<Leadership> heard() {
     return heard;
   }
@@ -87,7 +84,7 @@ final class QuorumMember implements MetadataLog.Listener {
     return log != null && !heard.isEmpty() && heard.get(heard.size() - 1).isActive();
   }
 
-  /** True when its process ended because its disk failed at the start. */
+  /** Whether the process exited because its disk failed during startup. */
   boolean couldNotStart() {
     return couldNotStart;
   }
@@ -125,7 +122,7 @@ final class QuorumMember implements MetadataLog.Listener {
             started.start(this);
           } catch (IOException e) {
             couldNotStart = true;
-            machine.exited(); // as a process does that cannot start
+            machine.exited(); // as a process does when startup fails
             log = null;
           }
         });
@@ -141,14 +138,14 @@ final class QuorumMember implements MetadataLog.Listener {
     log = null;
   }
 
-  /** Runs something on its control shard; dropped if it dies before. */
+  /** Runs an event on the control shard, unless the process dies first. */
   void run(Runnable event) {
     if (shard != null) {
       shard.execute(event);
     }
   }
 
-  /** Asks it, as the active controller or not, to add a topic. */
+  /** Tries to append a topic, whether or not this member is the active controller. */
   void append(String topic, MetadataLog.Completion completion) {
     run(() -> log().append(List.of(record(topic)), completion));
   }

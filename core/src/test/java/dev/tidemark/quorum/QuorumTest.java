@@ -234,7 +234,7 @@ class QuorumTest {
     assertThat(cluster.awaitTopics(topics)).isTrue();
   }
 
-  /** The error code of the answer, once it has come. */
+  /** Sends a request and returns the error code of its response. */
   private static short ask(QuorumCluster cluster, QuorumMember whom, int version, ApiMessage what) {
     Short[] error = {null};
     whom.run(
@@ -278,7 +278,7 @@ class QuorumTest {
     appendSome(cluster, first, 5);
     assertThat(cluster.awaitTopics(topics)).isTrue();
     for (int id : new int[] {2, 3}) {
-      cluster.scheduler.runForMs(1_000); // who lags behind is refused
+      cluster.scheduler.runForMs(1_000); // a lagging observer is rejected
       assertThat(ask(cluster, first, 1, addition(cluster.member(id)))).isZero();
     }
     appendSome(cluster, first, 5);

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What any member was ever told, which no member may ever be told otherwise. */
+/** Records every commit and leader that any member has seen, and checks that no member contradicts them. */
 final class QuorumTruth {
   private record Told(long baseOffset, int epoch, List<String> topics) {}
 
@@ -28,7 +28,7 @@ final class QuorumTruth {
     }
   }
 
-  /** A snapshot holds what was told below its end, which somebody was told before. */
+  /** A snapshot must hold exactly the topics already seen committed below its end offset. */
   void onSnapshot(int nodeId, long lastOffset, List<String> topics) {
     List<String> expected = new ArrayList<>();
     batches.headMap(lastOffset, true).values().forEach(told -> expected.addAll(told.topics()));
@@ -49,7 +49,7 @@ final class QuorumTruth {
     }
   }
 
-  /** All topics in their order. */
+  /** All topics in commit order. */
   List<String> topics() {
     List<String> all = new ArrayList<>();
     batches.values().forEach(told -> all.addAll(told.topics()));

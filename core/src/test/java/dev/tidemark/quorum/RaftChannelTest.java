@@ -52,7 +52,7 @@ class RaftChannelTest {
               List.of(),
               Map.of()));
 
-  /** Lets fetches wait and answers votes. */
+  /** Holds fetches and responds to votes. */
   private static final class Server implements Connection.Listener {
     private boolean waits;
 

@@ -43,7 +43,7 @@ class SingleVoterLogTest {
     return records;
   }
 
-  /** What a listener and a completion heard. */
+  /** Records the calls to a listener and a completion. */
   private static final class Heard implements MetadataLog.Completion {
     final List<String> names = new ArrayList<>();
     final List<MetadataBatch> batches = new ArrayList<>();
@@ -232,7 +232,7 @@ class SingleVoterLogTest {
 
     Heard next = new Heard();
     log.append(topics("b"), next);
-    assertThat(next.failure).hasMessageContaining("failed a moment ago");
+    assertThat(next.failure).hasMessageContaining("offline after a failure");
     assertThat(next.names).isEmpty();
   }
 
@@ -251,7 +251,7 @@ class SingleVoterLogTest {
     return disk.root().directory("__cluster_metadata-0");
   }
 
-  /** The log's file after an unclean end, with where each of three appends ends in it. */
+  /** Leaves the log as after an unclean shutdown, and returns the file position after each of three appends. */
   private List<Long> endsOfThreeAppends() throws IOException {
     List<Long> ends = new ArrayList<>();
     SingleVoterLog log = open();
@@ -341,8 +341,8 @@ class SingleVoterLogTest {
           assertThatThrownBy(() -> log.start(batch -> {}))
               .as("cut at %s, start %s", end, start)
               .isInstanceOf(CorruptLog.class)
-              .hasMessageContaining("ended at 6 when it was closed in order")
-              .hasMessageContaining("Restore the folder from a copy");
+              .hasMessageContaining("ended at 6 at the last clean shutdown")
+              .hasMessageContaining("Restore the directory from a backup");
         }
       }
       assertThat(disk.faults().changes()).isEqualTo(changes);

@@ -14,7 +14,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A sole voter whose peer claims that there is another leader or candidate. */
+/** A single voter that receives requests from a supposed other leader or candidate. */
 class StandaloneVoterGuardTest {
   private static final String TOPIC = Topic.CLUSTER_METADATA_TOPIC_NAME;
 

@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;
 
-/** A controller of one partition: commits what a test tells it, answers ISR proposals in turn. */
+/** A controller for one partition. It commits the test's changes and handles ISR proposals in order. */
 final class ControllerStub implements IsrProposals {
-  /** A broker as the metadata knows it. */
+  /** A broker's state in the metadata. */
   record BrokerState(long epoch, boolean fenced) {}
 
-  /** All that is committed at one moment. */
+  /** The committed metadata at one moment. */
   record Metadata(CommittedPartition partition, Map<Integer, BrokerState> brokers) {}
 
   private record Asked(IsrProposal proposal, Reply reply) {}
@@ -47,7 +47,7 @@ final class ControllerStub implements IsrProposals {
     brokers.put(broker, new BrokerState(brokers.get(broker).epoch(), fenced));
   }
 
-  /** Takes a broker out of the ISR, unless it is the last one in it. */
+  /** Removes a broker from the ISR, unless it is the last member. */
   void removeFromIsr(int broker) {
     List<Integer> left = new ArrayList<>(partition.isr());
     left.remove(Integer.valueOf(broker));
@@ -98,21 +98,21 @@ final class ControllerStub implements IsrProposals {
     return asked.getFirst().proposal();
   }
 
-  /** Decides on the oldest proposal and answers. */
+  /** Decides the oldest proposal and responds. */
   void answerNext() {
     Asked next = asked.removeFirst();
     Errors error = decide(next.proposal());
     next.reply().onReply(error, error == Errors.NONE ? committed() : null);
   }
 
-  /** Decides on the oldest proposal; the answer is another one, as when it is lost. */
+  /** Decides the oldest proposal but responds with this error, as when the response is lost. */
   void decideAndAnswer(Errors instead) {
     Asked next = asked.removeFirst();
     decide(next.proposal());
     next.reply().onReply(instead, null);
   }
 
-  /** Answers the oldest proposal without a decision. */
+  /** Rejects the oldest proposal without deciding it. */
   void refuseNext(Errors error) {
     asked.removeFirst().reply().onReply(error, null);
   }

@@ -14,7 +14,7 @@ class DamagedTruncationTest {
 
   private ReplicaCluster cluster;
 
-  /** Broker 1 has led, and holds three records that its successor never got. */
+  /** Broker 1 is the former leader, with three records that its successor never got. */
   private PartitionLog divergeWithDamage(int damaged, int field, int mask) throws IOException {
     cluster = new ReplicaCluster(2, 1).start();
     for (int i = 0; i < BATCHES; i++) {
@@ -31,7 +31,7 @@ class DamagedTruncationTest {
     return log;
   }
 
-  /** It would remove the damage along with committed records, and fetch from above them. */
+  /** The truncation would remove committed records along with the damage, and the follower would fetch from above them. */
   @ParameterizedTest
   @CsvSource({"1, 7, 64", "3, 7, 4", "0, 2, 1"})
   void aRaisedBaseOffsetDoesNotMoveTheTruncationDown(int damaged, int field, int mask)
@@ -44,7 +44,7 @@ class DamagedTruncationTest {
     assertThat(log.isDamaged()).isTrue();
   }
 
-  /** No other replica has these records, so no repair would ever let the truncation go on. */
+  /** No other replica has these records, so no repair could ever unblock the truncation. */
   @ParameterizedTest
   @CsvSource({"5, 9, 1", "6, 11, 1", "5, 8, 128"})
   void aTailThatCannotBeReadFailsTheReplica(int damaged, int field, int mask) throws IOException {

@@ -7,7 +7,7 @@ import dev.tidemark.replica.LostTailEntry.State;
 import dev.tidemark.virtual.VirtualClock;
 import org.junit.jupiter.api.Test;
 
-/** What a new leader knows of the log of the one before it. */
+/** A new leader's estimate of the records that only its predecessor had. */
 class ElectionLossTest {
   private static final int OLD = 1;
   private static final int ELECTED_END = 5;
@@ -34,7 +34,7 @@ class ElectionLossTest {
   void itIsExactOnceTheOldLeaderHasCutItsLog() {
     ElectionLoss loss = loss(7);
     assertThat(loss.offsets()).isEqualTo(2);
-    loss.onFetch(2, 9, DIVERGES); // somebody else
+    loss.onFetch(2, 9, DIVERGES); // another follower
     assertThat(loss.offsets()).isEqualTo(2);
     loss.onFetch(OLD, 9, DIVERGES);
     loss.onFetch(OLD, 8, DIVERGES);
@@ -43,13 +43,13 @@ class ElectionLossTest {
     assertThat(loss.certainty()).isEqualTo(State.EXACT);
     assertThat(loss.startOffset()).isEqualTo(4);
     assertThat(loss.endOffset()).isEqualTo(9);
-    loss.onFetch(OLD, 12, DIVERGES); // another loss, which is told elsewhere
+    loss.onFetch(OLD, 12, DIVERGES); // a separate loss, which is reported elsewhere
     loss.onFetch(OLD, 2, null);
     assertThat(loss.startOffset()).isEqualTo(4);
     assertThat(loss.endOffset()).isEqualTo(9);
   }
 
-  /** What it never synced is lost as well. */
+  /** Records that the old leader never synced are lost as well. */
   @Test
   void anOldLeaderThatComesBackWithLessThanWasSeenLostWhatWasSeen() {
     ElectionLoss loss = loss(7);
@@ -81,14 +81,14 @@ class ElectionLossTest {
     assertThat(loss.offsets()).isZero();
   }
 
-  /** As with another disk: its log does not diverge, for there is none. */
+  /** As after a disk replacement: an empty log does not diverge. */
   @Test
   void anOldLeaderThatComesBackWithoutItsLogLeavesNobodyWhoKnows() {
     ElectionLoss loss = loss(7);
     loss.onFetch(OLD, 0, null);
     assertThat(loss.certainty()).isEqualTo(State.GONE);
     assertThat(loss.offsets()).isEqualTo(2);
-    loss.onFetch(OLD, 7, null); // by now it has copied so much from here
+    loss.onFetch(OLD, 7, null); // by now it has replicated this much from the new leader
     assertThat(loss.certainty()).isEqualTo(State.GONE);
   }
 

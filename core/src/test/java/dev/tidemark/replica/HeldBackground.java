@@ -3,7 +3,7 @@ package dev.tidemark.replica;
 import dev.tidemark.env.Background;
 import java.util.ArrayDeque;
 
-/** Slow work that is done when the test says so. */
+/** Background work that runs only when the test says so. */
 public final class HeldBackground implements Background {
   private final ArrayDeque<Runnable> works = new ArrayDeque<>();
 
@@ -27,12 +27,12 @@ public final class HeldBackground implements Background {
     return works.size();
   }
 
-  /** The process is gone: the oldest work is never done. */
+  /** Drops the oldest task, as when the process dies. */
   void dropNext() {
     works.remove();
   }
 
-  /** Does the oldest work and tells of its end. */
+  /** Runs the oldest task and its completion. */
   public void runNext() {
     works.remove().run();
   }

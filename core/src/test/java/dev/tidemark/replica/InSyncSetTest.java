@@ -136,7 +136,7 @@ class InSyncSetTest {
     assertThat(isr.committed()).containsExactly(1);
     assertThat(isr.partitionEpoch()).isEqualTo(8);
     assertThat(isr.smallestEnd(10, 10, now())).isEqualTo(10);
-    assertThat(changes).isEqualTo(1); // KAFKA-13091: whoever computes is told
+    assertThat(changes).isEqualTo(1); // KAFKA-13091: the owner is notified to recompute the high watermark
   }
 
   @Test
@@ -202,7 +202,7 @@ class InSyncSetTest {
     assertThat(isr.onMetadata(state(9, List.of(1, 2, 3), List.of(1, 2)), now())).isTrue();
     assertThat(isr.proposed()).isNull();
     timers.advanceMs(InSyncSet.METADATA_PAUSE_MS);
-    assertThat(proposals).hasSize(1); // the timer of the old one does nothing
+    assertThat(proposals).hasSize(1); // the old proposal's timer does nothing
   }
 
   @Test

@@ -227,9 +227,7 @@ class LostTailsTest {
     log.truncateTo(1);
   }
 
-  /**
-   * The tail may have gone in parts if power went off within the truncation; nothing is missing.
-   */
+  /** A power loss during the truncation may split the tail into parts, but no batch may be missing. */
   private void checkKept(ByteBuffer removed, long change) throws Exception {
     List<LostTail> all = new LostTails(ReplicaCluster.ID, folder(), 1 << 20).all();
     assertThat(all).as("change %d", change).isNotEmpty();

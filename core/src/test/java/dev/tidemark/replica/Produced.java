@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
-/** What became of a batch that a test handed to a leader. */
+/** The outcome of a batch that a test sent to a leader. */
 final class Produced implements WaitingAcknowledgement {
   final List<String> values;
   long baseOffset = -1;
@@ -28,7 +28,7 @@ final class Produced implements WaitingAcknowledgement {
     return answers.equals(List.of(Errors.NONE));
   }
 
-  /** The answer, of which there must be exactly one. */
+  /** The result, which must have been reported exactly once. */
   Errors answer() {
     if (answers.size() != 1) {
       throw new AssertionError(values + " got " + answers.size() + " answers: " + answers);

@@ -18,11 +18,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
-/**
- * The replicas of one partition on brokers 1 to n, each on a disk of its own, and a controller.
- * Nothing happens by itself: a test takes every step by hand. Broker 1 leads at first, all are in
- * sync.
- */
+/** The replicas of one partition on brokers 1 to n, each with its own disk, and a controller. The test drives every step. Initially broker 1 leads and all replicas are in sync. */
 final class ReplicaCluster {
   static final LogId ID = new LogId("events", 0, new Uuid(7, 8));
   private static final int MAX_BYTES = 1 << 20;
@@ -89,14 +85,14 @@ final class ReplicaCluster {
     return role == null ? -1 : role.highWatermark();
   }
 
-  /** What a reader at this replica gets from the log start on. */
+  /** The values that a consumer can read from this replica, from the log start offset. */
   List<String> readable(int id) {
     return StoredRecord.below(node(id).log, highWatermark(id)).stream()
         .map(StoredRecord::value)
         .toList();
   }
 
-  /** All that is in a log, as in "[(0,a), (1,x)]". */
+  /** The whole log, as in "[(0,a), (1,x)]". */
   String log(int id) {
     return StoredRecord.below(node(id).log, end(id)).toString();
   }
@@ -134,10 +130,10 @@ final class ReplicaCluster {
 
   // --- replication ---
 
-  /** A question of a follower that its leader has answered, on its way back. */
+  /** A leader's response to a follower's fetch that has not been delivered yet. */
   record OnItsWay(int follower, int life, FetchPosition asked, LeaderAnswer answer) {}
 
-  /** One whole round: a follower asks what it needs and hears the answer. */
+  /** Runs one round trip: the follower sends its next request and handles the response. */
   FollowerStep fetch(int id) throws IOException {
     ReplicaNode node = node(id);
     FollowerStep step = node.follower().step();
@@ -162,7 +158,7 @@ final class ReplicaCluster {
     return FollowerStep.BACK_OFF;
   }
 
-  /** A follower asks its leader, which answers; the answer has not arrived. */
+  /** Sends a follower's fetch to its leader, and returns the response without delivering it. */
   OnItsWay ask(int id) throws IOException {
     return ask(id, MAX_BYTES);
   }
@@ -173,7 +169,7 @@ final class ReplicaCluster {
     return new OnItsWay(id, node.life, asked, answer(node, asked, maxBytes));
   }
 
-  /** As when the records of the answer had no room in it. */
+  /** Sends a fetch whose response has no space for records. */
   OnItsWay askForNothing(int id) throws IOException {
     OnItsWay full = ask(id);
     LeaderAnswer answer = full.answer();
@@ -227,7 +223,7 @@ final class ReplicaCluster {
         null);
   }
 
-  /** An answer arrives. */
+  /** Delivers a response to its follower. */
   FollowerStep hear(OnItsWay answer) throws IOException {
     ReplicaNode node = node(answer.follower());
     if (node.life != answer.life() || !(node.role instanceof PartitionFollower follower)) {
@@ -236,7 +232,7 @@ final class ReplicaCluster {
     return node.afterCut(follower.onAnswer(answer.asked(), answer.answer()));
   }
 
-  /** Rounds of all followers that are up until none of them brings anything new. */
+  /** Lets all running followers fetch until nothing changes. */
   void catchUp() throws IOException {
     for (int round = 0; round < 20; round++) {
       for (ReplicaNode node : nodes.values()) {
@@ -250,10 +246,10 @@ final class ReplicaCluster {
 
   // --- control ---
 
-  /** False when brokers learn what is committed only from {@link #tell}. */
+  /** If false, brokers apply committed metadata only on {@link #tell}. */
   boolean tellsAtOnce = true;
 
-  /** All that are up learn what is committed. */
+  /** Applies the committed metadata on all running brokers. */
   void tellAll() {
     for (ReplicaNode node : nodes.values()) {
       tell(node.id);
@@ -271,14 +267,14 @@ final class ReplicaCluster {
     tellAllAtOnce();
   }
 
-  /** The process ends; the kernel keeps what it wrote. The controller notices. */
+  /** Kills the process; its writes survive in the page cache. The controller notices. */
   void kill(int id) {
     stop(id);
     node(id).disk.processKill();
     fence(id);
   }
 
-  /** Power is lost; the seed decides what is left of the unsynced. The controller notices. */
+  /** Powers off the broker; the seed decides which unsynced writes survive. The controller notices. */
   void losePower(int id, long seed) {
     stop(id);
     node(id).disk.powerLoss(seed);
@@ -291,7 +287,7 @@ final class ReplicaCluster {
     node.down();
   }
 
-  /** Its session has ended. If it lives and leads, nobody leads until the next election. */
+  /** Expires the broker's session. If it is a live leader, the partition has no leader until the next election. */
   void fence(int id) {
     controller.setFenced(id, true);
     controller.removeFromIsr(id);
@@ -307,10 +303,7 @@ final class ReplicaCluster {
     }
   }
 
-  /**
-   * Comes back with what is on its disk, under a new registration. If it still counted as the
-   * leader it does no more: what it had in mind is gone, so it needs a new epoch (KAFKA-10527).
-   */
+  /** Restarts the broker from its disk under a new registration. It loses any leadership: its in-memory state is gone, so it needs a new epoch (KAFKA-10527). */
   void restart(int id) throws IOException {
     ReplicaNode node = node(id);
     node.ownEpoch = controller.register(id);

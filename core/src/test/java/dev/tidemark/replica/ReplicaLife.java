@@ -16,14 +16,9 @@ import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A life of a partition with three replicas that a seed determines: writes, fetches whose answers
- * are late or lost, ISR proposals likewise, metadata that reaches brokers at different times,
- * elections, crashes, losses of power.
+ * A seeded history of a partition with three replicas: writes, fetches and ISR proposals with late or lost responses, metadata that reaches brokers at different times, elections, crashes and power losses.
  *
- * <p>In a clean life leaders are elected from the ISR, and power is lost only where what was
- * promised covers it: on a topic that syncs anywhere, otherwise never by the last that is in sync.
- * Then nothing acknowledged is lost. In an unclean one anybody is elected, but no power is lost:
- * then all that is lost is in a lost tail.
+ * <p>A clean history elects leaders from the ISR, and loses power only where the guarantees cover it: anywhere on a syncing topic, and otherwise never on the last in-sync replica. No acknowledged record may be lost. An unclean history elects any replica but never loses power. Every lost record must then be in a lost tail.
  */
 final class ReplicaLife {
   private static final int REPLICAS = 3;
@@ -73,7 +68,7 @@ final class ReplicaLife {
     heal();
   }
 
-  /** A controller elects as soon as it can; here sometimes only after a while. */
+  /** A real controller elects as soon as it can; this one sometimes waits. */
   private void leaderless(int step) {
     int leader = cluster.controller.partition.leaderId();
     if (step % 10 == 0 && (leader < 0 || !cluster.node(leader).isUp())) {
@@ -226,9 +221,9 @@ final class ReplicaLife {
     }
   }
 
-  // --- what must hold ---
+  // --- invariants ---
 
-  /** No reader of one replica sees the high watermark go back within a leader epoch. */
+  /** Checks that no replica's high watermark decreases within a leader epoch. */
   private void checkReaders() {
     for (ReplicaNode node : cluster.nodes()) {
       PartitionReplica role = node.role;
@@ -287,7 +282,7 @@ final class ReplicaLife {
     }
   }
 
-  /** Faults end: all come to agree, all is in sync again, nothing acknowledged is missing. */
+  /** Ends the faults. All replicas must converge and rejoin the ISR, with no acknowledged record missing. */
   private void heal() throws Exception {
     cluster.controller.holdsProposals = false;
     cluster.tellsAtOnce = true;
@@ -314,7 +309,7 @@ final class ReplicaLife {
     checkHealed();
   }
 
-  /** What a leader appended is in its log, or it knows that it is not. */
+  /** Checks that every record that this node appended as leader is in its log or known to be lost. */
   private void checkNothingVanished(ReplicaNode node) throws Exception {
     List<StoredRecord> there = StoredRecord.below(node.log, node.log.logEndOffset());
     Set<String> known = new HashSet<>();

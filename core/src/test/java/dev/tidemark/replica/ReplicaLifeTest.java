@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Repeat a life with {@code -Dsurefire.extra=-Dtidemark.seed=N}. */
+/** Repeat a history with {@code -Dsurefire.extra=-Dtidemark.seed=N}. */
 @Tag("slow")
 class ReplicaLifeTest {
   private static final long ROUNDS = Long.getLong("tidemark.rounds", 1);
   private static final long FIRST_SEED = Long.getLong("tidemark.seed", 0);
   private static final int STEPS = 600;
 
-  /** What was reached in all lives of a test. */
+  /** The cases that the histories of a test have covered. */
   private static final class Reached {
     private long acknowledged;
     private long elections;
@@ -45,10 +45,7 @@ class ReplicaLifeTest {
     assertThat(reached.powerLosses).isGreaterThan(lives / 2);
   }
 
-  /**
-   * The log start of a new leader hid where a follower had parted from it, and that follower's own
-   * log start was lost with the power.
-   */
+  /** Regression: a new leader's log start offset hid where a follower had diverged, and a power loss reverted the follower's own log start offset. */
   @Test
   void whatALeadersLogStartHidesDoesNotComeBack() throws Exception {
     new ReplicaLife(878, true).run(STEPS);

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A broker with one replica: its disk, its view of the metadata, its role. */
+/** A broker with one replica: its disk, its view of the metadata and its role. */
 final class ReplicaNode implements BrokerRegistry, Checkpoints {
   private static final long LOST_TAIL_MAX_BYTES = 1 << 20;
 
@@ -35,7 +35,7 @@ final class ReplicaNode implements BrokerRegistry, Checkpoints {
   long checkpointedHighWatermark;
   private long recoveryPoint;
 
-  /** The rounds of this life: what was asked in an earlier one is never answered. */
+  /** Counts restarts. A fetch from an earlier incarnation never gets its response. */
   int life;
 
   ReplicaNode(
@@ -79,13 +79,13 @@ final class ReplicaNode implements BrokerRegistry, Checkpoints {
     replica = new HostedReplica(log, checkpointedHighWatermark, context(), RoleListener.NONE);
   }
 
-  /** Applies what is committed: the role it names. */
+  /** Applies committed metadata and assumes the role that it assigns. */
   void apply(ControllerStub.Metadata metadata) {
     view = metadata;
     role = replica.apply(metadata.partition(), minInSync);
   }
 
-  /** The process is gone; what it had in mind too. */
+  /** Drops the in-memory state, as when the process dies. */
   void down() {
     role = null;
     life++;
@@ -95,14 +95,14 @@ final class ReplicaNode implements BrokerRegistry, Checkpoints {
     }
   }
 
-  /** Does all slow work, one after the other. */
+  /** Runs all background work, in order. */
   void work() {
     while (background.size() > 0) {
       background.runNext();
     }
   }
 
-  /** The step after this one, once what its log has to lose is kept and cut off. */
+  /** Finishes any pending truncation, including saving its tail, and returns the next step. */
   FollowerStep afterCut(FollowerStep step) {
     if (step != FollowerStep.AWAIT_CUT) {
       return step;
@@ -113,7 +113,7 @@ final class ReplicaNode implements BrokerRegistry, Checkpoints {
     return follower().step();
   }
 
-  /** What truncations have removed from its log. */
+  /** The tails that truncations have removed from the log. */
   List<LostTail> lostTails() throws IOException {
     return new LostTails(ReplicaCluster.ID, log.folder(), LOST_TAIL_MAX_BYTES).all();
   }

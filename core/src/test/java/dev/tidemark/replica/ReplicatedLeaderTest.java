@@ -103,7 +103,7 @@ class ReplicatedLeaderTest {
     cluster.leader(1).checkInSync();
     cluster.controller.decideAndAnswer(Errors.REQUEST_TIMED_OUT);
     assertThat(cluster.controller.partition.isr()).containsExactly(1);
-    assertThat(waits.isPending()).isTrue(); // it cannot know
+    assertThat(waits.isPending()).isTrue(); // the leader cannot know that the shrink committed
     cluster.timers.advanceMs(InSyncSet.RETRY_PAUSE_MS);
     cluster.controller.answerNext();
     assertThat(cluster.leader(1).inSyncReplicas()).containsExactly(1);
@@ -117,7 +117,7 @@ class ReplicatedLeaderTest {
     cluster.fence(2);
     cluster.controller.setFenced(2, false);
     cluster.tellAll();
-    cluster.controller.setFenced(2, true); // the leader has not heard of it
+    cluster.controller.setFenced(2, true); // the leader has not applied this yet
     cluster.fetch(2);
     assertThat(cluster.controller.proposals).isEqualTo(1);
     assertThat(cluster.leader(1).inSyncReplicas()).containsExactly(1);
@@ -130,7 +130,7 @@ class ReplicatedLeaderTest {
     ReplicaCluster cluster = new ReplicaCluster(3, 2).start();
     cluster.produce(1, ALL, "a");
     cluster.catchUp();
-    cluster.fence(3); // as a broker that stops is, and it keeps fetching
+    cluster.fence(3); // like a broker in controlled shutdown, which keeps fetching
     cluster.fetch(3);
     Produced waits = cluster.produce(1, ALL, "b");
     cluster.fetch(2);
@@ -244,7 +244,7 @@ class ReplicatedLeaderTest {
 
   @Test
   void aLeaderForANewEpochForgetsWhereItsFollowersWere() throws Exception {
-    // Somebody else led meanwhile: what a follower had then it may have truncated since.
+    // Another broker led in between, so a follower may have truncated since its last fetch here.
     ReplicaCluster cluster = new ReplicaCluster(3, 2).start();
     cluster.produce(1, LEADER, "a");
     cluster.catchUp();
@@ -256,7 +256,7 @@ class ReplicatedLeaderTest {
     cluster.tell(3);
     cluster.fetch(3); // 3 truncates for 2
     assertThat(cluster.end(3)).isEqualTo(1);
-    cluster.elect(1); // 1 never heard of 2
+    cluster.elect(1); // 1 never saw that 2 was leader
 
     FetchPosition second = cluster.follower(2).position();
     assertThat(second.fetchOffset()).isEqualTo(1);

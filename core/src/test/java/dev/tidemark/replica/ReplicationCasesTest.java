@@ -10,7 +10,7 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** Sequences of events that replicated logs once got wrong; each stands for its kind. */
+/** Sequences of events that caused bugs in replicated logs, one for each kind of bug. */
 class ReplicationCasesTest {
   private static final boolean ALL = true;
   private static final boolean LEADER = false;
@@ -55,7 +55,7 @@ class ReplicationCasesTest {
     cluster.produce(1, LEADER, "a");
     cluster.catchUp();
     cluster.produce(1, LEADER, "b", "c");
-    cluster.hear(cluster.askForNothing(2)); // no records, but the leader's end
+    cluster.hear(cluster.askForNothing(2)); // no records, but the leader's log end offset
     cluster.produce(1, LEADER, "d");
     cluster.timers.advanceMs(250);
     cluster.kill(1);
@@ -174,7 +174,7 @@ class ReplicationCasesTest {
         .toList();
   }
 
-  /** Broker 1 has 0 to 5; broker 2 leads from 3 on, has 0 to 9 and has deleted up to a start. */
+  /** Broker 1 has offsets 0 to 5. Broker 2 leads from offset 3, has 0 to 9, and has deleted records below {@code logStartOffset}. */
   private static ReplicaCluster withAnOldLeaderBelow(long logStartOffset) throws Exception {
     ReplicaCluster cluster = new ReplicaCluster(3, 1).start();
     produceOneByOne(cluster, 1, 3);
@@ -227,7 +227,7 @@ class ReplicationCasesTest {
   void whatALaggingFollowerHadOfTheLeadersDeletedRecordsIsNoLoss() throws Exception {
     for (long start = 4; start <= 10; start++) {
       ReplicaCluster cluster = withAnOldLeaderBelow(start);
-      cluster.restart(3); // has 0 to 2 of the epoch before, and knows none of them as committed
+      cluster.restart(3); // has 0 to 2 of the previous epoch, none of them known to be committed
       assertThat(cluster.end(3)).isEqualTo(3);
       assertThat(cluster.highWatermark(3)).isLessThan(3);
       cluster.catchUp();

@@ -59,7 +59,7 @@ public record StoredRecord(long offset, int epoch, String value) {
     return all.flip();
   }
 
-  /** The bytes of a slice, which is released. */
+  /** Returns the bytes of a slice and releases it. */
   public static ByteBuffer bytes(FileSlice slice) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(slice.length());
     slice.read(bytes, 0);

@@ -23,7 +23,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** What counts on a topic that syncs before it acknowledges, also when it begins or ceases to. */
+/** Acknowledgments on a topic that syncs first, including when syncing is enabled or disabled. */
 class SyncBeforeAcknowledgementTest {
   private static final LogId ID = new LogId("events", 0, new Uuid(1, 2));
   private static final LogSettings DEFAULTS = LogSettings.defaults();
@@ -57,12 +57,12 @@ class SyncBeforeAcknowledgementTest {
         Batches.of(7, 0, sequence, clock.wallMs(), "v" + sequence), AppendOrigin.CLIENT);
   }
 
-  /** What acks=1 does. */
+  /** Produces as with acks=1. */
   private void produceHeld(PartitionLeader leader, int sequence) throws Exception {
     leader.whenHeld(append(leader, sequence).lastOffset() + 1, acknowledged::add);
   }
 
-  /** What acks=all does. */
+  /** Produces as with acks=all. */
   private void produceCommitted(PartitionLeader leader, int sequence) throws Exception {
     leader.whenCommitted(append(leader, sequence).lastOffset() + 1, acknowledged::add);
   }
@@ -203,7 +203,7 @@ class SyncBeforeAcknowledgementTest {
     leader.updateSettings(DEFAULTS);
     background.runNext();
     append(leader, 1);
-    leader.whenCommitted(3, acknowledged::add); // as with followers that are not so far yet
+    leader.whenCommitted(3, acknowledged::add); // as if the followers had not caught up yet
     leader.updateSettings(SYNCING);
     assertThat(background.size()).isEqualTo(1);
   }

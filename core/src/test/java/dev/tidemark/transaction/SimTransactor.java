@@ -70,7 +70,7 @@ final class SimTransactor {
     broker.advanceMs(200);
   }
 
-  /** The same producer as it is now, to send what arrives late. */
+  /** Returns a copy of this producer's current state, for sending delayed requests. */
   SimTransactor copy() {
     SimTransactor copy = new SimTransactor(broker, id, version2);
     copy.producerId = producerId;
@@ -122,7 +122,7 @@ final class SimTransactor {
             .partitionErrorCode());
   }
 
-  /** What a leader sends to the coordinator before this producer's first write to the topic. */
+  /** The entry that a leader sends to the coordinator before this producer's first write to the topic. */
   AddPartitionsToTxnTransaction verification(String topic) {
     var transaction =
         new AddPartitionsToTxnTransaction()
@@ -209,7 +209,7 @@ final class SimTransactor {
     return Errors.forCode(response.topics().get(0).partitions().get(0).errorCode());
   }
 
-  /** The state's name, or the error's. */
+  /** Returns the name of the transaction's state, or of the error. */
   String state() {
     var data = new DescribeTransactionsRequestData().setTransactionalIds(List.of(id));
     var state = ((DescribeTransactionsResponseData) call(data, 0)).transactionStates().get(0);

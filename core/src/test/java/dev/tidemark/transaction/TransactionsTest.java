@@ -70,7 +70,7 @@ class TransactionsTest {
     return new SimTransactor(broker, "app", version2).started();
   }
 
-  /** What a read_committed consumer gets, by the algorithm of Kafka's. */
+  /** The values that a read_committed consumer gets, filtered as Kafka's consumer does. */
   private List<String> committed(String topic) {
     PartitionData part = client().fetch(SimFetch.of(topic, 0).readCommitted());
     List<String> values = new ArrayList<>();

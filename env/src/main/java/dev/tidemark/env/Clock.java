@@ -1,10 +1,6 @@
 package dev.tidemark.env;
 
-/**
- * Time as the core may see it. The wall clock is for what people and records see; it may jump. The
- * monotonic clock is for measuring how long something took; it never goes back, and its zero means
- * nothing.
- */
+/** The core's source of time. The wall clock supplies timestamps for records and people, and may jump. The monotonic clock measures durations; it never goes backwards, and its origin is arbitrary. */
 public interface Clock {
   /** Milliseconds since the Unix epoch. */
   long wallMs();

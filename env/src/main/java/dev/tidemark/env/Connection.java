@@ -3,10 +3,7 @@ package dev.tidemark.env;
 import java.net.InetAddress;
 import java.util.Optional;
 
-/**
- * A peer that sends and receives frames. Used on one shard only. Frames leave in the order of the
- * calls. Not promised: that a frame that was sent arrives.
- */
+/** A connection that carries frames to and from a peer. Used on one shard only. Frames are sent in call order, and delivery is not guaranteed. */
 public interface Connection {
   /** Unique among this broker's connections, in Kafka's form: local, remote and a counter. */
   String id();
@@ -15,14 +12,10 @@ public interface Connection {
 
   int remotePort();
 
-  /** The listener it came in on, e.g. PLAINTEXT. */
+  /** The name of the listener that accepted the connection, such as PLAINTEXT. */
   String listenerName();
 
-  /**
-   * Kafka's name of the listener's protocol: PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL. The
-   * transport has completed the TLS handshake before it reports the connection. SASL is not its
-   * job. For a dialed connection this is PLAINTEXT or SSL.
-   */
+  /** Kafka's name for the listener's protocol: PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL. The transport completes the TLS handshake before it reports the connection, but does not handle SASL. A dialed connection is PLAINTEXT or SSL. */
   String securityProtocol();
 
   /**
@@ -31,19 +24,13 @@ public interface Connection {
    */
   Optional<String> tlsPrincipal();
 
-  /**
-   * Closes the connection when the peer announces a larger frame from now on, before memory is
-   * taken for it. The transport's own limit still applies; {@link Integer#MAX_VALUE} restores it.
-   */
+  /** Limits the size of later frames. If the peer announces a larger one, the connection closes before memory is allocated for it. The transport's own limit still applies; {@link Integer#MAX_VALUE} restores it. */
   void limitFrameBytes(int maxBytes);
 
-  /**
-   * Sends one frame: a 4-byte length prefix is NOT added, the parts are complete. Takes over the
-   * parts: file slices are released by the connection, also when it is closed already.
-   */
+  /** Sends one frame, which must already include its 4-byte length prefix. The connection takes ownership of the parts and releases the file slices, even if it is already closed. */
   void send(OutboundFrame frame);
 
-  /** The shard's time for writing to this peer since the previous call; 0 at the first. */
+  /** The time that the shard spent writing to this peer since the previous call; 0 on the first call. */
   default long takeWriteTimeNs() {
     return 0;
   }
@@ -51,22 +38,22 @@ public interface Connection {
   /** Stops (true) or resumes (false) reading from the peer; for back-pressure. */
   void pauseReading(boolean pause);
 
-  /** Closes at once; what was not sent is dropped and released. */
+  /** Closes immediately. Unsent frames are dropped and released. */
   void close();
 
-  /** Closes once all frames handed over before have been sent. */
+  /** Closes once all queued frames have been sent. */
   void closeAfterSending();
 
-  /** Whom a transport asks for each new connection. */
+  /** Supplies the listener for each connection that a transport accepts. */
   @FunctionalInterface
   interface Acceptor {
     /** Called on the connection's shard before anything is read from it. */
     Listener onConnected(Connection connection);
   }
 
-  /** What the shard hears of a connection. */
+  /** Receives a connection's events, on its shard. */
   interface Listener {
-    /** Of a connection that nobody wants: it drops what it hears. */
+    /** The listener for an unwanted connection. It discards every frame. */
     Listener DEAF =
         new Listener() {
           @Override
@@ -87,10 +74,10 @@ public interface Connection {
      */
     void onFrame(Connection connection, InboundFrame frame);
 
-    /** All frames sent so far have left for the peer: nothing of ours waits in memory. */
+    /** All queued frames have been written, so no outbound data remains in memory. */
     void onDrained(Connection connection);
 
-    /** The end, exactly once; no other call follows. */
+    /** The connection has closed. Called exactly once, as the last call. */
     void onClosed(Connection connection);
   }
 }

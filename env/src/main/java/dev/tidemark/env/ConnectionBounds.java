@@ -2,21 +2,18 @@ package dev.tidemark.env;
 
 import java.util.List;
 
-/**
- * How many connections the transport accepts; changed while it runs, on the data shard. Connections
- * that are there stay.
- */
+/** The transport's connection limits. They can be changed at runtime, on the data shard. Existing connections stay open. */
 public interface ConnectionBounds {
-  /** Sets the number of connections in all, at least 0. */
+  /** Sets the limit on all connections, at least 0. */
   void maxConnections(int count);
 
-  /** Sets the number of connections from one address, at least 0. */
+  /** Sets the limit on connections from one address, at least 0. */
   void maxConnectionsPerIp(int count);
 
-  /** Sets other limits for some addresses, as pairs {@code ADDRESS:COUNT}. */
+  /** Overrides the per-address limit for some addresses, given as {@code ADDRESS:COUNT} pairs. */
   default void maxConnectionsPerIpOverrides(List<String> pairs) {}
 
-  /** Sets the number of new connections per second, if the transport can pace them. */
+  /** Sets the limit on new connections per second, if the transport supports one. */
   default void maxConnectionCreationRate(int perSecond) {}
 
   /** For a process without a transport. */

@@ -8,7 +8,7 @@ package dev.tidemark.env;
 public final class ContainedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  /** {@code recovery} says what was done about it, such as "the log cleaner restarts". */
+  /** {@code recovery} describes the recovery action, such as "the log cleaner restarts". */
   public ContainedException(String recovery, Throwable cause) {
     super(recovery, cause);
   }

@@ -1,8 +1,6 @@
 package dev.tidemark.env;
 
-/**
- * Opens connections to other nodes. Used on one shard only, which also hears all that comes of it.
- */
+/** Opens connections to other nodes. Used on one shard only, which also receives all callbacks. */
 public interface Dialer {
   /**
    * Connects to a port of a host. Exactly one method of {@code attempt} is called, after this call
@@ -13,18 +11,18 @@ public interface Dialer {
    */
   void connect(String host, int port, long timeoutMs, Attempt attempt);
 
-  /** What becomes of it. */
+  /** Receives the outcome of a connection attempt. */
   interface Attempt {
-    /** It stands; returns who hears of it. */
+    /** The connection is established. Returns the listener for its events. */
     Connection.Listener onConnected(Connection connection);
 
-    /** The host answered that no process serves that port. */
+    /** The host refused the connection, so no process is listening on the port. */
     void onRefused();
 
-    /** Nothing is known of the port: the host is unknown, unreachable, or silent. */
+    /** The host is unknown, unreachable or not responding, so the state of the port is unknown. */
     void onUnreachable(String why);
 
-    /** False once the caller has given up; a dialer may then keep the connection for another. */
+    /** False once the caller has given up. The dialer may then keep the connection for another attempt. */
     default boolean isWanted() {
       return true;
     }

@@ -3,11 +3,7 @@ package dev.tidemark.env;
 import java.io.IOException;
 import java.util.List;
 
-/**
- * A folder. Creating, renaming and deleting entries is visible at once but survives a power loss
- * only after {@link #sync()}. Names are single path elements. Every failure is an {@link
- * IOException} whose message names the path.
- */
+/** A file system directory. Creating, renaming or deleting an entry is visible immediately, but survives a power loss only after {@link #sync()}. Names are single path elements. Every failure is an {@link IOException} whose message names the path. */
 public interface Directory {
   /** The path, for messages. */
   String path();
@@ -19,10 +15,10 @@ public interface Directory {
 
   boolean isDirectory(String name) throws IOException;
 
-  /** The folder {@code name}, which need not exist yet. */
+  /** The subdirectory {@code name}, which need not exist yet. */
   Directory directory(String name);
 
-  /** Creates this folder and its missing parents; without effect if it exists. */
+  /** Creates this directory and any missing parents. Does nothing if it exists. */
   void create() throws IOException;
 
   /** Opens a file; see {@link OpenMode}. */
@@ -31,55 +27,46 @@ public interface Directory {
   /** The length of a file in bytes. */
   long size(String name) throws IOException;
 
-  /** When a file was last written, wall clock, milliseconds. */
+  /** A file's last modification time, in wall-clock milliseconds. */
   long lastModifiedMs(String name) throws IOException;
 
-  /**
-   * A value that stays the same across reboots while a file is left alone, and differs for a copy
-   * of it. Empty where the file system cannot tell.
-   */
+  /** A value that identifies an unmodified file across reboots, and differs for a copy of it. Empty if the file system provides none. */
   default String fileIdentity(String name) throws IOException {
     return "";
   }
 
-  /** A whole small file. */
+  /** Reads a small file completely. */
   byte[] readAll(String name) throws IOException;
 
-  /**
-   * Replaces a whole small file so that after a power loss either the old or the new content is
-   * there: written beside it, synced, renamed, this folder synced.
-   */
+  /** Replaces a small file so that a power loss leaves either the old or the new content. It writes a temporary file, syncs it, renames it and syncs this directory. */
   void writeAtomically(String name, byte[] content) throws IOException;
 
-  /** Renames a file or folder within this folder, replacing a file that has the new name. */
+  /** Renames a file or subdirectory within this directory, replacing any file that has the new name. */
   void rename(String from, String to) throws IOException;
 
-  /** Deletes a file, or a folder with all it holds; without effect if there is none. */
+  /** Deletes a file, or a subdirectory recursively. Does nothing if the entry does not exist. */
   void delete(String name) throws IOException;
 
-  /** Makes a file's content survive a power loss, as {@link LogFile#sync}; none: no effect. */
+  /** Syncs a file's content, like {@link LogFile#sync}. Does nothing if the file does not exist. */
   void syncFile(String name) throws IOException;
 
-  /** Makes what was created, renamed and deleted here survive a power loss. */
+  /** Makes the creations, renames and deletions in this directory survive a power loss. */
   void sync() throws IOException;
 
-  /** The size of this folder's volume in bytes. */
+  /** The size of this directory's volume in bytes. */
   long totalBytes() throws IOException;
 
-  /**
-   * Makes all that is in this folder and in those below it survive a power loss, in one go. Returns
-   * false where that is not possible or not certain: then each file is to be synced. Blocks.
-   */
+  /** Syncs everything in and below this directory in one operation. Returns false if that is unsupported or not guaranteed; the caller must then sync each file. Blocks. */
   boolean syncAll() throws IOException;
 
-  /** Free bytes for an ordinary user on this folder's volume. */
+  /** The bytes available to an unprivileged user on this directory's volume. */
   long usableBytes() throws IOException;
 
-  /** How {@link #open} treats a file that exists, or does not. */
+  /** How {@link #open} opens a file. */
   enum OpenMode {
-    /** It must exist and is only read. */
+    /** The file must exist, and is opened read-only. */
     READ,
-    /** It is created if it does not exist. */
+    /** The file is created if it does not exist. */
     READ_WRITE
   }
 }

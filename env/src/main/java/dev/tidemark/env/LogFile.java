@@ -3,11 +3,7 @@ package dev.tidemark.env;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/**
- * An open file. Written bytes are visible to reads at once and survive the end of the process; they
- * survive a power loss only after {@link #sync()}. A write that fails may have written a part. Not
- * for use by two shards at once, except {@link #sync()} and slices, which may be used anywhere.
- */
+/** An open file. Written bytes are visible to reads immediately and survive a process crash; they survive a power loss only after {@link #sync()}. A failed write may have written some bytes. Only one shard may use the file at a time, but {@link #sync()} and slices may be used on any thread. */
 public interface LogFile extends AutoCloseable {
   /** The path, for messages. */
   String path();
@@ -15,36 +11,27 @@ public interface LogFile extends AutoCloseable {
   /** Length in bytes. */
   long size() throws IOException;
 
-  /** Writes all that remains in {@code source} at {@code position}; extends the file as needed. */
+  /** Writes the remaining bytes of {@code source} at {@code position}, extending the file as needed. */
   void write(ByteBuffer source, long position) throws IOException;
 
-  /**
-   * Reads into what remains of {@code target} from {@code position} on, until it is full or the
-   * file ends. Returns the number of bytes read, 0 at or beyond the end.
-   */
+  /** Reads from {@code position} until {@code target} is full or the file ends. Returns the number of bytes read, which is 0 at or beyond the end. */
   int read(ByteBuffer target, long position) throws IOException;
 
-  /**
-   * Whether reading the range is unlikely to wait for the disk. Cheap, and only an estimate: true
-   * for what was just written or {@linkplain FileSlice#load loaded}.
-   */
+  /** Whether the range can probably be read without waiting for the disk. This is a cheap estimate: true for bytes that were recently written or {@linkplain FileSlice#load loaded}. */
   default boolean isResident(long position, int length) {
     return true;
   }
 
-  /** Cuts the file to {@code size} bytes; without effect if it is not longer. */
+  /** Truncates the file to {@code size} bytes. Does nothing if it is not longer than that. */
   void truncate(long size) throws IOException;
 
   /** Makes content and length survive a power loss. Blocks. */
   void sync() throws IOException;
 
-  /**
-   * A range of this file to be sent to a peer. It keeps the file readable until it is released,
-   * also when the file is closed or deleted meanwhile.
-   */
+  /** Returns a range of this file for sending to a peer. The slice stays readable until it is released, even if the file is closed or deleted. */
   FileSlice slice(long position, int length) throws IOException;
 
-  /** Closes the file; without effect when closed. */
+  /** Closes the file. Does nothing if it is already closed. */
   @Override
   void close() throws IOException;
 }

@@ -7,16 +7,16 @@ import java.util.Map;
  * OFF, FATAL, ERROR, WARN, INFO, DEBUG, TRACE. Callable from any thread.
  */
 public interface LogLevels {
-  /** The logger whose level holds where no other is set. */
+  /** The logger whose level applies where no other is set. */
   String ROOT = "root";
 
-  /** All loggers there are now by name, with the levels that hold for them; sorted. */
+  /** The effective level of every existing logger, sorted by name. */
   Map<String, String> levels();
 
-  /** Sets the level of a logger that {@link #levels} tells. */
+  /** Sets the level of a logger that {@link #levels} lists. */
   void set(String logger, String level);
 
-  /** Takes the level of a logger away, so that that of the one above it holds. */
+  /** Clears a logger's level, so that it inherits its parent's. */
   void unset(String logger);
 
   /** For a process without loggers. */

@@ -1,24 +1,20 @@
 package dev.tidemark.env;
 
-/**
- * Rare branches that a simulator has to come through before it proves anything about them. Counting
- * costs one addition; nobody looks at it in production. Counts are exact where one thread runs all,
- * as in a simulator, and for no other use.
- */
+/** Counters for rare branches that a simulation must reach before it proves anything about them. A hit costs one increment, and production ignores the counts. They are exact only if one thread runs everything, as in the simulator. */
 public enum Probe {
-  /** A recovery cuts what was written by half or never synced. */
+  /** Recovery truncates a partly written or unsynced tail. */
   RECOVERY_CUTS_A_TAIL,
-  /** A recovery takes leader epochs from the batches, as the file does not fit them. */
+  /** Recovery rebuilds the leader epochs from the batches, because the epoch file does not match them. */
   RECOVERY_REBUILDS_EPOCHS,
   /** A truncation removes whole segments. */
   TRUNCATION_DROPS_A_SEGMENT,
-  /** A truncation finds no record to cut, but epochs. */
+  /** A truncation removes epochs but no records. */
   TRUNCATION_OF_EPOCHS_ALONE,
-  /** A truncation takes the producer state that a background thread has replayed. */
+  /** A truncation uses producer state that a background thread has replayed. */
   PRODUCERS_REPLAYED_IN_BACKGROUND,
   /** A read waits for data outside the page cache. */
   COLD_READ,
-  /** A log begins anew at another offset. */
+  /** A log is truncated fully and restarts at another offset. */
   LOG_BEGINS_ANEW,
   /** A follower is copied again because it has missed tombstones or transaction markers. */
   FOLLOWER_MISSED_PURGE,
@@ -26,72 +22,72 @@ public enum Probe {
   LIVE_RECORDS_COMPARED,
   /** A comparison finds that two replicas differ. */
   REPLICA_DIFFERS,
-  /** A replica that a start found damaged or missing is copied from its leader again. */
+  /** A replica that was damaged or missing at startup is copied from its leader again. */
   DAMAGED_REPLICA_BEGINS_ANEW,
-  /** A batch of an idempotent producer comes again and is not appended. */
+  /** An idempotent producer's batch is a duplicate and is not appended. */
   DUPLICATE_BATCH,
 
-  /** A fetch tells that the follower's log parts from the leader's. */
+  /** A Fetch response reports that the follower's log diverges from the leader's. */
   FETCH_DIVERGES,
-  /** A fetch comes from an earlier run of its broker. */
+  /** A Fetch request has a stale broker epoch. */
   FETCH_OF_EARLIER_RUN,
-  /** A fetch asks for offsets that the leader has not. */
+  /** A Fetch request's offset is outside the leader's log. */
   FETCH_OUT_OF_RANGE,
-  /** A follower cuts its log. */
+  /** A follower truncates its log. */
   FOLLOWER_TRUNCATES,
-  /** A follower cuts below what it knew to be committed. */
+  /** A follower truncates below its high watermark. */
   FOLLOWER_TRUNCATES_BELOW_HIGH_WATERMARK,
-  /** An answer to a question that does not count any more. */
+  /** A follower ignores an outdated Fetch response. */
   OUTDATED_FETCH_ANSWER,
-  /** acks=all is refused for want of replicas in sync. */
+  /** An acks=all write is rejected because the partition is under min ISR. */
   TOO_FEW_IN_SYNC,
-  /** A produce that waits for replicas is given up, as too few are left in sync. */
+  /** A write that waits for replication fails because the ISR has shrunk below min ISR. */
   TOO_FEW_IN_SYNC_AFTER_APPEND,
-  /** The end of a partition is not told yet by its new leader. */
+  /** A new leader cannot report the latest offset yet. */
   END_NOT_KNOWN_YET,
 
-  /** A leader proposes to take followers out of the ISR. */
+  /** A leader proposes to remove followers from the ISR. */
   ISR_SHRINKS,
-  /** A leader proposes to take a follower into the ISR. */
+  /** A leader proposes to add a follower to the ISR. */
   ISR_GROWS,
-  /** The controller refuses an ISR for good. */
+  /** The controller definitively rejects a proposed ISR. */
   ISR_REFUSED,
-  /** Nobody knows what became of a proposed ISR. */
+  /** The outcome of an ISR proposal is unknown. */
   ISR_UNKNOWN,
   /** A proposed ISR waits for newer metadata. */
   ISR_AWAITS_METADATA,
-  /** The controller is asked for an ISR that is there already. */
+  /** The controller receives a proposal for the ISR that is already committed. */
   ISR_ASKED_AGAIN,
 
-  /** A broker is fenced because nothing is heard of it. */
+  /** A broker is fenced because its heartbeats have stopped. */
   FENCED_BY_SILENCE,
-  /** A broker is fenced because no process serves there. */
+  /** A broker is fenced because no process is listening at its address. */
   FENCED_BY_PROOF,
-  /** A broker comes back that may have lost its last records. */
+  /** A broker registers after an unclean shutdown, and may have lost its last records. */
   UNCLEAN_STOP,
-  /** A broker leads nothing any more and may stop. */
+  /** A broker in controlled shutdown has no leaderships left and may stop. */
   CONTROLLED_STOP,
   /** An eligible replica outside the ISR is elected. */
   ELECTED_FROM_ELIGIBLE,
-  /** With nobody in sync or eligible, the replica with the best log is elected. */
+  /** With ISR and ELR empty, the replica with the best log is elected. */
   ELECTED_BY_LOG_COMPARISON,
   /** A log that opened too short stays offline until it has left ISR and ELR. */
   INCOMPLETE_REPLICA_HELD_BACK,
-  /** A partition has no leader until the old one has surely stopped. */
+  /** A partition stays leaderless until the old leader has certainly stopped. */
   OLD_LEADER_AWAITED,
-  /** A node stops to be the active controller. */
+  /** The active controller resigns. */
   CONTROLLER_RESIGNS,
-  /** A decision of the controller fails, as it is deposed. */
+  /** A controller decision fails because the controller was deposed. */
   DECISION_DROPPED,
 
-  /** A request comes while the leader's lease is not held. */
+  /** A request arrives while the leader's lease is expired. */
   LEASE_LAPSED,
   /** A request waited for the lease, and it was renewed. */
   LEASE_RENEWED_IN_TIME,
-  /** An answer is held back, as the lease ended before it could leave. */
+  /** A response is withheld because the lease expired before it was sent. */
   ANSWER_WITHOUT_LEASE,
 
-  /** The metadata log of a node is cut. */
+  /** A node's metadata log is truncated. */
   QUORUM_TRUNCATES,
   /** A coordinator has appended a new epoch for a transactional id. */
   TXN_INIT_APPENDED,
@@ -115,14 +111,14 @@ public enum Probe {
   TXN_ABORTED_BY_INIT,
   /** A leader has the coordinator's verdict on a first write. */
   TXN_VERIFIED,
-  /** A marker came between a verification and its append. */
+  /** A marker was appended between a verification and the verified append. */
   TXN_VERIFICATION_OUTDATED,
-  /** A WriteTxnMarkers request comes after a later one of its sender. */
+  /** A WriteTxnMarkers request arrives after a later one from the same sender. */
   TXN_MARKER_OVERTAKEN,
-  /** A marker of version 2 meets its producer's next transaction. */
+  /** A version 2 marker arrives after its producer has started the next transaction. */
   TXN_MARKER_TOO_LATE;
 
-  @SuppressWarnings("ImmutableEnumChecker") // counting is what it is for
+  @SuppressWarnings("ImmutableEnumChecker") // the count is mutable by design
   private long count;
 
   /** Whether only a transaction reaches it. */
@@ -130,17 +126,17 @@ public enum Probe {
     return name().startsWith("TXN_");
   }
 
-  /** This branch is run. */
+  /** Records that the branch was reached. */
   public void reached() {
     count++;
   }
 
-  /** How often since {@link #forgetAll}. */
+  /** The number of hits since {@link #forgetAll}. */
   public long count() {
     return count;
   }
 
-  /** All counts begin at 0 again. */
+  /** Resets all counts to 0. */
   public static void forgetAll() {
     for (Probe probe : values()) {
       probe.count = 0;

@@ -1,9 +1,6 @@
 package dev.tidemark.env;
 
-/**
- * One thread's worth of the broker: it owns partitions and connections, and runs every event to its
- * end before the next, so nothing it owns needs a lock.
- */
+/** One of the broker's event loops. A shard owns partitions and connections and runs each event to completion, so the state that it owns needs no locks. */
 public interface Shard {
   /** The name for threads, logs and metrics. */
   String name();
@@ -33,15 +30,12 @@ public interface Shard {
 
   Randomness randomness();
 
-  /**
-   * This shard in the time that applications live by: the age of records, the sessions of groups,
-   * how long producers are remembered. It is the shard's own, unless a test moves it.
-   */
+  /** This shard with application time, which governs record age, group sessions and producer expiration. It equals the shard's time unless a test advances it. */
   default Shard inApplicationTime() {
     return this;
   }
 
-  /** The clock by which followers lag behind. It is the shard's own, unless a test moves it. */
+  /** The clock that measures follower lag. It equals the shard's clock unless a test advances it. */
   default Clock replicaClock() {
     return clock();
   }

@@ -3,10 +3,7 @@ package dev.tidemark.env;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A file operation that failed for lack of a resource, on a healthy disk. Java reports the error
- * number only as the C library's text.
- */
+/** A resource whose exhaustion makes file operations fail on a healthy disk. Java reports the error number only as the C library's message. */
 public enum Shortage {
   /** ENOSPC, EDQUOT or EFBIG. */
   DISK_SPACE("[Nn]o space left|[Qq]uota exceeded|File too large"),

@@ -14,7 +14,7 @@ public final class SuggestedCommand {
         + (topic.startsWith("-") ? rest + END_OF_OPTIONS + topic : " " + topic + rest);
   }
 
-  /** Adds {@code options}, which begin with a space, where they still count as options. */
+  /** Adds {@code options}, which start with a space, before any {@code --}. */
   public static String withOptions(String command, String options) {
     int end = command.indexOf(END_OF_OPTIONS);
     return end < 0

@@ -1,4 +1,4 @@
-/** The ports through which the core reaches time, chance, files and the network. */
+/** The ports through which the core accesses time, randomness, files and the network. */
 @NullMarked
 package dev.tidemark.env;
 

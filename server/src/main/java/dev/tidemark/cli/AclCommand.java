@@ -21,10 +21,10 @@ final class AclCommand implements Runnable {
   @Override
   public void run() {
     throw new CommandLine.ParameterException(
-        spec.commandLine(), "one of list, add, remove is missing");
+        spec.commandLine(), "a subcommand is missing: list, add or remove");
   }
 
-  /** What adding and removing share. */
+  /** The options that {@code add} and {@code remove} share. */
   abstract static class Change extends AdminCommand {
     @Mixin AclOptions options = new AclOptions();
     @Mixin OutputOptions output = new OutputOptions();
@@ -43,7 +43,7 @@ final class AclCommand implements Runnable {
 
   @Command(
       name = "add",
-      description = "Adds ACLs, and prints them. One that exists is left as it is.")
+      description = "Adds ACLs and prints them. Existing ACLs are left unchanged.")
   static final class Add extends Change {
     @Override
     void run(Admin admin) throws CommandFailure, InterruptedException {
@@ -54,7 +54,7 @@ final class AclCommand implements Runnable {
 
   @Command(
       name = "remove",
-      description = "Removes the ACLs that add makes of the same options, and prints them.")
+      description = "Removes the ACLs that 'acl add' creates with the same options, and prints them.")
   static final class Remove extends Change {
     @Override
     void run(Admin admin) throws CommandFailure, InterruptedException {

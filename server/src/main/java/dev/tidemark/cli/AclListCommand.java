@@ -26,7 +26,7 @@ final class AclListCommand extends AdminCommand {
   @Mixin AclResources resources = new AclResources();
   @Mixin OutputOptions output = new OutputOptions();
 
-  @Option(names = "--principal", paramLabel = "PRINCIPAL", description = "Such as User:alice.")
+  @Option(names = "--principal", paramLabel = "PRINCIPAL", description = "A principal, such as User:alice.")
   @Nullable String principal;
 
   @Override
@@ -78,7 +78,7 @@ final class AclListCommand extends AdminCommand {
     output.print(documents, table::print);
   }
 
-  /** As it is written on the command line. */
+  /** Returns the constant as it is written on the command line. */
   static String word(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }

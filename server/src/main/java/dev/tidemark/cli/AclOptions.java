@@ -20,7 +20,7 @@ import org.apache.kafka.security.authorizer.AclEntry;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Describes ACLs, and rejects those that a broker would store but that could never match. */
+/** The options that describe ACLs. Rejects ACLs that a broker would store but that could never match. */
 final class AclOptions {
   @Mixin AclResources resources = new AclResources();
 
@@ -28,7 +28,7 @@ final class AclOptions {
       names = "--principal",
       paramLabel = "PRINCIPAL",
       required = true,
-      description = "Such as User:alice, or 'User:*' for everyone. Repeatable.")
+      description = "A principal, such as User:alice, or 'User:*' for everyone. Repeatable.")
   List<String> principals = new ArrayList<>();
 
   @Option(
@@ -39,16 +39,16 @@ final class AclOptions {
           "read, write, create, delete, alter, describe, describe-configs, alter-configs, cluster-action, idempotent-write or all.")
   List<String> operations = new ArrayList<>();
 
-  @Option(names = "--producer", description = "Write on the topics and transactional ids.")
+  @Option(names = "--producer", description = "The write operation on the topics and transactional ids.")
   boolean producer;
 
-  @Option(names = "--consumer", description = "Read on the topics and groups.")
+  @Option(names = "--consumer", description = "The read operation on the topics and groups.")
   boolean consumer;
 
-  @Option(names = "--prefixed", description = "The names are prefixes.")
+  @Option(names = "--prefixed", description = "Treat the resource names as prefixes.")
   boolean prefixed;
 
-  @Option(names = "--deny", description = "Denies instead of allowing. A denial wins.")
+  @Option(names = "--deny", description = "Deny instead of allow. A deny ACL takes precedence.")
   boolean deny;
 
   @Option(
@@ -62,10 +62,10 @@ final class AclOptions {
         resources.patterns(prefixed ? PatternType.PREFIXED : PatternType.LITERAL);
     if (patterns.isEmpty()) {
       throw CommandFailure.usage(
-          "one of --topic, --group, --transactional-id, --cluster is missing");
+          "a resource is missing: give --topic, --group, --transactional-id or --cluster");
     }
     if (operations.isEmpty() && !producer && !consumer) {
-      throw CommandFailure.usage("one of --operation, --producer, --consumer is missing");
+      throw CommandFailure.usage("an operation is missing: give --operation, --producer or --consumer");
     }
     if ((producer || consumer) && resources.topics.isEmpty()) {
       throw CommandFailure.usage("--producer and --consumer need --topic");
@@ -96,7 +96,7 @@ final class AclOptions {
   private void requireUsableName(ResourcePattern pattern) throws CommandFailure {
     String name = pattern.name();
     if (name.isEmpty()) {
-      throw CommandFailure.usage("a name is empty; '*' stands for all");
+      throw CommandFailure.usage("a resource name is empty; use '*' for all");
     }
     if (name.endsWith("*") && (prefixed || !name.equals("*"))) {
       throw CommandFailure.usage(
@@ -119,7 +119,7 @@ final class AclOptions {
               .orElseThrow(
                   () ->
                       CommandFailure.usage(
-                          "'%s' is no operation on a %s; use %s"
+                          "'%s' is not an operation on a %s; use %s"
                               .formatted(
                                   name,
                                   AclListCommand.word(type),

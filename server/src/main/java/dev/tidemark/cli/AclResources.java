@@ -8,7 +8,7 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import picocli.CommandLine.Option;
 
-/** The resources that an {@code acl} command is about. */
+/** The options that select the resources of an {@code acl} command. */
 final class AclResources {
   @Option(
       names = "--topic",
@@ -31,7 +31,7 @@ final class AclResources {
   @Option(names = "--cluster", description = "The cluster.")
   boolean cluster;
 
-  /** {@code type} applies to all but the cluster, which has one name. */
+  /** Returns the resource patterns. {@code type} does not apply to the cluster, whose name is fixed. */
   List<ResourcePattern> patterns(PatternType type) {
     List<ResourcePattern> all = new ArrayList<>();
     topics.forEach(name -> all.add(new ResourcePattern(ResourceType.TOPIC, name, type)));

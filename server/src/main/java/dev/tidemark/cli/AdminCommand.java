@@ -10,7 +10,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaFuture;
 import picocli.CommandLine.Mixin;
 
-/** A command that asks the broker through Kafka's admin client. */
+/** A command that uses Kafka's admin client. */
 abstract class AdminCommand implements Callable<Integer> {
   private static final int TIMEOUT_SECONDS = 30;
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
@@ -34,10 +34,10 @@ abstract class AdminCommand implements Callable<Integer> {
     return ExitCodes.OK;
   }
 
-  /** Refuses what is wrong in the arguments, before anybody is asked. */
+  /** Validates the arguments before any request is sent. */
   void refuseMistakes() throws CommandFailure {}
 
-  /** Whether it asks for something that only the active controller can decide, or knows. */
+  /** Whether the command needs an active controller. */
   boolean isDecidedByController() {
     return false;
   }
@@ -52,7 +52,7 @@ abstract class AdminCommand implements Callable<Integer> {
       throw CommandFailure.failed(cause == null ? e : cause);
     } catch (TimeoutException e) {
       throw CommandFailure.failed(
-          "the broker did not answer within " + TIMEOUT_SECONDS + " s; see its log");
+          "the broker did not respond within " + TIMEOUT_SECONDS + " s; see its log");
     }
   }
 }

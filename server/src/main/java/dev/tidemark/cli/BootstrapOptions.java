@@ -19,7 +19,7 @@ import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Which broker a client command talks to. */
+/** The options that say how a client command connects to the cluster. */
 final class BootstrapOptions {
   @Option(
       names = {"-b", "--bootstrap-server"},
@@ -53,7 +53,7 @@ final class BootstrapOptions {
     return variable("TIDEMARK_BOOTSTRAP_SERVER", "localhost:9092");
   }
 
-  /** Without producer and consumer configs, which would override a command's own options. */
+  /** Loads {@code --command-config}, without producer and consumer configs, which would override a command's own options. */
   private Map<String, String> configs() throws CommandFailure {
     if (configs == null) {
       String file = commandConfig != null ? commandConfig : variable("TIDEMARK_COMMAND_CONFIG", "");
@@ -76,7 +76,7 @@ final class BootstrapOptions {
     return configs;
   }
 
-  /** For requests that Kafka's clients cannot send. */
+  /** Returns the caller for requests that Kafka's clients cannot send. */
   Caller caller() throws CommandFailure {
     if (caller == null) {
       caller = Caller.of(configs());
@@ -84,17 +84,12 @@ final class BootstrapOptions {
     return caller;
   }
 
-  /**
-   * Properties of a Kafka client that asks a few questions. It begins with the server that answered
-   * as a broker does: another one may hang, and the client would wait half a minute for it.
-   */
+  /** Returns the configs of a short-lived client. It bootstraps only from the first server that responded, because a hung server would block the client for 30 seconds. */
   Properties clientProperties() throws CommandFailure {
     return properties(requireBroker(caller()).toString());
   }
 
-  /**
-   * Those of a client that runs on, of all servers, with what the user gave besides, which wins.
-   */
+  /** Returns the configs of a long-running client, with all bootstrap servers and the user's overrides. */
   Properties clientProperties(Properties given) throws CommandFailure {
     Properties properties =
         properties(
@@ -108,13 +103,13 @@ final class BootstrapOptions {
     return properties;
   }
 
-  /** Direct requests, beginning with the first server that responds. */
+  /** Returns a sender of direct requests, which starts with the first server that responds. */
   ClusterCalls calls() throws CommandFailure {
     ServerAddress address = requireBroker(caller());
     return new ClusterCalls(caller(), address.host(), address.port());
   }
 
-  /** These options for a suggested command, so that it reaches the same cluster. */
+  /** Formats these options for a suggested command, so that it reaches the same cluster. */
   String asOption() {
     boolean isDefault =
         servers == null || (commandConfig == null && servers.equals(defaultServers()));
@@ -142,7 +137,7 @@ final class BootstrapOptions {
     return addresses.isEmpty() ? List.of(ServerAddress.parse(servers())) : addresses;
   }
 
-  /** The first that answers. */
+  /** Returns the first bootstrap server that responds. */
   private ServerAddress requireBroker(Caller greeter) throws CommandFailure {
     List<String> reasons = new ArrayList<>();
     for (ServerAddress address : addresses()) {
@@ -154,8 +149,8 @@ final class BootstrapOptions {
       }
     }
     throw CommandFailure.failed(
-        "no broker answers at "
-            + String.join(", nor at ", reasons)
+        "no broker responds at "
+            + String.join(", or at ", reasons)
             + "; start one with 'tidemark dev' or give --bootstrap-server");
   }
 }

@@ -8,7 +8,7 @@ import picocli.CommandLine.Spec;
 /** {@code tidemark broker}. */
 @Command(
     name = "broker",
-    description = "Lists the brokers of a cluster, empties one and takes it out.",
+    description = "Lists, drains and unregisters brokers.",
     subcommands = {
       BrokerListCommand.class,
       BrokerDrainCommand.class,
@@ -20,6 +20,6 @@ final class BrokerCommand implements Runnable {
   @Override
   public void run() {
     throw new CommandLine.ParameterException(
-        spec.commandLine(), "one of list, drain, unregister is missing");
+        spec.commandLine(), "a subcommand is missing: list, drain or unregister");
   }
 }

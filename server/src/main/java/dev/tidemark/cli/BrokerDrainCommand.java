@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "drain",
     description =
-        "Moves all replicas of a broker to the others and keeps new ones away, so that it can be taken out.")
+        "Moves all replicas off a broker and cordons it against new ones, so that it can be removed.")
 final class BrokerDrainCommand extends AdminCommand {
   @Parameters(paramLabel = "ID", description = "The broker's id.")
   int id;
@@ -42,7 +42,7 @@ final class BrokerDrainCommand extends AdminCommand {
     ReplicaSpread spread = new ReplicaSpread(there, others, state.replicas(-1));
     if (!spread.vacate(one -> one == id)) {
       throw CommandFailure.failed(
-          "without broker %d too few brokers serve for so many replicas, only %s; add one first (drained ones do not count)"
+          "without broker %d there are too few brokers for the replication factor (remaining: %s); add a broker first (drained brokers do not count)"
               .formatted(id, Reassignments.text(others)));
     }
     Reassignments.begin(admin, there, spread.changes(), dryRun);
@@ -65,7 +65,7 @@ final class BrokerDrainCommand extends AdminCommand {
     return cordoned;
   }
 
-  /** The client sends a broker's configs to that broker, and Tidemark 0.1.0 rejects this one. */
+  /** A failure is only a warning: the admin client sends a broker's configs to that broker, which may be down, and Tidemark 0.1.0 rejects this config. */
   private void cordon(Admin admin) throws InterruptedException {
     AlterConfigOp set =
         new AlterConfigOp(

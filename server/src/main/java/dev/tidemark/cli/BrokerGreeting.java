@@ -19,37 +19,33 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import javax.security.sasl.AuthenticationException;
 
-/**
- * The first words with a server: whether somebody listens there, speaks Kafka's protocol, and sends
- * clients to addresses that can be reached from here. A Kafka client would try each of these for a
- * minute and tell nothing.
- */
+/** Checks that a bootstrap server accepts connections, speaks the Kafka protocol and advertises a broker that is reachable from here. On any of these problems, a Kafka client would retry for a minute without reporting the cause. */
 final class BrokerGreeting {
   private static final int CONNECT_TIMEOUT_MS = 3_000;
   private static final int ANSWER_TIMEOUT_MS = 4_000;
   private static final int MAX_ANSWER_BYTES = 1 << 20;
 
-  /** So long brokers are tried in all, of which each that is silent takes a connect's time. */
+  /** No further advertised broker is tried after this time. Each one that hangs costs a connect timeout. */
   private static final int REACH_TIMEOUT_MS = 2 * CONNECT_TIMEOUT_MS;
 
-  /** The first two bytes of what a TLS listener may respond to plaintext. */
+  /** The first two bytes of the alert that a TLS listener may send in response to plaintext. */
   private static final int TLS_ALERT = 0x1503;
 
   private static final short METADATA = 3;
   private static final short METADATA_VERSION = 1;
   private static final short API_VERSIONS = 18;
 
-  /** Arbitrary; an answer with another one is none. */
+  /** Arbitrary. A response with another id is not from a broker. */
   private static final int CORRELATION_ID = 0x71de;
 
   private BrokerGreeting() {}
 
   /**
-   * Returns when clients can work with this server.
-   *
-   * @throws IOException why no broker answers, without the name of the server
-   * @throws CommandFailure when a broker does, but clients could not use it
-   */
+ * Returns normally if clients can use this server.
+ *
+ * @throws IOException if no broker responds; the message does not name the server
+ * @throws CommandFailure if a broker responds, but clients could not use it
+ */
   static void exchange(ServerAddress server, Caller caller) throws IOException, CommandFailure {
     byte[] noTopics = new byte[4];
     ByteBuffer metadata;
@@ -80,7 +76,7 @@ final class BrokerGreeting {
     try {
       InetSocketAddress address = new InetSocketAddress(server.host(), server.port());
       if (address.isUnresolved()) {
-        throw new IOException("the name " + server.host() + " is unknown");
+        throw new IOException("the host name " + server.host() + " is unknown");
       }
       socket.connect(address, CONNECT_TIMEOUT_MS);
       socket.setSoTimeout(ANSWER_TIMEOUT_MS);
@@ -88,12 +84,12 @@ final class BrokerGreeting {
     } catch (IOException e) {
       socket.close();
       throw e instanceof UnknownHostException
-          ? new IOException("the name " + server.host() + " is unknown", e)
+          ? new IOException("the host name " + server.host() + " is unknown", e)
           : e;
     }
   }
 
-  /** The answer behind its correlation id. */
+  /** Sends a request and returns the response after its correlation id. */
   private static ByteBuffer ask(Socket socket, short api, short version, byte[] body)
       throws IOException {
     try {
@@ -106,24 +102,24 @@ final class BrokerGreeting {
         throw new EOFException();
       }
       if (bytes < 4 || bytes > MAX_ANSWER_BYTES || in.readInt() != CORRELATION_ID) {
-        throw noKafka("it answered something else");
+        throw noKafka("it sent an unexpected response");
       }
       byte[] answer = new byte[bytes - 4];
       in.readFully(answer);
       return ByteBuffer.wrap(answer);
     } catch (SocketTimeoutException e) {
       throw noKafka(
-          "it said nothing for "
+          "it sent no response within "
               + ANSWER_TIMEOUT_MS / 1000
-              + " s, like a broker that still starts or hangs");
+              + " s; a broker there may still be starting, or hung");
     } catch (EOFException e) {
       throw noKafka(
-          "it closed the connection, like a broker that wants encryption or a login; set security.protocol in a file for --command-config");
+          "it closed the connection, as a broker that requires TLS or SASL does; set security.protocol in a file for --command-config");
     }
   }
 
   private static IOException noKafka(String how) {
-    return new IOException("what listens there does not speak Kafka's protocol: " + how);
+    return new IOException("no Kafka response from the server: " + how);
   }
 
   private static List<ServerAddress> brokers(ByteBuffer answer) throws IOException {
@@ -131,28 +127,28 @@ final class BrokerGreeting {
       List<ServerAddress> brokers = new ArrayList<>();
       int count = answer.getInt();
       for (int i = 0; i < count; i++) {
-        answer.getInt(); // its id
+        answer.getInt(); // node id
         String host = text(answer);
         brokers.add(new ServerAddress(host, answer.getInt()));
-        text(answer); // its rack
+        text(answer); // rack
       }
       return brokers;
     } catch (BufferUnderflowException e) {
-      throw noKafka("it answered something else");
+      throw noKafka("it sent an unexpected response");
     }
   }
 
   private static String text(ByteBuffer answer) throws IOException {
     int bytes = answer.getShort();
     if (bytes > answer.remaining()) {
-      throw noKafka("it answered something else");
+      throw noKafka("it sent an unexpected response");
     }
     byte[] text = new byte[Math.max(0, bytes)];
     answer.get(text);
     return new String(text, UTF_8);
   }
 
-  /** Those that died lately are told of too, all but one where nobody is left who decides. */
+  /** One reachable broker is enough: Metadata also lists brokers that died recently, and without an active controller they are never fenced. */
   private static void requireOneReachable(ServerAddress server, List<ServerAddress> brokers)
       throws CommandFailure {
     long startedNs = System.nanoTime();
@@ -172,10 +168,9 @@ final class BrokerGreeting {
       throw CommandFailure.failed(
           "the broker at "
               + server
-              + " sends clients to "
+              + " advertises "
               + String.join(" and ", unreached)
-              + ", where nobody is reached from here: set advertised.listeners of that broker to an"
-              + " address that can be");
+              + ", which cannot be reached from here; set advertised.listeners of that broker to a reachable address");
     }
   }
 

@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 /** {@code tidemark broker list}. */
 @Command(
     name = "list",
-    description = "Lists the brokers, what they lead, and where they are not in sync.")
+    description = "Lists the brokers with their state and their numbers of leaders, replicas and out-of-sync replicas.")
 final class BrokerListCommand extends AdminCommand {
   @Mixin OutputOptions output = new OutputOptions();
 
@@ -30,9 +30,7 @@ final class BrokerListCommand extends AdminCommand {
             .toList();
     if (!isCurrent) {
       System.err.println(
-          "No active controller answers now. This is as of the last metadata that the broker has"
-              + " which was asked; which brokers serve is unknown. If it stays so, start the"
-              + " controllers that are down.");
+          "No active controller responded, so this metadata may be stale and the brokers' states are unknown. If this persists, start the controllers that are down.");
     }
     if (Topics.areSomeHidden(bootstrap.calls())) {
       System.err.println(HiddenTopics.CAUSE + "; the counts leave them out.");
@@ -40,7 +38,7 @@ final class BrokerListCommand extends AdminCommand {
     output.print(documents, () -> printText(documents));
   }
 
-  /** {@code isCurrent}: a controller fences brokers that fall silent. */
+  /** {@code hasController}: the fenced state is current only while a controller is active. */
   private static Map<String, @Nullable Object> document(
       ClusterState state, Node broker, boolean isCurrent, NodeVersions versions) {
     int leads = 0;

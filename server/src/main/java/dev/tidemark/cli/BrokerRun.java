@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One or several brokers from their start to the signal that ends them. */
+/** Runs the brokers of this process from startup until a signal or a fatal error. */
 final class BrokerRun {
   private static final Logger LOG = LoggerFactory.getLogger(BrokerRun.class);
 
@@ -26,11 +26,11 @@ final class BrokerRun {
   }
 
   /**
-   * Starts a broker and takes over SIGTERM and SIGINT.
-   *
-   * @param formats whether an empty data folder is formatted
-   * @param deletedAtEnd a folder that goes with the broker; null if its data stay
-   */
+ * Starts one broker and installs the shutdown hook for SIGTERM and SIGINT.
+ *
+ * @param formats whether to format an empty log directory
+ * @param deletedAtEnd a directory to delete after shutdown; null to keep the data
+ */
   static BrokerRun start(
       Map<String, String> settings, boolean formats, @Nullable EphemeralFolder deletedAtEnd)
       throws CommandFailure {
@@ -39,10 +39,10 @@ final class BrokerRun {
   }
 
   /**
-   * The same for the nodes of a cluster.
-   *
-   * @param voters how many of the first nodes vote as controllers
-   */
+ * Starts the nodes of a cluster and installs the shutdown hook.
+ *
+ * @param voters how many of the first nodes are voters
+ */
   static BrokerRun start(List<NodeStart> nodes, int voters, @Nullable EphemeralFolder deletedAtEnd)
       throws CommandFailure {
     try {
@@ -61,21 +61,21 @@ final class BrokerRun {
     }
   }
 
-  /** The process was told to end, while the brokers still started. */
+  /** Whether the JVM started to exit while the brokers were still starting. */
   private static boolean isEnding(@Nullable EphemeralFolder deletedAtEnd) {
     return deletedAtEnd != null && deletedAtEnd.isEnding();
   }
 
   private static CommandFailure interrupted(Exception cause) {
     return CommandFailure.failed(
-        "the process was told to end before its brokers were ready", cause);
+        "the process was stopped before its brokers were ready", cause);
   }
 
   private void takeOverSignals() throws CommandFailure, IOException, InterruptedException {
     try {
       Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
     } catch (IllegalStateException e) {
-      brokers.stop(); // the signal came first
+      brokers.stop(); // the JVM is already exiting
       throw interrupted(e);
     }
     if (deletedAtEnd != null) {
@@ -83,19 +83,19 @@ final class BrokerRun {
     }
   }
 
-  /** What the machine refused, and what helps. */
+  /** Reports an I/O error during startup, with a remedy if one is known. */
   static CommandFailure failed(IOException failure, boolean isDev) {
     return CommandFailure.failed(FailureText.of(failure) + remedy(failure, isDev));
   }
 
-  /** The usual reasons that the file system gives, and what helps. */
+  /** Returns the text to append for the common errors, or an empty string. */
   private static String remedy(IOException failure, boolean isDev) {
     if (failure instanceof BindFailure) {
       String option =
           FailureText.of(failure).contains("tidemark.http.listener")
               ? " (--http-port)"
               : " (--port)";
-      return isDev ? option : ""; // it says itself what helps
+      return isDev ? option : ""; // the message already has a remedy
     }
     String message = FailureText.of(failure);
     String options = isDev ? " with --data-dir, or --ephemeral for a temporary one" : "";
@@ -108,12 +108,12 @@ final class BrokerRun {
     if (message.contains("no permission")
         || message.contains("Permission denied")
         || message.contains("Read-only file system")) {
-      return "; give this user the right to write there, or choose another folder" + options;
+      return "; give this user write permission there, or choose another directory" + options;
     }
     return "";
   }
 
-  /** Which node this is, where it listens and where its data are. */
+  /** Describes the first node: its id, listeners and log directories. */
   String description() {
     return brokers.all().get(0).description();
   }
@@ -127,7 +127,7 @@ final class BrokerRun {
     return brokers;
   }
 
-  /** Waits until the process is told to stop and the brokers have stopped. */
+  /** Blocks until a node fails fatally, and returns the exit code. After a signal, the shutdown hook ends the process instead. */
   int awaitEnd() throws CommandFailure {
     try {
       brokers.awaitFatalFailure();
@@ -138,7 +138,7 @@ final class BrokerRun {
     }
   }
 
-  /** The end of the process: a clean stop counts as success whatever signal asked for it. */
+  /** The shutdown hook. A clean shutdown exits with 0, whichever signal caused it. */
   private void stop() {
     try {
       brokers.stop();

@@ -8,7 +8,7 @@ import picocli.CommandLine.Parameters;
 /** {@code tidemark broker unregister}. */
 @Command(
     name = "unregister",
-    description = "Has the cluster forget a broker that is stopped and holds nothing.")
+    description = "Removes the registration of a stopped broker that has no replicas.")
 final class BrokerUnregisterCommand extends AdminCommand {
   @Parameters(paramLabel = "ID", description = "The broker's id.")
   int id;
@@ -26,12 +26,12 @@ final class BrokerUnregisterCommand extends AdminCommand {
     Map<?, ?> replicas = state.replicas(id);
     if (!replicas.isEmpty()) {
       throw CommandFailure.failed(
-          "broker %d still has replicas, %d of them; move them with 'tidemark broker drain %d' first"
+          "broker %d still has replicas (%d); move them with 'tidemark broker drain %d' first"
               .formatted(id, replicas.size(), id));
     }
     if (state.serving().contains(id)) {
       throw CommandFailure.failed(
-          "broker " + id + " still serves and would register again; stop it first");
+          "broker " + id + " is still running and would register again; stop it first");
     }
     Void unused = await(admin.unregisterBroker(id).all());
     System.out.println("Unregistered broker " + id + ".");

@@ -9,11 +9,11 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** What commands share that name brokers. */
+/** Broker lookups and checks that several commands use. */
 final class Brokers {
   private Brokers() {}
 
-  /** The ids of the brokers that serve, ascending. */
+  /** Returns the ids of the unfenced brokers in ascending order. */
   static List<Integer> ids(Admin admin) throws CommandFailure, InterruptedException {
     return AdminCommand.await(admin.describeCluster().nodes()).stream()
         .map(Node::id)
@@ -21,7 +21,7 @@ final class Brokers {
         .toList();
   }
 
-  /** Whether the brokers create a topic that a client writes to. */
+  /** Whether {@code auto.create.topics.enable} is set on the first unfenced broker. */
   static boolean createTopicsOnUse(Admin admin) throws CommandFailure, InterruptedException {
     List<Integer> serving = ids(admin);
     if (serving.isEmpty()) {
@@ -34,18 +34,18 @@ final class Brokers {
     return entry == null || Boolean.parseBoolean(entry.value());
   }
 
-  /** Fails when one of the brokers does not serve: a client would look for it for a minute. */
+  /** Fails unless all of these brokers are unfenced. A client would wait a minute for a missing one. */
   static void requireAll(Admin admin, Collection<Integer> wanted)
       throws CommandFailure, InterruptedException {
     List<Integer> serving = ids(admin);
     for (int id : wanted) {
       if (!serving.contains(id)) {
         throw CommandFailure.failed(
-            "there is no broker "
+            "broker "
                 + id
-                + " that serves; those that do have the ids "
+                + " is unknown or fenced; the available brokers are "
                 + serving.stream().map(String::valueOf).collect(Collectors.joining(", "))
-                + ": correct --broker, or start it");
+                + "; correct --broker, or start the broker");
       }
     }
   }

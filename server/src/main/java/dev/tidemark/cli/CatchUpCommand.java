@@ -49,7 +49,7 @@ final class CatchUpCommand implements Callable<Integer> {
       names = "--backlog",
       paramLabel = "MB",
       converter = Units.Converter.class,
-      description = "What the follower lacks, with --write-rate.")
+      description = "The follower's backlog; needs --write-rate.")
   @Nullable Double backlog;
 
   @Option(

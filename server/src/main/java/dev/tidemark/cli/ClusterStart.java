@@ -22,7 +22,7 @@ final class ClusterStart {
   private final List<NodeStart> nodes;
   private final @Nullable EphemeralFolder deletedAtEnd;
 
-  /** By the place in {@code nodes}; null where one has not started. */
+  /** Indexed like {@code nodes}; null for a node that has not started. */
   private final List<@Nullable BrokerProcess> started;
 
   private ClusterStart(List<NodeStart> nodes, @Nullable EphemeralFolder deletedAtEnd) {
@@ -32,11 +32,10 @@ final class ClusterStart {
   }
 
   /**
-   * Starts them one after the other, except that of several voters none has started before most
-   * have. When one fails, the others are stopped in order.
-   *
-   * @param voters how many of the first nodes vote
-   */
+ * Starts the nodes in order. Several voters start in parallel, because each waits for a majority. If a node fails to start, the others are shut down.
+ *
+ * @param voters how many of the first nodes are voters
+ */
   static List<BrokerProcess> run(
       List<NodeStart> nodes, int voters, @Nullable EphemeralFolder deletedAtEnd)
       throws IOException, InterruptedException {
@@ -55,11 +54,7 @@ final class ClusterStart {
     }
   }
 
-  /**
-   * Stops all, the first, which may be the only controller, last, and each whatever becomes of
-   * another. All leave the cluster before one stops, since they need most of the controllers for
-   * that.
-   */
+  /** Stops the brokers in reverse order, since the first may be the only controller. A failure does not skip the other brokers. All finish their controlled shutdown before any stops, because that needs a majority of the controllers. */
   static void stop(List<BrokerProcess> brokers) throws IOException, InterruptedException {
     try {
       fromTheLast(brokers, BrokerProcess::leave);
@@ -90,7 +85,7 @@ final class ClusterStart {
     }
   }
 
-  /** The first {@code count}. */
+  /** Starts the first {@code count} nodes in parallel. */
   private void startTogether(int count) throws IOException, InterruptedException {
     requireGoingOn();
     if (count == 0) {
@@ -109,13 +104,13 @@ final class ClusterStart {
     } catch (ExecutionException e) {
       throw failure(e.getCause());
     } finally {
-      threads.shutdownNow(); // after a failure the others give up
+      threads.shutdownNow(); // after a failure, interrupts the other starts
       boolean unused = threads.awaitTermination(GIVE_UP_MS, TimeUnit.MILLISECONDS);
     }
   }
 
   private @Nullable Void start(int index) throws IOException, InterruptedException {
-    started.set(index, nodes.get(index).start()); // each has a place of its own
+    started.set(index, nodes.get(index).start()); // each thread writes its own element
     return null;
   }
 
@@ -142,7 +137,7 @@ final class ClusterStart {
     }
   }
 
-  /** A part of stopping. */
+  /** One phase of shutdown. */
   @FunctionalInterface
   private interface Step {
     void run(BrokerProcess broker) throws IOException, InterruptedException;

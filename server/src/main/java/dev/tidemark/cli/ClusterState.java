@@ -17,10 +17,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 
 /**
- * The brokers and partitions of a cluster as it tells them at one time.
+ * A snapshot of a cluster's brokers and partitions.
  *
- * @param brokers all that are registered, by id
- * @param partitions all partitions, those of the brokers' own topics too, by topic and number
+ * @param brokers all registered brokers, sorted by id
+ * @param partitions all partitions, including those of internal topics, sorted
  */
 record ClusterState(List<Node> brokers, Map<TopicPartition, TopicPartitionInfo> partitions) {
   static final Comparator<TopicPartition> ORDER =
@@ -40,7 +40,7 @@ record ClusterState(List<Node> brokers, Map<TopicPartition, TopicPartitionInfo> 
         nodes.stream().sorted(Comparator.comparingInt(Node::id)).toList(), partitions);
   }
 
-  /** For commands that take {@link #partitions} to be all there are. */
+  /** Fails if ACLs hide topics, for commands that rely on {@link #partitions} being complete. */
   void requireComplete(ClusterCalls calls) throws CommandFailure {
     try {
       if (HiddenTopics.exist(calls, brokers)) {
@@ -54,7 +54,7 @@ record ClusterState(List<Node> brokers, Map<TopicPartition, TopicPartitionInfo> 
     }
   }
 
-  /** The ids of the brokers that serve. */
+  /** Returns the ids of the unfenced brokers. */
   List<Integer> serving() {
     return brokers.stream().filter(node -> !node.isFenced()).map(Node::id).toList();
   }
@@ -62,11 +62,11 @@ record ClusterState(List<Node> brokers, Map<TopicPartition, TopicPartitionInfo> 
   void requireRegistered(int id) throws CommandFailure {
     if (brokers.stream().noneMatch(node -> node.id() == id)) {
       throw CommandFailure.failed(
-          "there is no broker " + id + "; 'tidemark broker list' shows those there are");
+          "there is no broker " + id + "; see 'tidemark broker list'");
     }
   }
 
-  /** The replicas of each partition that has one on that broker; those of all after -1. */
+  /** Returns the assignment of each partition with a replica on this broker, or of all partitions for -1. */
   Map<TopicPartition, List<Integer>> replicas(int onBroker) {
     Map<TopicPartition, List<Integer>> found = new TreeMap<>(ORDER);
     partitions.forEach(

@@ -3,7 +3,7 @@ package dev.tidemark.cli;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Why a command did not do what it was asked to: one line, with what to do about it. */
+/** The failure of a command, with its exit code. The message is one line with the cause and the remedy. */
 final class CommandFailure extends Exception {
   private static final long serialVersionUID = 1L;
 
@@ -14,27 +14,26 @@ final class CommandFailure extends Exception {
     this.exitCode = exitCode;
   }
 
-  /** The command was understood and failed. */
+  /** A valid command failed. */
   static CommandFailure failed(String message) {
     return new CommandFailure(ExitCodes.FAILURE, message, null);
   }
 
-  /** The same with the error that it says more about. */
   static CommandFailure failed(String message, @Nullable Throwable cause) {
     return new CommandFailure(ExitCodes.FAILURE, message, cause);
   }
 
-  /** The broker or a client refused; the cause says which error it was. */
+  /** Wraps an error from a broker or a client. */
   static CommandFailure failed(Throwable cause) {
     String text = FailureText.of(cause);
     return failed(
         cause instanceof TimeoutException
-            ? "the broker did not answer in time (" + text + "); see its log"
+            ? "the broker did not respond in time (" + text + "); see its log"
             : text,
         cause);
   }
 
-  /** The command was not understood. */
+  /** The arguments are invalid. */
   static CommandFailure usage(String message) {
     return new CommandFailure(ExitCodes.USAGE, message, null);
   }

@@ -1,12 +1,12 @@
 package dev.tidemark.cli;
 
-/** How the user calls us, for the commands that we suggest. */
+/** Formats the commands that messages suggest. */
 final class CommandText {
   private static final String COMMAND = System.getProperty("tidemark.command", "bin/tidemark");
 
   private CommandText() {}
 
-  /** The script as it was called, quoted where a shell needs it. */
+  /** Returns the launcher script as the user invoked it, quoted for a shell if needed. */
   static String self() {
     return quote(COMMAND);
   }

@@ -5,7 +5,7 @@ import java.util.Map;
 import org.apache.kafka.common.config.TopicConfig;
 import picocli.CommandLine;
 
-/** The value of {@code --commit}, and the topic configs that it stands for. */
+/** The value of {@code --commit}, and the equivalent topic configs. */
 record CommitRule(String name) {
   static final String HELP =
       "When a record commits: isr (all in-sync replicas have it), majority, or any:K (the leader and any K followers).";
@@ -44,7 +44,7 @@ record CommitRule(String name) {
         MIN_ISR, String.valueOf(copies), CommitConfig.SLACK, String.valueOf(replicas - copies));
   }
 
-  /** The rule that a topic's own configs amount to. */
+  /** Returns the rule that a topic's own configs define. */
   static CommitRule of(Map<String, String> configs, int replicas) {
     CommitConfig commit = CommitConfig.of(configs);
     if (!commit.isQuorum()) {

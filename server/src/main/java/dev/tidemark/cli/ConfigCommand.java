@@ -8,7 +8,7 @@ import picocli.CommandLine.Spec;
 /** {@code tidemark config}. */
 @Command(
     name = "config",
-    description = "Shows and changes settings of topics, groups, brokers and the cluster.",
+    description = "Shows and changes configs of topics, groups, brokers and the cluster.",
     subcommands = {ConfigDescribeCommand.class, ConfigSetCommand.class, ConfigUnsetCommand.class})
 final class ConfigCommand implements Runnable {
   @Spec CommandSpec spec = CommandSpec.create();
@@ -16,6 +16,6 @@ final class ConfigCommand implements Runnable {
   @Override
   public void run() {
     throw new CommandLine.ParameterException(
-        spec.commandLine(), "one of describe, set, unset is missing");
+        spec.commandLine(), "a subcommand is missing: describe, set or unset");
   }
 }

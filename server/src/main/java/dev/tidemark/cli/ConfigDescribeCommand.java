@@ -14,12 +14,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code tidemark config describe}. */
-@Command(name = "describe", description = "Prints settings, and where each comes from.")
+@Command(name = "describe", description = "Prints configs and their sources.")
 final class ConfigDescribeCommand extends AdminCommand {
   @Mixin OutputOptions output = new OutputOptions();
   @Mixin ConfigTarget target = new ConfigTarget();
 
-  @Option(names = "--all", description = "Also those that have their defaults.")
+  @Option(names = "--all", description = "Include configs that have their default values.")
   boolean all;
 
   @Override
@@ -32,7 +32,7 @@ final class ConfigDescribeCommand extends AdminCommand {
     ConfigResource resource = target.resource(admin);
     Config config = await(admin.describeConfigs(List.of(resource)).all()).get(resource);
     if (config == null) {
-      throw CommandFailure.failed("the broker did not answer for " + target.text());
+      throw CommandFailure.failed("the broker returned no result for " + target.text());
     }
     List<ConfigEntry> entries =
         config.entries().stream()
@@ -45,7 +45,7 @@ final class ConfigDescribeCommand extends AdminCommand {
 
   private void printText(List<ConfigEntry> entries) {
     if (entries.isEmpty()) {
-      System.err.println("No settings were made for " + target.text() + "; --all shows defaults.");
+      System.err.println("No configs are set for " + target.text() + "; --all shows defaults.");
     }
     for (ConfigEntry entry : entries) {
       System.out.printf("%s=%s  (%s)%n", entry.name(), value(entry), source(entry));

@@ -4,24 +4,24 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import picocli.CommandLine.Option;
 
-/** The options that say where the settings are. */
+/** The options that locate a node's configs. */
 final class ConfigOptions {
   @Option(
       names = "--config",
       required = true,
       paramLabel = "FILE",
-      description = "The settings, with Kafka's keys: server.properties.")
+      description = "The node's config file (server.properties), with Kafka's keys.")
   String config = "";
 
   @Option(
       names = "--override",
       paramLabel = "KEY=VALUE",
-      description = "A setting that wins over the file's; may be repeated.")
+      description = "Overrides a config of the file; may be repeated.")
   Map<String, String> overrides = new LinkedHashMap<>();
 
   @Option(
       names = "--env",
-      description = "Also read KAFKA_* variables, such as KAFKA_NODE_ID; they win over the file.")
+      description = "Also read KAFKA_* environment variables, such as KAFKA_NODE_ID; they override the file.")
   boolean env;
 
   ServerOptions toServerOptions() {

@@ -11,11 +11,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code tidemark config set}. */
-@Command(name = "set", description = "Makes settings; they take effect at once.")
+@Command(name = "set", description = "Sets configs; they take effect immediately.")
 final class ConfigSetCommand extends AdminCommand {
   @Mixin ConfigTarget target = new ConfigTarget();
 
-  @Parameters(arity = "1..*", paramLabel = "KEY=VALUE", description = "The settings.")
+  @Parameters(arity = "1..*", paramLabel = "KEY=VALUE", description = "The configs to set.")
   Map<String, String> settings = new LinkedHashMap<>();
 
   @Override

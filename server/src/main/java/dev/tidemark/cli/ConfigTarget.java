@@ -7,36 +7,36 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
 
-/** Whose settings a command is about: exactly one. */
+/** The options that select the resource of a {@code config} command. */
 final class ConfigTarget {
   @ArgGroup(multiplicity = "1")
   Choice choice = new Choice();
 
-  /** One of its options is given. */
+  /** Exactly one of these options is required. */
   static final class Choice {
-    @Option(names = "--topic", paramLabel = "NAME", description = "A topic's settings.")
+    @Option(names = "--topic", paramLabel = "NAME", description = "A topic's configs.")
     @Nullable String topic;
 
-    @Option(names = "--group", paramLabel = "NAME", description = "A group's settings.")
+    @Option(names = "--group", paramLabel = "NAME", description = "A group's configs.")
     @Nullable String group;
 
-    @Option(names = "--broker", paramLabel = "ID", description = "A broker's settings.")
+    @Option(names = "--broker", paramLabel = "ID", description = "A broker's configs.")
     @Nullable Integer broker;
 
     @Option(
         names = "--cluster",
-        description = "What holds for all brokers that have no setting of their own.")
+        description = "The cluster-wide defaults for all brokers.")
     boolean cluster;
   }
 
-  /** Refuses a name that nothing can have. */
+  /** Rejects an invalid topic name. */
   void refuseMistakes() throws CommandFailure {
     if (choice.topic != null) {
       Topics.requireName(choice.topic);
     }
   }
 
-  /** What the settings belong to; it exists, unless it is a group, which may come later. */
+  /** Returns the resource after checking that it exists. A group need not exist yet. */
   ConfigResource resource(Admin admin) throws CommandFailure, InterruptedException {
     if (choice.broker != null) {
       Brokers.requireAll(admin, List.of(choice.broker));
@@ -58,12 +58,12 @@ final class ConfigTarget {
     return new ConfigResource(ConfigResource.Type.BROKER, broker);
   }
 
-  /** True of one broker and of the cluster. */
+  /** Whether the target is a broker or the cluster-wide broker defaults. */
   boolean isBroker() {
     return choice.topic == null && choice.group == null;
   }
 
-  /** As in "the settings of …". */
+  /** Names the resource in messages, such as "topic orders". */
   String text() {
     if (choice.topic != null) {
       return "topic " + choice.topic;

@@ -11,11 +11,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code tidemark config unset}. */
-@Command(name = "unset", description = "Removes settings: what stands behind them holds again.")
+@Command(name = "unset", description = "Deletes config overrides; the defaults apply again.")
 final class ConfigUnsetCommand extends AdminCommand {
   @Mixin ConfigTarget target = new ConfigTarget();
 
-  @Parameters(arity = "1..*", paramLabel = "KEY", description = "The settings.")
+  @Parameters(arity = "1..*", paramLabel = "KEY", description = "The configs to delete.")
   List<String> keys = new ArrayList<>();
 
   @Override

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Warns of configs that a broker has accepted but that will not do what they say. */
+/** Warns about configs that the broker accepted but that will not have the expected effect. */
 final class ConfigWarnings {
   private ConfigWarnings() {}
 

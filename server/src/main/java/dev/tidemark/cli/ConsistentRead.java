@@ -124,7 +124,8 @@ final class ConsistentRead {
       long offset = page.nextOffset();
       page = pages.apply(offset);
       if (page.nextOffset() - offset > page.records().size()) {
-        // Compaction may have removed a record for a later one, which is below this high watermark.
+        // Compaction may have removed a record in favor of a later one, so read up to this high
+        // watermark.
         end = Math.max(end, page.highWatermark());
       }
     }

@@ -45,22 +45,22 @@ final class ConsumeCommand implements Callable<Integer> {
 
   @Option(
       names = "--from-beginning",
-      description = "From the first record on instead of only new ones.")
+      description = "Start at the earliest offset instead of the latest.")
   boolean fromBeginning;
 
-  @Option(names = "--max-messages", paramLabel = "N", description = "Stop after so many records.")
+  @Option(names = "--max-messages", paramLabel = "N", description = "Stop after this many records.")
   long maxMessages = Long.MAX_VALUE;
 
   @Option(
       names = "--timeout-ms",
       paramLabel = "MS",
-      description = "Stop when no record came for so long.")
+      description = "Stop when no record arrives for this long.")
   long timeoutMs = Long.MAX_VALUE;
 
   @Option(
       names = "--group",
       paramLabel = "NAME",
-      description = "Read as a member of this consumer group and commit what was read.")
+      description = "Read as a member of this consumer group, and commit offsets.")
   @Nullable String group;
 
   @Option(
@@ -72,7 +72,7 @@ final class ConsumeCommand implements Callable<Integer> {
   @Option(
       names = {"-o", "--offset"},
       paramLabel = "N",
-      description = "Begin at this offset. Needs --partition if the topic has several.")
+      description = "Start at this offset. Needs --partition if the topic has several.")
   @Nullable Long offset;
 
   @Option(
@@ -85,7 +85,7 @@ final class ConsumeCommand implements Callable<Integer> {
   @Option(
       names = "--property",
       paramLabel = "KEY=VALUE",
-      description = "A setting of Kafka's consumer; may be repeated.")
+      description = "A Kafka consumer config; may be repeated.")
   Properties properties = new Properties();
 
   @Override
@@ -103,11 +103,11 @@ final class ConsumeCommand implements Callable<Integer> {
         printAll(consumer, out);
       }
     } catch (WakeupException e) {
-      return ExitCodes.OK; // Ctrl-C or SIGTERM; the process ends with the signal's code
+      return ExitCodes.OK; // Ctrl-C or SIGTERM; the process exits with the signal's code
     } catch (KafkaException e) {
       throw CommandFailure.failed("reading " + topic + " failed: " + FailureText.of(e));
     } catch (IOException e) {
-      return ExitCodes.OK; // who read our output has had enough
+      return ExitCodes.OK; // standard output was closed, as by '| head'
     }
     return ExitCodes.OK;
   }
@@ -141,7 +141,7 @@ final class ConsumeCommand implements Callable<Integer> {
             }
           });
     } catch (IOException e) {
-      // As after '| head': the reader has all that it wants.
+      // Standard output was closed, as by '| head'.
     }
     return ExitCodes.OK;
   }
@@ -183,7 +183,7 @@ final class ConsumeCommand implements Callable<Integer> {
     }
   }
 
-  /** A member that vanishes would keep its partitions until its session is over. */
+  /** Leaves the group on exit. Otherwise the member would keep its partitions until its session expires. */
   private static void leaveWhenStopped(KafkaConsumer<byte[], byte[]> consumer) {
     Thread reader = Thread.currentThread();
     Runtime.getRuntime()
@@ -264,7 +264,7 @@ final class ConsumeCommand implements Callable<Integer> {
     }
   }
 
-  /** What was fetched and not printed is not committed when the consumer closes. */
+  /** Rewinds to a record that was fetched but not printed, so that closing does not commit past it. */
   private static void giveBack(
       KafkaConsumer<byte[], byte[]> consumer, ConsumerRecord<byte[], byte[]> record) {
     TopicPartition partition = new TopicPartition(record.topic(), record.partition());

@@ -6,31 +6,28 @@ import org.apache.kafka.clients.admin.DescribeMetadataQuorumOptions;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** What commands share that the active controller decides. */
+/** Checks whether the cluster has an active controller. */
 final class Controllers {
-  /** Longer than an election takes, also one that was split a few times. */
+  /** Longer than an election takes, even after a few split votes. */
   private static final int ACTIVE_WITHIN_MS = 8_000;
 
-  /** For who only looks: an active one answers within milliseconds. */
+  /** The timeout for commands that also work without a controller. An active one responds in milliseconds. */
   static final int LOOK_MS = 1_500;
 
   private Controllers() {}
 
-  /**
-   * Fails when no controller is active: a broker would pass the question on to the next one for
-   * half a minute, and then tell nothing of the reason.
-   */
+  /** Fails if no controller is active. Otherwise a broker would try to forward the request for 30 seconds, and then fail without naming the cause. */
   static void requireActive(Admin admin) throws CommandFailure, InterruptedException {
     TimeoutException missing = missing(admin, ACTIVE_WITHIN_MS);
     if (missing != null) {
       throw CommandFailure.failed(
-          "no controller has become active within %d s, so nothing can be decided: more than half of the controllers have to run and reach each other; start those that are down, else see their logs"
+          "no controller became active within %d s: a majority of the controllers must be running and reach each other; start those that are down, or see their logs"
               .formatted(ACTIVE_WITHIN_MS / 1000),
           missing);
     }
   }
 
-  /** False when none answers within {@link #LOOK_MS}: then an election may still be under way. */
+  /** Whether an active controller responds within {@link #LOOK_MS}. If not, an election may be in progress. */
   static boolean doesOneAnswer(Admin admin) throws InterruptedException {
     return missing(admin, LOOK_MS) == null;
   }
@@ -45,7 +42,7 @@ final class Controllers {
               .get();
       return null;
     } catch (ExecutionException e) {
-      // Who does not know this question, or does not let everybody ask it, may decide all the same.
+      // DescribeQuorum may be unsupported or unauthorized although a controller is active.
       return e.getCause() instanceof TimeoutException timeout ? timeout : null;
     }
   }

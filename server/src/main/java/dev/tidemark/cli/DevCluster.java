@@ -21,15 +21,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Several development brokers in one process, each with its own folder and port; the first one, or
- * as many as are asked for, are controllers as well. Where there are three, topics get three
- * replicas, of which two have to be in sync, as in a cluster of machines.
- */
+/** Starts several development brokers in one process, each with its own directory and port. The first broker, or the first {@code --voters}, are also controllers. With three or more brokers, topics get three replicas and a min ISR of 2, as in production. */
 final class DevCluster {
   private static final Logger LOG = LoggerFactory.getLogger(DevCluster.class);
 
-  /** Each takes threads and memory of its own. */
+  /** Each broker needs its own threads and memory. */
   static final int MAX_BROKERS = 9;
 
   static final int DEFAULT_BROKERS = 3;
@@ -38,12 +34,12 @@ final class DevCluster {
 
   private DevCluster() {}
 
-  /** Whether the folder was made by {@link #start}, with however many brokers. */
+  /** Whether {@link #start} created a cluster in this directory, of any size. */
   static boolean isIn(Path folder) {
     return Files.exists(folder.resolve(CLUSTER_ID));
   }
 
-  /** {@code voters} of them vote as controllers; null: as many as before, or one. */
+  /** Starts the cluster. A null {@code voters} keeps the stored number of voters, or one for a new cluster. */
   static BrokerRun start(
       int brokers,
       @Nullable Integer voters,
@@ -70,9 +66,7 @@ final class DevCluster {
     return run;
   }
 
-  /**
-   * Fewer brokers than before would leave partitions with too few replicas to write to, or none.
-   */
+  /** Rejects fewer brokers than the cluster has, which would leave partitions under min ISR or offline. */
   private static void requireAll(int brokers, Path folder) throws CommandFailure {
     int before = 0;
     for (int id = 1; id <= MAX_BROKERS; id++) {
@@ -82,7 +76,7 @@ final class DevCluster {
     }
     if (brokers < before) {
       throw CommandFailure.failed(
-          "%s holds a cluster of %d brokers, which %d cannot go on with: start all with --brokers %d, or choose another folder with --data-dir"
+          "%s holds a cluster of %d brokers and cannot be started with %d; use --brokers %d, or choose another directory with --data-dir"
               .formatted(folder, before, brokers, before));
     }
   }
@@ -91,7 +85,7 @@ final class DevCluster {
     return cluster.resolve("broker-" + id);
   }
 
-  /** Brokers 1 to {@code brokers}, of which those that vote have to start first. */
+  /** Returns brokers 1 to {@code brokers}. The voters come first and must start first. */
   static List<NodeStart> nodes(int brokers, DevVoters voters, int port, int httpPort, Path folder)
       throws IOException {
     String clusterId = clusterId(folder);
@@ -109,7 +103,7 @@ final class DevCluster {
     return nodes;
   }
 
-  /** It is the same for all brokers, also for those that a later run adds. */
+  /** Reads or creates the cluster id, which brokers that are added later need too. */
   private static String clusterId(Path folder) throws IOException {
     Path file = folder.resolve(CLUSTER_ID);
     try {
@@ -139,7 +133,7 @@ final class DevCluster {
     return settings;
   }
 
-  /** Of two replicas both would have to be there for each write. */
+  /** Sets min ISR to 1. With two replicas and min ISR 2, every write would need both brokers. */
   private static void lowerMinimum(int port, DevSecurity security) {
     Properties client = new Properties();
     client.putAll(security.adminConfigs());

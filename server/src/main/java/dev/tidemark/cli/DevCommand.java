@@ -15,7 +15,7 @@ final class DevCommand implements Callable<Integer> {
       names = "--port",
       paramLabel = "PORT",
       defaultValue = "" + DevOptions.DEFAULT_PORT,
-      description = "Where to listen; 0 takes any free port. Default: ${DEFAULT-VALUE}.")
+      description = "The first broker's port; 0 picks any free port. Default: ${DEFAULT-VALUE}.")
   int port;
 
   @Option(
@@ -31,12 +31,12 @@ final class DevCommand implements Callable<Integer> {
       names = "--data-dir",
       paramLabel = "DIR",
       description =
-          "The data folder. Default: tidemark/dev below $XDG_DATA_HOME or ~/.local/share.")
+          "The data directory. Default: tidemark/dev under $XDG_DATA_HOME or ~/.local/share.")
   @Nullable String dataDir;
 
   @Option(
       names = "--ephemeral",
-      description = "Keep the data in a temporary folder that is deleted at the end.")
+      description = "Keep the data in a temporary directory that is deleted on exit.")
   boolean ephemeral;
 
   @Option(
@@ -44,21 +44,20 @@ final class DevCommand implements Callable<Integer> {
       paramLabel = "COUNT",
       defaultValue = "" + DevCluster.DEFAULT_BROKERS,
       description =
-          "How many brokers, at ports from --port on; 1 starts soonest. Default: ${DEFAULT-VALUE}.")
+          "The number of brokers, on consecutive ports from --port; 1 starts fastest. Default: ${DEFAULT-VALUE}.")
   int brokers;
 
   @Option(
       names = "--voters",
       paramLabel = "COUNT",
       description =
-          "How many of the brokers are controllers that vote, 1, 3 or 5: with 3 each of them may"
-              + " fail. Stays as it was when the folder was new. Default: 1.")
+          "How many of the brokers are also controller voters: 1, 3 or 5. With 3, any one of them may fail. Fixed when the cluster is created. Default: 1.")
   @Nullable Integer voters;
 
   @Option(
       names = "--secure",
       description =
-          "Require TLS, a SCRAM login and ACLs. Creates a certificate, users and their client configs in the data folder, by default tidemark/dev-secure.")
+          "Require TLS, SCRAM authentication and ACLs. Creates a certificate, users and their client configs in the data directory, by default tidemark/dev-secure.")
   boolean secure;
 
   @Override

@@ -7,16 +7,13 @@ import java.net.ServerSocket;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Gives the brokers of a development cluster their HTTP listeners. */
+/** Chooses and prints the HTTP addresses of a development cluster. */
 final class DevHttp {
   static final int DEFAULT_PORT = 9404;
 
   private DevHttp() {}
 
-  /**
-   * Returns the first broker's port, or 0 for any. Ports that nobody asked for must not fail the
-   * start.
-   */
+  /** Returns the first broker's HTTP port, or 0 for any. A default port that is in use must not fail startup. */
   static int firstPort(DevOptions options) {
     if (options.httpPort() != null) {
       return options.httpPort();

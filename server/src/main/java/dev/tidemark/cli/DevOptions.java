@@ -4,15 +4,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code dev} was asked for.
+ * The options of {@code dev}.
  *
- * @param port where to listen; 0 takes any free port
- * @param httpPort the same for HTTP; null for the default
- * @param dataDir the data folder; null for the usual one, or a temporary one if {@code ephemeral}
- * @param ephemeral the data are deleted at the end
- * @param brokers how many brokers, at ports from {@code port} on
- * @param voters how many of them vote as controllers; null: as many as the folder says, or one
- * @param secure with TLS, SCRAM users and ACLs
+ * @param port the first broker's port; 0 for any free port
+ * @param httpPort the first broker's HTTP port; null for the default
+ * @param dataDir the data directory; null for the default, or a temporary one if {@code ephemeral}
+ * @param ephemeral whether the data is deleted on exit
+ * @param brokers the number of brokers, on consecutive ports from {@code port}
+ * @param voters how many of them are voters; null for the stored number, or one
+ * @param secure whether to enable TLS, SCRAM users and ACLs
  */
 record DevOptions(
     int port,
@@ -24,7 +24,7 @@ record DevOptions(
     boolean secure) {
   static final int DEFAULT_PORT = 9092;
 
-  /** Null when there is anything but these options in their plain form. */
+  /** Parses the common options without picocli. Returns null for any other option or syntax. */
   static @Nullable DevOptions parsePlain(List<String> args) {
     int port = DEFAULT_PORT;
     String dataDir = null;

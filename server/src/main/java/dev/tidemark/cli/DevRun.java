@@ -15,12 +15,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Runs brokers for development: formats their folders if need be, and says when all are ready. */
+/** Runs {@code dev}: formats the log directories if needed, starts the brokers and prints the ready line. */
 final class DevRun {
   static final String HOST = "127.0.0.1";
   private static final int MAX_PORT = 65_535;
 
-  /** With an even number no more may fail than with one less. */
+  /** An even number of voters tolerates no more failures than the odd number below it. */
   private static final Set<Integer> VOTERS = Set.of(1, 3, 5);
 
   private DevRun() {}
@@ -28,11 +28,11 @@ final class DevRun {
   static int run(DevOptions options) throws CommandFailure {
     if (options.ephemeral() && options.dataDir() != null) {
       throw CommandFailure.usage(
-          "--ephemeral deletes its folder at the end and --data-dir names one to keep; leave one out");
+          "--ephemeral and --data-dir cannot be combined; remove one of them");
     }
     if (options.brokers() < 1 || options.brokers() > DevCluster.MAX_BROKERS) {
       throw CommandFailure.usage(
-          "--brokers %d is not possible; give a number from 1 to %d"
+          "--brokers %d is out of range; give a number from 1 to %d"
               .formatted(options.brokers(), DevCluster.MAX_BROKERS));
     }
     Integer voters = options.voters();
@@ -68,12 +68,12 @@ final class DevRun {
     int maxPort = MAX_PORT - brokers + 1;
     if (port < 0 || port > maxPort) {
       throw CommandFailure.usage(
-          "%s %d is no port for the first of %d; give one from 0 to %d"
+          "%s %d is out of range with --brokers %d; give a port from 0 to %d"
               .formatted(option, port, brokers, maxPort));
     }
   }
 
-  /** One broker has a folder of another form than several: neither may hide the other's data. */
+  /** A standalone broker and a cluster use different directory layouts; neither may hide the other's data. */
   private static BrokerRun start(
       DevOptions options, Path folder, DevSecurity security, @Nullable EphemeralFolder deletedAtEnd)
       throws CommandFailure {
@@ -83,7 +83,7 @@ final class DevRun {
     }
     if (Files.exists(folder.resolve(LogDirIdentity.FILE))) {
       throw CommandFailure.failed(
-          "%s holds the data of one broker that is a cluster by itself: add --brokers 1 to go on with them, or choose another folder with --data-dir"
+          "%s holds the data of a standalone broker; add --brokers 1 to use it, or choose another directory with --data-dir"
               .formatted(folder));
     }
     return DevCluster.start(
@@ -96,7 +96,7 @@ final class DevRun {
         deletedAtEnd);
   }
 
-  /** The settings of a development broker, without those that stand at their defaults. */
+  /** Returns the non-default configs of a development broker. */
   static Map<String, String> settings(int port, int httpPort, Path folder) {
     Map<String, String> settings = new LinkedHashMap<>();
     settings.put("node.id", "1");
@@ -107,7 +107,8 @@ final class DevRun {
     settings.put("tidemark.data.shards", "1");
     settings.put("group.initial.rebalance.delay.ms", "0");
     settings.put("tidemark.http.listener", HOST + ":" + httpPort);
-    // No network can isolate a leader here, and one whose followers are held should not resign.
+    // The network cannot isolate a leader here, and a leader whose followers are held should not
+    // resign.
     settings.put("tidemark.leader.isolation.timeout.ms", "0");
     return settings;
   }
@@ -117,7 +118,7 @@ final class DevRun {
       return EphemeralFolder.create();
     } catch (IOException e) {
       throw CommandFailure.failed(
-          "no temporary folder could be made: " + FailureText.of(e) + "; give one with --data-dir");
+          "cannot create a temporary directory: " + FailureText.of(e) + "; give a directory with --data-dir");
     }
   }
 
@@ -129,7 +130,7 @@ final class DevRun {
         : Path.of(asked).toAbsolutePath().normalize();
   }
 
-  /** What the shell calls ~; Java's user.home is the one of the user database instead. */
+  /** Prefers $HOME, as the shell's ~ does. Java's user.home comes from the user database instead. */
   private static String home() {
     String home = System.getenv("HOME");
     return home == null || home.isEmpty() ? System.getProperty("user.home", ".") : home;
@@ -167,7 +168,7 @@ final class DevRun {
     System.out.flush();
   }
 
-  /** Nothing where the process began as a build: that time says nothing about the brokers. */
+  /** Returns the startup time for the ready line, or nothing if the launcher had to build first. */
   private static String sinceStart() {
     if (Boolean.getBoolean("tidemark.prepared")) {
       return "";

@@ -30,16 +30,14 @@ final class DevSecurity {
     this.files = files;
   }
 
-  /**
-   * A cluster stays as it was created: its users are in its metadata log, and its ACLs protect it.
-   */
+  /** A cluster cannot switch {@code --secure} on or off: its users and ACLs are in its metadata log. */
   static DevSecurity of(boolean secure, Path cluster) throws CommandFailure {
     Path directory = cluster.resolve(DIRECTORY);
     boolean wasSecure = Files.isDirectory(directory);
     boolean exists = DevCluster.isIn(cluster) || Files.exists(cluster.resolve(LogDirIdentity.FILE));
     if (secure != wasSecure && exists) {
       throw CommandFailure.failed(
-          "%s holds a cluster that was created %s --secure: start it the same way, or choose another folder with --data-dir"
+          "%s holds a cluster that was created %s --secure: start it the same way, or choose another directory with --data-dir"
               .formatted(cluster, wasSecure ? "with" : "without"));
     }
     try {
@@ -67,12 +65,12 @@ final class DevSecurity {
     return new NodeStart(settings, isController ? files.withUsers(format) : format);
   }
 
-  /** Empty without security. */
+  /** Returns the super user's client configs; empty without security. */
   Map<String, String> adminConfigs() {
     return files == null ? Map.of() : files.clientConfigs(LocalSecurity.ADMIN);
   }
 
-  /** Writes each user's client configs. Returns the option for the super user's; "" if none. */
+  /** Writes each user's client configs. Returns the super user's {@code --command-config} option, or "" without security. */
   String writeClientConfigs(String bootstrapServers) throws CommandFailure {
     if (files == null) {
       return "";

@@ -18,11 +18,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Which brokers of a development cluster are controllers that vote: the first ones. A lone one is
- * found at the address of each run. Several know each other by the addresses in their log, so these
- * are drawn once and kept in a file.
- */
+/** The controller voters of a development cluster, which are its first brokers. A single voter gets a new port on each start. Several voters find each other by the addresses in the metadata log, so their ports are chosen once and stored in a file. */
 final class DevVoters {
   static final String LISTENER = "CONTROLLER";
   private static final String FILE = "initial.controllers";
@@ -33,17 +29,17 @@ final class DevVoters {
     this.voters = List.copyOf(voters);
   }
 
-  /** One, at any free port. */
+  /** Returns a single voter on any free port. */
   static DevVoters one() throws IOException {
     return new DevVoters(draw(1));
   }
 
   /**
-   * Those of the folder, or new ones if it is new.
-   *
-   * @param asked how many are wanted; null if nobody has said
-   * @throws CommandFailure when the folder has another number
-   */
+ * Loads the voters of an existing cluster, or creates those of a new one.
+ *
+ * @param asked the value of {@code --voters}; null if not given
+ * @throws CommandFailure if the existing cluster has a different number of voters
+ */
   static DevVoters of(Path folder, boolean isNew, @Nullable Integer asked)
       throws IOException, CommandFailure {
     Path file = folder.resolve(FILE);
@@ -51,7 +47,7 @@ final class DevVoters {
     int before = isNew && asked != null ? asked : Math.max(1, kept.size());
     if (asked != null && asked != before) {
       throw CommandFailure.failed(
-          "%s holds a cluster with %d voting controllers, and who votes stays: leave --voters %d out, or choose another folder with --data-dir"
+          "%s holds a cluster with %d voters, which cannot be changed; remove --voters %d, or choose another directory with --data-dir"
               .formatted(folder, before, asked));
     }
     if (isNew && before > 1) {
@@ -89,7 +85,7 @@ final class DevVoters {
     return address.host() + ":" + address.port();
   }
 
-  /** All ports are held until the last one is found, so that no two are the same. */
+  /** Keeps all sockets open until the last port is chosen, so that the ports are distinct. */
   private static List<QuorumVoter> draw(int count) throws IOException {
     List<QuorumVoter> voters = new ArrayList<>();
     List<ServerSocket> sockets = new ArrayList<>();
@@ -112,17 +108,17 @@ final class DevVoters {
     return voters.size();
   }
 
-  /** Where all find them. */
+  /** Returns the value of {@code controller.quorum.bootstrap.servers}. */
   String bootstrapServers() {
     return voters.stream().map(DevVoters::address).collect(Collectors.joining(","));
   }
 
-  /** Where the controller of that broker listens; null if it is none. */
+  /** Returns the address of this broker's controller listener, or null if it is not a voter. */
   @Nullable String addressOf(int brokerId) {
     return brokerId <= voters.size() ? address(voters.get(brokerId - 1)) : null;
   }
 
-  /** How that broker's folder becomes one of the cluster. */
+  /** Returns the options for formatting this broker's log directory. */
   FormatOptions format(String clusterId, int brokerId) {
     return voters.size() > 1 && addressOf(brokerId) != null
         ? new FormatOptions(clusterId, FormatOptions.Voters.LISTED, text(voters))

@@ -29,10 +29,10 @@ final class DoctorCommand implements Callable<Integer> {
   @Option(
       names = "--fail-on",
       paramLabel = "SEVERITY",
-      description = "Exit with 1 from this severity on: critical (default), warning or info.")
+      description = "Exit with 1 on a finding of at least this severity: critical (default), warning or info.")
   Severity failOn = Severity.CRITICAL;
 
-  @Option(names = "--all", description = "Also list usual trade-offs, with severity INFO.")
+  @Option(names = "--all", description = "Also list common trade-offs, with severity INFO.")
   boolean all;
 
   @Override

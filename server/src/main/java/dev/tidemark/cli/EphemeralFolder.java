@@ -10,16 +10,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A temporary folder that goes with the process, also when a signal ends that before its brokers
- * are ready. It goes only after they have stopped, or given up their start: whoever still starts
- * would make it anew.
- */
+/** A temporary directory that is deleted on exit, even if a signal arrives before the brokers are ready. Deletion waits until the brokers have stopped or aborted their startup, because a starting broker would create the directory again. */
 final class EphemeralFolder {
-  /** A signal waits so long for a start that is under way to end. */
+  /** How long the shutdown hook waits for a startup in progress to end. */
   private static final long START_END_S = 30;
 
-  /** How long brokers whose start has not ended by then may bring files back. */
+  /** How long deletion is retried while a broker that is still starting creates files. */
   private static final long MAX_NS = 2_000_000_000L;
 
   private static final long PAUSE_NS = 10_000_000;
@@ -33,7 +29,7 @@ final class EphemeralFolder {
 
   static EphemeralFolder create() throws IOException {
     EphemeralFolder folder = new EphemeralFolder();
-    // Before there is one: a signal may come at any time.
+    // Installed before the directory exists, because a signal may arrive at any time.
     Runtime.getRuntime().addShutdownHook(new Thread(folder::endEarly, "delete"));
     try {
       folder.make();
@@ -53,35 +49,35 @@ final class EphemeralFolder {
   synchronized Path path() throws CommandFailure {
     Path made = path;
     if (made == null || ending) {
-      throw CommandFailure.failed("the process was told to end before its brokers were ready");
+      throw CommandFailure.failed("the process was stopped before its brokers were ready");
     }
     return made;
   }
 
-  /** From now on those who stop the brokers delete it. */
+  /** Makes the brokers' shutdown hook responsible for deleting the directory. */
   synchronized void leaveToBrokers() {
     goesWithBrokers = true;
   }
 
-  /** The brokers are ready or have given up: no start writes here any more. */
+  /** Records that startup has succeeded or failed, and creates no more files. */
   void noteStartEnded() {
     startEnded.countDown();
   }
 
-  /** The process ends; true if nobody else deletes the folder. */
+  /** Records that the JVM is exiting. Returns true if this class's hook must delete the directory. */
   private synchronized boolean isLeftAlone() {
     ending = true;
     return !goesWithBrokers;
   }
 
-  /** True once the process ends before the brokers were ready. */
+  /** Whether the JVM is exiting. */
   synchronized boolean isEnding() {
     return ending;
   }
 
   private void endEarly() {
     if (isLeftAlone()) {
-      ServerLogging.quiet(); // nobody needs to know how a start goes that is called off
+      ServerLogging.quiet(); // the errors of an aborted startup are noise
       try {
         boolean unused = startEnded.await(START_END_S, TimeUnit.SECONDS);
       } catch (InterruptedException e) {
@@ -93,7 +89,7 @@ final class EphemeralFolder {
     }
   }
 
-  /** Deletes it with all it holds. */
+  /** Deletes the directory and its contents. */
   void delete() {
     Path victim;
     synchronized (this) {
@@ -108,10 +104,10 @@ final class EphemeralFolder {
         FileDirectory.deleteAll(victim);
       } catch (IOException e) {
         if (System.nanoTime() - beganNs > MAX_NS) {
-          System.err.println("tidemark: " + FailureText.of(e) + "; delete it yourself");
+          System.err.println("tidemark: " + FailureText.of(e) + "; delete it manually");
           return;
         }
-        LockSupport.parkNanos(PAUSE_NS); // a broker that starts has just made another file
+        LockSupport.parkNanos(PAUSE_NS); // a starting broker has just created another file
       }
     }
   }

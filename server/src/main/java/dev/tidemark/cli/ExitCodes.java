@@ -1,6 +1,6 @@
 package dev.tidemark.cli;
 
-/** What the process returns. */
+/** The exit codes of the process. */
 final class ExitCodes {
   static final int OK = 0;
   static final int FAILURE = 1;

@@ -37,7 +37,7 @@ final class FailoverCommand implements Callable<Integer> {
       names = "--broker",
       paramLabel = "ID",
       description =
-          "Move all partitions that it leads. Exits with 0 only if it may then be stopped.")
+          "Move all partitions that this broker leads. Exits with 0 only if the broker can then be stopped.")
   @Nullable Integer broker;
 
   @Option(
@@ -119,7 +119,7 @@ final class FailoverCommand implements Callable<Integer> {
           "--unclean needs --partition, and cannot be combined with --make-preferred");
     }
     if (to != null && to.equals(broker)) {
-      throw CommandFailure.usage("--to must name another broker than --broker");
+      throw CommandFailure.usage("--to must differ from --broker");
     }
     if (timeout.toSeconds() < 1) {
       throw CommandFailure.usage("--timeout must be at least 1s");

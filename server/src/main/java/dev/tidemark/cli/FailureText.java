@@ -3,11 +3,11 @@ package dev.tidemark.cli;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 
-/** Says in one line why something failed. */
+/** Formats an exception as one line. */
 final class FailureText {
   private FailureText() {}
 
-  /** The message of what lies below wrappers, on one line; the class where there is no message. */
+  /** Unwraps future exceptions and returns the message on one line, or the class name if there is no message. */
   static String of(Throwable failure) {
     Throwable cause = failure;
     while ((cause instanceof ExecutionException || cause instanceof CompletionException)

@@ -15,6 +15,6 @@ final class FeatureCommand implements Runnable {
 
   @Override
   public void run() {
-    throw new CommandLine.ParameterException(spec.commandLine(), "one of list, upgrade is missing");
+    throw new CommandLine.ParameterException(spec.commandLine(), "a subcommand is missing: list or upgrade");
   }
 }

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 /** {@code tidemark format}. */
 @Command(
     name = "format",
-    description = "Prepares the empty data folders that a server.properties names.")
+    description = "Formats the empty log directories that a server.properties names.")
 final class FormatCommand implements Callable<Integer> {
   @Mixin ConfigOptions options = new ConfigOptions();
 
@@ -33,30 +33,29 @@ final class FormatCommand implements Callable<Integer> {
       names = {"--add-scram", "-S"},
       paramLabel = "CREDENTIAL",
       description =
-          "A first user of a new cluster, the same on each controller: 'SCRAM-SHA-256=[name=NAME,password=PASSWORD]'. Repeatable.")
+          "An initial user of a new cluster, the same on each controller: 'SCRAM-SHA-256=[name=NAME,password=PASSWORD]'. Repeatable.")
   List<String> scram = new ArrayList<>();
 
   @ArgGroup FirstControllers first = new FirstControllers();
 
-  /** Who votes in the metadata log of a new cluster: at most one of these. */
+  /** The options that select the initial voters of a new cluster; at most one may be given. */
   static final class FirstControllers {
     @Option(
         names = {"--standalone", "-s"},
         description =
-            "Starts a new cluster with this controller as its only voter; 'quorum add-voter' adds more. Never for a replaced disk.")
+            "Starts a new cluster with this controller as its only voter; 'quorum add-voter' adds more. Never use it after replacing a disk.")
     boolean standalone;
 
     @Option(
         names = {"--initial-controllers", "-I"},
         paramLabel = "LIST",
         description =
-            "The first controllers, the same list on each of them:"
-                + " ID@HOST:PORT:DIRECTORY_ID,... with directory ids of 'tidemark random-uuid'.")
+            "The initial voters, the same list on each of them: ID@HOST:PORT:DIRECTORY_ID,... with directory ids from 'tidemark random-uuid'.")
     @Nullable String initialControllers;
 
     @Option(
         names = {"--no-initial-controllers", "-N"},
-        description = "This controller joins an existing cluster, also after a disk loss.")
+        description = "This controller joins an existing cluster. Also use it after replacing a disk.")
     boolean noInitialControllers;
 
     FormatOptions options(@Nullable String clusterId) {

@@ -8,7 +8,7 @@ import picocli.CommandLine.Spec;
 /** {@code tidemark group}. */
 @Command(
     name = "group",
-    description = "Lists, describes and deletes consumer groups, and moves their offsets.",
+    description = "Lists, describes and deletes consumer groups, and resets their offsets.",
     subcommands = {
       GroupListCommand.class,
       GroupDescribeCommand.class,
@@ -21,6 +21,6 @@ final class GroupCommand implements Runnable {
   @Override
   public void run() {
     throw new CommandLine.ParameterException(
-        spec.commandLine(), "one of list, describe, reset-offsets, delete is missing");
+        spec.commandLine(), "a subcommand is missing: list, describe, reset-offsets or delete");
   }
 }

@@ -19,17 +19,17 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code tidemark group describe}: what Kafka's own tool prints, in the same columns. */
+/** {@code tidemark group describe}, with the same columns as Kafka's own tool. */
 @Command(
     name = "describe",
-    description = "Prints how far a group has come in each partition, and who reads it.")
+    description = "Prints a group's committed offset, lag and consumer for each partition.")
 final class GroupDescribeCommand extends AdminCommand {
   @Mixin OutputOptions output = new OutputOptions();
 
   @Parameters(paramLabel = "NAME", description = "The group's name.")
   String name = "";
 
-  /** One line of the answer. */
+  /** One row of the output. */
   private record Position(
       TopicPartition partition,
       @Nullable Long current,
@@ -121,14 +121,14 @@ final class GroupDescribeCommand extends AdminCommand {
     return positions;
   }
 
-  /** Null when the topic is gone: what was committed for it is still shown. */
+  /** Returns null if the topic was deleted or the leader does not respond; the committed offset is still shown. */
   private static @Nullable Long endOffset(Admin admin, TopicPartition partition)
       throws CommandFailure, InterruptedException {
     try {
       return Offsets.of(admin, partition, OffsetSpec.latest());
     } catch (CommandFailure e) {
       if (Offsets.isWithoutLeader(e)) {
-        System.err.println("The end of " + partition + " is unknown: " + e.getMessage() + ".");
+        System.err.println("The log end offset of " + partition + " is unknown: " + e.getMessage() + ".");
         return null;
       }
       if (e.getCause() instanceof UnknownTopicOrPartitionException) {

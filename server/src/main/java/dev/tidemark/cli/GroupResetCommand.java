@@ -25,7 +25,7 @@ import picocli.CommandLine.TypeConversionException;
 /** {@code tidemark group reset-offsets}. */
 @Command(
     name = "reset-offsets",
-    description = "Moves a group without members to another place in a topic.")
+    description = "Resets the offsets of a group without members in one topic.")
 final class GroupResetCommand extends AdminCommand {
   @Mixin OutputOptions output = new OutputOptions();
 
@@ -40,7 +40,7 @@ final class GroupResetCommand extends AdminCommand {
       required = true,
       paramLabel = "PLACE",
       description =
-          "earliest, latest, an offset, or a time such as 2026-01-31T09:00Z or '2h ago'. Where a partition has no such place, the nearest it has.")
+          "earliest, latest, an offset, or a time such as 2026-01-31T09:00Z or '2h ago'. A position outside a partition's log is replaced by the nearest offset.")
   String to = "";
 
   @Option(names = "--dry-run", description = "Print the new offsets, and change nothing.")
@@ -71,7 +71,7 @@ final class GroupResetCommand extends AdminCommand {
       }
       if (wanted != null && offset != wanted) {
         notes.add(
-            "%s has the offsets %d to %d; %d was asked for, the group is set to %d."
+            "%s has offsets %d to %d; %d is out of range, so the group is set to %d."
                 .formatted(partition, earliest, latest, wanted, offset));
       }
       offsets.put(partition.partition(), offset);
@@ -100,7 +100,7 @@ final class GroupResetCommand extends AdminCommand {
     return document;
   }
 
-  /** Null unless it is a time. At least 0, as ListOffsets gives negative times other meanings. */
+  /** Returns null unless {@code --to} is a time. At least 0, as ListOffsets gives negative times other meanings. */
   private @Nullable Long wantedTimeMs() throws CommandFailure {
     try {
       if (to.endsWith("ago")) {
@@ -117,7 +117,7 @@ final class GroupResetCommand extends AdminCommand {
     }
   }
 
-  /** Null for earliest, latest and times. */
+  /** Returns null for earliest, latest and times. */
   private @Nullable Long wantedOffset(@Nullable Long timeMs) throws CommandFailure {
     if (timeMs != null || to.equals("earliest") || to.equals("latest")) {
       return null;
@@ -128,7 +128,7 @@ final class GroupResetCommand extends AdminCommand {
         return offset;
       }
     } catch (NumberFormatException e) {
-      // said below
+      // reported below
     }
     throw CommandFailure.usage(
         "--to is '" + to + "'; give earliest, latest or an offset, or a time such as '2h ago'");
@@ -153,7 +153,7 @@ final class GroupResetCommand extends AdminCommand {
     } catch (CommandFailure e) {
       if (e.getCause() instanceof UnknownMemberIdException) {
         throw CommandFailure.failed(
-            "group " + name + " has members; stop its consumers, then move it");
+            "group " + name + " has members; stop its consumers, then reset its offsets");
       }
       throw e;
     }

@@ -5,7 +5,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
-/** What the group commands share. */
+/** Group lookups that several commands use. */
 final class Groups {
   private Groups() {}
 
@@ -15,7 +15,7 @@ final class Groups {
       ConsumerGroupDescription group =
           AdminCommand.await(admin.describeConsumerGroups(List.of(name)).all()).get(name);
       if (group == null) {
-        throw CommandFailure.failed("the broker did not answer for group " + name);
+        throw CommandFailure.failed("the broker returned no result for group " + name);
       }
       return group;
     } catch (CommandFailure e) {
@@ -23,11 +23,11 @@ final class Groups {
     }
   }
 
-  /** The same, and what to do where the group does not exist. */
+  /** Adds a remedy if the failure is that the group does not exist. */
   static CommandFailure explained(CommandFailure e, String name) {
     return e.getCause() instanceof GroupIdNotFoundException
         ? CommandFailure.failed(
-            "there is no group " + name + "; 'tidemark group list' shows those there are")
+            "there is no group " + name + "; see 'tidemark group list'")
         : e;
   }
 }

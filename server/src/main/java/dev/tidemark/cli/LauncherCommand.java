@@ -3,10 +3,7 @@ package dev.tidemark.cli;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
-/**
- * Lists a command in help and completion for which {@code bin/tidemark} starts another main class,
- * with other JVM flags.
- */
+/** A placeholder in help and completion for a command that {@code bin/tidemark} runs with another main class and other JVM flags. */
 abstract class LauncherCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandFailure {

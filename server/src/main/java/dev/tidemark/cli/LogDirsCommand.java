@@ -17,20 +17,20 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code tidemark log-dirs}; the JSON is what Kafka's own tool prints, with room and totals. */
+/** {@code tidemark log-dirs}. The JSON is that of Kafka's own tool, plus total and usable bytes. */
 @Command(
     name = "log-dirs",
-    description = "Prints the brokers' data folders, the room in them and what lies there.")
+    description = "Prints the brokers' log directories, with their free space and partitions.")
 final class LogDirsCommand extends AdminCommand {
   @Mixin OutputOptions output = new OutputOptions();
 
-  @Option(names = "--broker", paramLabel = "ID", description = "Only that broker; may be repeated.")
+  @Option(names = "--broker", paramLabel = "ID", description = "Only this broker; may be repeated.")
   List<Integer> brokers = new ArrayList<>();
 
   @Option(
       names = "--topic",
       paramLabel = "NAME",
-      description = "Only that topic's partitions; may be repeated.")
+      description = "Only this topic's partitions; may be repeated.")
   List<String> topics = new ArrayList<>();
 
   @Override

@@ -23,11 +23,11 @@ import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.common.Node;
 import org.jspecify.annotations.Nullable;
 
-/** Asks brokers for their lost tails. Kafka's client has no call for that. */
+/** Sends the lost tail requests, which Kafka's admin client does not support. */
 final class LostTailCalls {
   private static final String CLIENT_ID = "tidemark-cli";
 
-  /** Arbitrary; each connection has one question. */
+  /** Arbitrary; each connection carries one request. */
   private static final int CORRELATION_ID = 0x7a11;
 
   private final Caller caller;
@@ -37,14 +37,14 @@ final class LostTailCalls {
   }
 
   /**
-   * What a broker lists.
-   *
-   * @param count how many there are, which may be more than it told
-   * @param unread what it could not read, and why
-   */
+ * One broker's list of lost tails.
+ *
+ * @param count the total number, which may exceed the entries returned
+ * @param unread the lost tails that the broker could not read, with the reasons
+ */
   record Listed(List<LostTailEntry> entries, int count, List<String> unread) {}
 
-  /** The brokers, by id; those that are fenced cannot be asked. */
+  /** Returns all registered brokers, including fenced ones, sorted by id. */
   static List<Node> brokers(Admin admin) throws CommandFailure, InterruptedException {
     Collection<Node> nodes =
         AdminCommand.await(
@@ -52,7 +52,7 @@ final class LostTailCalls {
     return nodes.stream().sorted(Comparator.comparingInt(Node::id)).toList();
   }
 
-  /** The broker that lists it. */
+  /** Returns the broker that stores this lost tail. */
   static Node broker(Admin admin, LostTailId id) throws CommandFailure, InterruptedException {
     Brokers.requireAll(admin, List.of(id.broker()));
     for (Node node : brokers(admin)) {
@@ -60,10 +60,10 @@ final class LostTailCalls {
         return node;
       }
     }
-    throw CommandFailure.failed("broker " + id.broker() + " has just gone; try again");
+    throw CommandFailure.failed("broker " + id.broker() + " has just been fenced; try again");
   }
 
-  /** What one broker lists, of one topic or of all. */
+  /** Lists one broker's lost tails, of one topic or of all for null. */
   Listed list(Node broker, @Nullable String topic) throws CommandFailure {
     String text = ask(broker, Call.READ, topic == null ? "list" : "list " + topic).text();
     List<String> lines = text.lines().toList();
@@ -79,7 +79,7 @@ final class LostTailCalls {
     return new Listed(entries, Integer.parseInt(lines.get(0)), unread);
   }
 
-  /** The batches that are kept of one. */
+  /** Returns the stored batches of a lost tail. */
   ByteBuffer read(Node broker, LostTailId id) throws CommandFailure {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     while (true) {
@@ -91,7 +91,7 @@ final class LostTailCalls {
     }
   }
 
-  /** Has its broker forget one. */
+  /** Deletes a lost tail on its broker. */
   void drop(Node broker, LostTailId id) throws CommandFailure {
     Answer unused = ask(broker, Call.CHANGE, "drop " + words(id));
   }
@@ -104,17 +104,17 @@ final class LostTailCalls {
     Answer answer;
     try {
       ByteBuffer frame = call.frame(question, CLIENT_ID, CORRELATION_ID);
-      answer = call.answer(caller.send(broker.host(), broker.port(), frame));
+      answer = call.parseResult(caller.send(broker.host(), broker.port(), frame));
     } catch (EOFException e) {
       throw cannotBeAsked(broker, "it closed the connection; see its log", e);
     } catch (SocketTimeoutException e) {
-      throw cannotBeAsked(broker, "it did not answer in time; see its log", e);
+      throw cannotBeAsked(broker, "it did not respond in time; see its log", e);
     } catch (IOException e) {
       throw cannotBeAsked(broker, FailureText.of(e), e);
     }
     if (answer == null) {
       throw CommandFailure.failed(
-          "broker " + broker.id() + " knows no lost tails: it is of another release or make");
+          "broker " + broker.id() + " does not support lost tails: it runs Apache Kafka or another Tidemark release");
     }
     if (!answer.done()) {
       throw CommandFailure.failed(answer.text());
@@ -124,12 +124,12 @@ final class LostTailCalls {
 
   private static CommandFailure cannotBeAsked(Node broker, String why, IOException cause) {
     return CommandFailure.failed(
-        "broker %d at %s:%d cannot be asked for lost tails: %s"
+        "broker %d at %s:%d did not complete the lost tail request: %s"
             .formatted(broker.id(), broker.host(), broker.port(), why),
         cause);
   }
 
-  /** The lost tails on all surveyed brokers, by id. What cannot be listed goes to {@code gaps}. */
+  /** Returns the lost tails on all surveyed brokers, by id. Reports failures and incomplete lists to {@code gaps}. */
   Map<String, LostTailEntry> listAll(Survey survey, Consumer<String> gaps) {
     Map<String, LostTailEntry> tails = new TreeMap<>();
     survey

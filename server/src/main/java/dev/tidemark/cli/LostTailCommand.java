@@ -9,7 +9,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "lost-tail",
     description =
-        "Lists, shows and drops what failovers cost: records that no leader has any more.",
+        "Lists, shows and drops lost tails: records that were lost in a failover.",
     subcommands = {LostTailListCommand.class, LostTailShowCommand.class, LostTailDropCommand.class})
 final class LostTailCommand implements Runnable {
   @Spec CommandSpec spec = CommandSpec.create();
@@ -17,6 +17,6 @@ final class LostTailCommand implements Runnable {
   @Override
   public void run() {
     throw new CommandLine.ParameterException(
-        spec.commandLine(), "one of list, show, drop is missing");
+        spec.commandLine(), "a subcommand is missing: list, show or drop");
   }
 }

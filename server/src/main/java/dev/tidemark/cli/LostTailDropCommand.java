@@ -9,9 +9,9 @@ import picocli.CommandLine.Parameters;
 /** {@code tidemark lost-tail drop}. */
 @Command(
     name = "drop",
-    description = "Has brokers forget lost tails, with the records they have kept of them.")
+    description = "Deletes lost tails and their stored records from the brokers.")
 final class LostTailDropCommand extends AdminCommand {
-  @Parameters(paramLabel = "LOST-TAIL", arity = "1..*", description = "As in 'lost-tail list'.")
+  @Parameters(paramLabel = "LOST-TAIL", arity = "1..*", description = "The ids, as shown by 'lost-tail list'.")
   List<String> names = new ArrayList<>();
 
   @Override

@@ -4,10 +4,7 @@ import dev.tidemark.replica.LostTailEntry;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Which lost tail: {@code 1:orders-0:4-7} is the one that broker 1 lists for partition 0 of orders,
- * from offset 4 on, against leader epoch 7.
- */
+/** Identifies a lost tail. {@code 1:orders-0:4-7} is stored on broker 1, belongs to partition orders-0, starts at offset 4 and was superseded by leader epoch 7. */
 record LostTailId(int broker, String topic, int partition, String name) {
   private static final Pattern FORM =
       Pattern.compile("(\\d{1,9}):([A-Za-z0-9._-]+)-(\\d{1,9}):(\\d{1,18}-\\d{1,9})");
@@ -22,7 +19,7 @@ record LostTailId(int broker, String topic, int partition, String name) {
       throw CommandFailure.usage(
           "'"
               + text
-              + "' is no lost tail; 'tidemark lost-tail list' shows them, e.g. 1:orders-0:4-7");
+              + "' is not a lost tail id such as 1:orders-0:4-7; see 'tidemark lost-tail list'");
     }
     return new LostTailId(
         Integer.parseInt(form.group(1)),

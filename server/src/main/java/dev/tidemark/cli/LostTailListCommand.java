@@ -18,11 +18,11 @@ import picocli.CommandLine.Option;
 @Command(
     name = "list",
     description =
-        "Lists what failovers cost, as far as it is known; asks every broker that serves.")
+        "Lists the known lost tails on all running brokers.")
 final class LostTailListCommand extends AdminCommand {
   @Mixin OutputOptions output = new OutputOptions();
 
-  @Option(names = "--topic", paramLabel = "NAME", description = "Only that topic's.")
+  @Option(names = "--topic", paramLabel = "NAME", description = "Only this topic.")
   @Nullable String topic;
 
   private final List<Found> found = new ArrayList<>();
@@ -30,7 +30,7 @@ final class LostTailListCommand extends AdminCommand {
 
   private record Found(LostTailId id, LostTailEntry entry) {}
 
-  /** A broker may list more than is told here, and why; a sentence without its end. */
+  /** A broker whose list is missing or incomplete. The reason has no final period. */
   private record Missing(int broker, String why, boolean isFenced) {}
 
   @Override
@@ -54,13 +54,12 @@ final class LostTailListCommand extends AdminCommand {
       }
     }
     for (Missing one : missing) {
-      System.err.println((one.isFenced ? "" : "This is not all: ") + one.why + ".");
+      System.err.println((one.isFenced ? "" : "Incomplete list: ") + one.why + ".");
     }
     output.print(document(), this::printText);
     if (!missing.stream().allMatch(Missing::isFenced)) {
       throw CommandFailure.failed(
-          "the list of lost tails is not complete, as said above it: ask again when that is"
-              + " mended");
+          "the list of lost tails is incomplete; fix the errors above and try again");
     }
   }
 
@@ -73,7 +72,7 @@ final class LostTailListCommand extends AdminCommand {
     return document;
   }
 
-  /** One that cannot be asked does not keep the others' from the user. */
+  /** Lists one broker's lost tails. A failure is recorded, so that the other brokers' are still shown. */
   private void ask(Node broker) {
     int id = broker.id();
     try {
@@ -97,7 +96,7 @@ final class LostTailListCommand extends AdminCommand {
       System.err.println(
           missing.isEmpty()
               ? "No lost tails are known."
-              : "No lost tails on the brokers that answered.");
+              : "No lost tails on the brokers that responded.");
       return;
     }
     TextTable table =
@@ -182,7 +181,7 @@ final class LostTailListCommand extends AdminCommand {
     return document;
   }
 
-  /** In offsets while it is not exact, of which a compacted log may have fewer records. */
+  /** Until the lost tail is exact, this counts offsets; a compacted log may have fewer records. */
   private static long atLeast(LostTailEntry entry) {
     return isExact(entry) ? entry.records() : entry.endOffset() - entry.startOffset();
   }

@@ -24,11 +24,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code tidemark lost-tail show}. */
-@Command(name = "show", description = "Prints the records of a lost tail that its broker has kept.")
+@Command(name = "show", description = "Prints the stored records of a lost tail.")
 final class LostTailShowCommand extends AdminCommand {
   @Mixin OutputOptions output = new OutputOptions();
 
-  @Parameters(paramLabel = "LOST-TAIL", description = "Its name in 'lost-tail list'.")
+  @Parameters(paramLabel = "LOST-TAIL", description = "The id, as shown by 'lost-tail list'.")
   String name = "";
 
   @Override
@@ -44,13 +44,12 @@ final class LostTailShowCommand extends AdminCommand {
     if (entry.state() != State.EXACT) {
       throw CommandFailure.failed(
           entry.state() == State.GONE
-              ? "nobody has these records: broker "
+              ? "these records are gone: broker "
                   + entry.ofBroker()
-                  + " came back without its log"
-              : "what broker "
+                  + " restarted without its log"
+              : "the records of broker "
                   + entry.ofBroker()
-                  + " had is not known before it comes back; start it, then list again. If its replica was"
-                  + " moved away nobody can tell any more: drop the entry");
+                  + " are unknown until it rejoins; start it, then list again. If its replica was reassigned, they cannot be determined: drop the entry");
     }
     List<Stored> records = StoredRecords.of(new LostTailCalls(bootstrap.caller()).read(broker, id));
     ResentRecords resent =
@@ -69,9 +68,9 @@ final class LostTailShowCommand extends AdminCommand {
       System.err.println(
           "Of "
               + entry.records()
-              + " records the last "
+              + " records, the last "
               + notKept
-              + " are not kept; see tidemark.lost.tail.max.bytes.");
+              + " were not stored; see tidemark.lost.tail.max.bytes.");
     }
   }
 
@@ -87,7 +86,7 @@ final class LostTailShowCommand extends AdminCommand {
             + id.broker()
             + " lists no lost tail "
             + id
-            + "; 'tidemark lost-tail list' shows those there are");
+            + "; see 'tidemark lost-tail list'");
   }
 
   private static void printText(List<Stored> records, ResentRecords resent) {
@@ -128,7 +127,7 @@ final class LostTailShowCommand extends AdminCommand {
     return document;
   }
 
-  /** As text; what is none goes under another name, in base 64. */
+  /** Puts valid UTF-8 as text, and other bytes in Base64 under {@code name + "Base64"}. */
   private static void putBytes(
       Map<String, @Nullable Object> document, String name, @Nullable ByteBuffer bytes) {
     if (bytes == null) {

@@ -8,17 +8,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node that is to start.
+ * The parameters for starting one node.
  *
- * @param settings what its server.properties would say
- * @param format how its empty data folders are formatted; null if they are refused
+ * @param settings the configs, as in server.properties
+ * @param format how to format empty log directories; null to reject them
  */
 record NodeStart(Map<String, String> settings, @Nullable FormatOptions format) {
   BrokerProcess start() throws IOException, InterruptedException {
     return BrokerProcess.start(settings, format);
   }
 
-  /** Replaces port 0 in a development broker's settings by the ports that it took. */
+  /** Replaces port 0 in a development broker's configs with the ports that it bound. */
   NodeStart onPortsOf(BrokerProcess broker) {
     Map<String, String> pinned = new LinkedHashMap<>(settings);
     Map.of("listeners", broker.port(), "tidemark.http.listener", broker.httpPort())

@@ -14,12 +14,12 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 
-/** The release that each node runs. All nodes are asked at once, within one timeout. */
+/** Finds the release that each node runs. All nodes are queried in parallel, within one timeout. */
 final class NodeVersions {
   /** Down, frozen, or without a listener that this command can use. */
   private static final String UNREACHABLE = "unreachable";
 
-  /** Both releases that do not report a version have this one. */
+  /** The version number of both releases that predate the version field. */
   private static final String BEFORE_THE_FIELD = "0.1.0";
 
   private static final String NOT_TIDEMARK = "unknown";
@@ -31,10 +31,10 @@ final class NodeVersions {
   private final Map<Integer, CompletableFuture<String>> versions = new HashMap<>();
 
   /**
-   * Starts the requests. A node is asked at its controller address only if it is no broker.
-   *
-   * @param controllers their controller listeners
-   */
+ * Starts the requests. A node's controller listener is used only if the node is not a broker.
+ *
+ * @param controllers the controller listeners
+ */
   NodeVersions(Caller caller, Collection<Node> brokers, Collection<Node> controllers) {
     for (Node node : Stream.concat(brokers.stream(), controllers.stream()).toList()) {
       versions.computeIfAbsent(
@@ -64,7 +64,7 @@ final class NodeVersions {
         : BEFORE_THE_FIELD;
   }
 
-  /** Waits for the node's version, or says why there is none. */
+  /** Waits for the node's version, or returns "unreachable" or "unknown". */
   String of(int nodeId) {
     CompletableFuture<String> version = versions.get(nodeId);
     return version == null ? UNREACHABLE : version.join();

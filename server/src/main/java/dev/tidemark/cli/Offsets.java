@@ -8,14 +8,14 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 
-/** Where partitions begin and end. */
+/** Looks up partition offsets with ListOffsets. */
 final class Offsets {
-  /** A client looks for the leader until then. */
+  /** How long the admin client looks for the leader. */
   private static final int TIMEOUT_MS = 5_000;
 
   private Offsets() {}
 
-  /** The offset at a place; fails soon, and with {@link #isWithoutLeader}, when nobody leads it. */
+  /** Returns the offset. Without a responsive leader it fails quickly, which {@link #isWithoutLeader} detects. */
   static long of(Admin admin, TopicPartition partition, OffsetSpec place)
       throws CommandFailure, InterruptedException {
     ListOffsetsOptions options = new ListOffsetsOptions().timeoutMs(TIMEOUT_MS);
@@ -26,7 +26,7 @@ final class Offsets {
     } catch (CommandFailure e) {
       throw isWithoutLeader(e)
           ? CommandFailure.failed(
-              "the leader of %s does not answer; '%s' shows who it is"
+              "the leader of %s does not respond; see '%s'"
                   .formatted(
                       partition, SuggestedCommand.of("topic describe", partition.topic(), "")),
               e.getCause())

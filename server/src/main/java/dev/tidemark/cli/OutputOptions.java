@@ -5,9 +5,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.Locale;
 import picocli.CommandLine.Option;
 
-/** How a command prints what it found: for people, or for programs. */
+/** The option that selects text or JSON output. */
 final class OutputOptions {
-  /** The two forms; named as they are written on the command line. */
+  /** The output formats; {@code toString} gives the spelling on the command line. */
   enum Format {
     TEXT,
     JSON;
@@ -22,10 +22,10 @@ final class OutputOptions {
       names = "--format",
       paramLabel = "FORMAT",
       defaultValue = "text",
-      description = "${COMPLETION-CANDIDATES}; json is one document. Default: ${DEFAULT-VALUE}.")
+      description = "${COMPLETION-CANDIDATES}; json prints one document. Default: ${DEFAULT-VALUE}.")
   Format format = Format.TEXT;
 
-  /** Prints text when the user wants text, else {@code document}: maps, lists, texts, numbers. */
+  /** Runs {@code text} for text output, or else prints {@code document} as JSON. */
   void print(Object document, Runnable text) {
     if (format == Format.TEXT) {
       text.run();
@@ -35,7 +35,7 @@ final class OutputOptions {
       System.out.println(
           new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(document));
     } catch (JsonProcessingException e) {
-      throw new IllegalStateException("not a document of maps and lists", e);
+      throw new IllegalStateException("cannot serialize the output as JSON", e);
     }
   }
 }

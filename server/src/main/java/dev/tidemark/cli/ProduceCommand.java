@@ -46,28 +46,27 @@ final class ProduceCommand implements Callable<Integer> {
       names = "--key-separator",
       paramLabel = "TEXT",
       description =
-          "What stands between key and value in a line; without it there are no keys."
-              + " With it, blank lines are skipped.")
+          "The text between key and value in a line; without it, records have no key. With it, blank lines are skipped.")
   @Nullable String keySeparator;
 
   @Option(
       names = "--acks",
       paramLabel = "all|1|0",
       defaultValue = "all",
-      description = "Whose acknowledgement a write waits for. Default: ${DEFAULT-VALUE}.")
+      description = "The producer's acks. Default: ${DEFAULT-VALUE}.")
   String acks = "";
 
   @Option(
       names = "--compression",
       paramLabel = "none|gzip|snappy|lz4|zstd",
       defaultValue = "none",
-      description = "How batches are compressed. Default: ${DEFAULT-VALUE}.")
+      description = "The compression type. Default: ${DEFAULT-VALUE}.")
   String compression = "";
 
   @Option(
       names = "--property",
       paramLabel = "KEY=VALUE",
-      description = "A setting of Kafka's producer; may be repeated.")
+      description = "A Kafka producer config; may be repeated.")
   Properties properties = new Properties();
 
   @Option(
@@ -122,7 +121,7 @@ final class ProduceCommand implements Callable<Integer> {
     return settings;
   }
 
-  /** A producer would look for a topic that nobody creates until its time is over. */
+  /** Fails early if the topic is missing and will not be auto-created. The producer would wait until its timeout. */
   private void requireTopic(Properties settings) throws CommandFailure, InterruptedException {
     Properties connection = new Properties();
     settings.forEach(
@@ -143,7 +142,7 @@ final class ProduceCommand implements Callable<Integer> {
       }
       if (!Brokers.createTopicsOnUse(admin)) {
         throw CommandFailure.failed(
-            "there is no topic %s, and the broker creates none on use (auto.create.topics.enable=false); create it with '%s'"
+            "there is no topic %s, and the broker does not create topics automatically (auto.create.topics.enable=false); create it with '%s'"
                 .formatted(topic, SuggestedCommand.of("topic create", topic, "")));
       }
       if (printToken) {
@@ -158,7 +157,7 @@ final class ProduceCommand implements Callable<Integer> {
     Topics.requireName(topic);
     if (properties.containsKey("transactional.id")) {
       throw CommandFailure.failed(
-          "transactional.id cannot be used: this command writes no transactions; leave it out");
+          "transactional.id is not supported, because this command does not use transactions; remove it");
     }
     for (String text : headerTexts) {
       int at = text.indexOf('=');
@@ -220,7 +219,7 @@ final class ProduceCommand implements Callable<Integer> {
         return;
       }
       if (lines.wouldWait()) {
-        producer.flush(); // someone types: let them see it arrive
+        producer.flush(); // interactive input: deliver each line immediately
       }
     }
     producer.flush();
@@ -239,7 +238,7 @@ final class ProduceCommand implements Callable<Integer> {
             + " written before it; leave --key-separator out for records without a key");
   }
 
-  /** Null when the line has no separator where it needs one. */
+  /** Returns null if the line lacks the required key separator. */
   private @Nullable ProducerRecord<byte[], byte[]> record(
       byte[] line, byte @Nullable [] separator) {
     if (separator == null) {

@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "add-voter",
     description =
-        "Makes the running controller that --config describes a voter. Run it on that controller's machine.")
+        "Adds the running controller that --config describes as a voter. Run it on that controller's machine.")
 final class QuorumAddVoterCommand extends VoterChangeCommand {
   @Mixin ConfigOptions options = new ConfigOptions();
 

@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "quorum",
     subcommands = {QuorumAddVoterCommand.class, QuorumRemoveVoterCommand.class},
-    description = "Prints who decides for the cluster, and how far each node has its metadata.")
+    description = "Prints the active controller, and each node's role and lag in the metadata log.")
 final class QuorumCommand extends AdminCommand {
   @Mixin OutputOptions output = new OutputOptions();
 
@@ -57,7 +57,7 @@ final class QuorumCommand extends AdminCommand {
     quorum.voters().forEach(voter -> explainSecondDirectory(voter, quorum));
   }
 
-  /** Empty if they cannot be listed, since the quorum is worth showing all the same. */
+  /** Returns an empty list on failure, since the quorum is still worth showing. */
   private List<Node> brokers() throws CommandFailure {
     try {
       return bootstrap.calls().brokers();

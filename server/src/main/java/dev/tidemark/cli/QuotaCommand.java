@@ -16,6 +16,6 @@ final class QuotaCommand implements Runnable {
   @Override
   public void run() {
     throw new CommandLine.ParameterException(
-        spec.commandLine(), "one of list, set, unset is missing");
+        spec.commandLine(), "a subcommand is missing: list, set or unset");
   }
 }

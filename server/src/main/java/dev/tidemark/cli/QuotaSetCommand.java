@@ -10,7 +10,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code tidemark quota set}. */
-@Command(name = "set", description = "Sets quotas. Each broker enforces them for itself.")
+@Command(name = "set", description = "Sets quotas. Each broker enforces them separately.")
 final class QuotaSetCommand extends AdminCommand {
   @Mixin QuotaTarget target = new QuotaTarget();
 

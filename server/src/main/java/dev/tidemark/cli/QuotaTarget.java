@@ -13,7 +13,7 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Whose quotas a command changes: a user, a client id or both, each named or the default. */
+/** The options that select a quota entity: a user, a client id or both, each by name or as the default. */
 final class QuotaTarget {
   static final String KEYS = "producer_byte_rate, consumer_byte_rate or request_percentage";
 
@@ -47,14 +47,14 @@ final class QuotaTarget {
     }
     if (parts.isEmpty()) {
       throw CommandFailure.usage(
-          "say whose quota it is: --user, --default-user, --client-id or --default-client-id");
+          "an entity is missing: give --user, --default-user, --client-id or --default-client-id");
     }
     return new ClientQuotaEntity(parts);
   }
 
   static void requireKey(String key) throws CommandFailure {
     if (QuotaType.ofKey(key) == null) {
-      throw CommandFailure.usage("'" + key + "' is no quota; use " + KEYS);
+      throw CommandFailure.usage("'" + key + "' is not a quota; use " + KEYS);
     }
   }
 

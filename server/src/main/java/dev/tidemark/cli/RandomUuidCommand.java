@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 /** {@code tidemark random-uuid}. */
 @Command(
     name = "random-uuid",
-    description = "Prints a new id, for a cluster or for a controller's data folder.")
+    description = "Prints a random UUID, for use as a cluster id or a controller's directory id.")
 final class RandomUuidCommand implements Callable<Integer> {
   @Override
   public Integer call() {

@@ -12,11 +12,11 @@ import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** What commands share that move replicas to other brokers. */
+/** Starts and lists partition reassignments. */
 final class Reassignments {
   private Reassignments() {}
 
-  /** Prints the moves, and begins them unless this is a dry run. */
+  /** Prints the reassignments, and starts them unless this is a dry run. */
   static void begin(
       Admin admin,
       Map<TopicPartition, List<Integer>> before,
@@ -24,7 +24,7 @@ final class Reassignments {
       boolean dryRun)
       throws CommandFailure, InterruptedException {
     if (changes.isEmpty()) {
-      System.out.println("Nothing is to be moved.");
+      System.out.println("No replicas need to move.");
       return;
     }
     Map<TopicPartition, Optional<NewPartitionReassignment>> asked = new HashMap<>();
@@ -39,10 +39,10 @@ final class Reassignments {
     System.out.println(
         dryRun
             ? "Nothing was changed."
-            : "The moves have begun; 'tidemark topic moves' shows those that are still under way.");
+            : "The moves have started; 'tidemark topic moves' shows those still in progress.");
   }
 
-  /** The moves under way, by topic and partition. */
+  /** Returns the reassignments in progress, sorted by partition. */
   static Map<TopicPartition, PartitionReassignment> underWay(Admin admin)
       throws CommandFailure, InterruptedException {
     Map<TopicPartition, PartitionReassignment> sorted = new TreeMap<>(ClusterState.ORDER);

@@ -9,7 +9,7 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options of {@code consume} that choose what a record's line holds. */
+/** The options of {@code consume} that format a record as a line. */
 final class RecordLines {
   @Option(
       names = "--key-separator",
@@ -19,7 +19,7 @@ final class RecordLines {
 
   @Option(
       names = "--print-offset",
-      description = "Begin each line with PARTITION:OFFSET and a tab.")
+      description = "Start each line with PARTITION:OFFSET and a tab.")
   boolean printOffset;
 
   @Option(

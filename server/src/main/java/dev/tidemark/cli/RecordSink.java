@@ -29,7 +29,7 @@ interface RecordSink extends AutoCloseable {
 
   /** Kafka's producer. */
   final class Plain implements RecordSink {
-    /** For what a failure left unsent; everything else was flushed. */
+    /** Matters only for records that a failure left unsent; all others were flushed. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     private final Producer<byte[], byte[]> producer;

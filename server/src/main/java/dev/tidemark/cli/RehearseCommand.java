@@ -50,21 +50,21 @@ final class RehearseCommand implements Callable<Integer> {
   @Option(
       names = "--rate",
       paramLabel = "N",
-      description = "Records a second per acks setting, 10 to 50000. Default: 1000.")
+      description = "Records per second for each acks value, 10 to 50000. Default: 1000.")
   int rate = 1_000;
 
   @Option(
       names = "--duration",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "The load before and after the failover. Default: 2s.")
+      description = "How long the load runs before and after the failover. Default: 2s.")
   Duration duration = Duration.ofSeconds(2);
 
   @Option(
       names = "--timeout",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "The limit of each wait, also for the kill. Default: 2m.")
+      description = "The timeout of each wait, including the wait for the kill. Default: 2m.")
   Duration timeout = Duration.ofMinutes(2);
 
   @Option(

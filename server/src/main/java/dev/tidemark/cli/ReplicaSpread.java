@@ -8,21 +8,19 @@ import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import org.apache.kafka.common.TopicPartition;
 
-/**
- * Where replicas go when brokers come or leave: as few as possible move, and each goes to the
- * broker that has the fewest, the one with the lowest id among several. A replica that takes
- * another's place takes its rank too, so the preferred leader stays the first.
- */
+/** Plans replica assignments when brokers are added or removed. As few replicas as possible move, each to the broker with the fewest replicas; ties go to the lowest id. A new replica takes the old one's position in the assignment, so it replaces a preferred leader as preferred leader. */
 final class ReplicaSpread {
   private final Map<TopicPartition, List<Integer>> before;
   private final Map<TopicPartition, List<Integer>> after = new TreeMap<>(ClusterState.ORDER);
   private final Map<Integer, Integer> load = new TreeMap<>();
 
   /**
-   * @param replicas of the partitions that may be changed
-   * @param targets the brokers that may get more
-   * @param all of all partitions, which tell how many each broker has
-   */
+ * Creates a plan without moves.
+ *
+ * @param replicas the assignments that may change
+ * @param targets the brokers that may receive replicas
+ * @param all the assignments that count toward each broker's load
+ */
   ReplicaSpread(
       Map<TopicPartition, List<Integer>> replicas,
       Collection<Integer> targets,
@@ -34,7 +32,7 @@ final class ReplicaSpread {
         .forEach(ids -> ids.forEach(id -> load.computeIfPresent(id, (key, count) -> count + 1)));
   }
 
-  /** Has the brokers that leave replaced; false when there are too few others. */
+  /** Replaces the replicas on the leaving brokers. Returns false if there are too few target brokers. */
   boolean vacate(IntPredicate leaves) {
     for (List<Integer> ids : after.values()) {
       for (int i = 0; i < ids.size(); i++) {
@@ -81,12 +79,9 @@ final class ReplicaSpread {
     load.merge(next, 1, Integer::sum);
   }
 
-  /**
-   * Then moves replicas from the fullest brokers to the emptiest while that evens them out, and
-   * spreads the preferred leaders.
-   */
+  /** Moves replicas from the most to the least loaded brokers while that improves the balance, and then spreads the preferred leaders. */
   void even() {
-    int movesLeft = after.values().stream().mapToInt(List::size).sum(); // each moves once at most
+    int movesLeft = after.values().stream().mapToInt(List::size).sum(); // one move per replica
     boolean moved = true;
     while (moved && movesLeft > 0) {
       moved = moveOne();
@@ -119,7 +114,7 @@ final class ReplicaSpread {
     return true;
   }
 
-  /** The partitions that change, with their replicas. */
+  /** Returns the new assignments of the partitions that change. */
   Map<TopicPartition, List<Integer>> changes() {
     Map<TopicPartition, List<Integer>> changes = new TreeMap<>(ClusterState.ORDER);
     after.forEach(

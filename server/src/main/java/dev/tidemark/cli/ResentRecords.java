@@ -31,9 +31,7 @@ final class ResentRecords {
 
   private ResentRecords() {}
 
-  /**
-   * Searches the partition's committed records. Says on standard error if the search is incomplete.
-   */
+  /** Searches the partition's committed records. Warns on standard error if the search is incomplete. */
   static ResentRecords find(Admin admin, Caller caller, TopicPartition partition, List<Stored> lost)
       throws InterruptedException {
     ResentRecords resent = new ResentRecords();

@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code tidemark} itself. */
+/** The top-level {@code tidemark} command. */
 @Command(
     name = "tidemark",
     description = "A replicated log that speaks the Kafka protocol.",

@@ -85,7 +85,7 @@ final class RunningNodes implements DevBrokers {
     }
   }
 
-  /** Waits until any node cannot go on. */
+  /** Waits until any node fails fatally. */
   void awaitFatalFailure() throws InterruptedException {
     failed.await();
   }

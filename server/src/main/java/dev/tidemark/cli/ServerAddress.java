@@ -1,15 +1,15 @@
 package dev.tidemark.cli;
 
 /**
- * Where a broker listens.
+ * The address of a bootstrap server.
  *
- * @param host a name or an address, without the brackets of IPv6
+ * @param host a name or an IP address, without IPv6 brackets
  * @param port from 1 to 65535
  */
 record ServerAddress(String host, int port) {
   private static final int MAX_PORT = 65_535;
 
-  /** Reads HOST:PORT; {@code [::1]:9092} is one too. Kafka's tools skip a protocol before it. */
+  /** Parses HOST:PORT, including {@code [::1]:9092}. Ignores a protocol prefix, as Kafka's tools do. */
   static ServerAddress parse(String address) throws CommandFailure {
     String text = address.replaceFirst("^[\\w.-]+://", "");
     int colon = text.lastIndexOf(':');

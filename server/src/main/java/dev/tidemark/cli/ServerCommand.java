@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** {@code tidemark server}. */
-@Command(name = "server", description = "Starts a broker as its server.properties says.")
+@Command(name = "server", description = "Starts a node with the configs in a server.properties.")
 final class ServerCommand implements Callable<Integer> {
   @Mixin ConfigOptions options = new ConfigOptions();
 

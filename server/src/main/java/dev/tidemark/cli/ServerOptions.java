@@ -6,15 +6,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code server} and {@code format} were asked for.
+ * The options of {@code server} and {@code format}.
  *
  * @param config the path of server.properties
- * @param overrides settings that win over those of the file
- * @param environment the variables; empty without {@code --env}
+ * @param overrides configs that override those in the file
+ * @param environment the environment variables; empty without {@code --env}
  */
 record ServerOptions(
     String config, Map<String, String> overrides, Map<String, String> environment) {
-  /** Null when there is anything but these options in their plain form. */
+  /** Parses the common options without picocli. Returns null for any other option or syntax. */
   static @Nullable ServerOptions parsePlain(List<String> args) {
     String config = null;
     Map<String, String> overrides = new LinkedHashMap<>();

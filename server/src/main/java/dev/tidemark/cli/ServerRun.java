@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a broker as its settings file says. */
+/** Runs {@code server}: starts a node from its config file. */
 final class ServerRun {
   private ServerRun() {}
 
@@ -28,7 +28,7 @@ final class ServerRun {
     return broker.awaitEnd();
   }
 
-  /** Reads the configs, and sets the system properties that they ask for and the JVM lacks. */
+  /** Reads the configs, and sets the system properties that they define unless those are already set. */
   static NodeConfigs configs(ServerOptions options) throws CommandFailure {
     try {
       NodeConfigs configs =

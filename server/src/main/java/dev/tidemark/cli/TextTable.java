@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Rows under a heading, in columns as wide as what is in them. */
+/** A text table whose columns are as wide as their contents. */
 final class TextTable {
   private static final String GAP = "  ";
   private static final String NOTHING = "-";
@@ -16,7 +16,7 @@ final class TextTable {
     rows.add(List.of(heading));
   }
 
-  /** A row; what is null is shown as "-". */
+  /** Adds a row. A null or empty cell is shown as "-". */
   void add(@Nullable Object... cells) {
     List<String> row = new ArrayList<>(cells.length);
     for (Object cell : cells) {
@@ -25,7 +25,7 @@ final class TextTable {
     rows.add(row);
   }
 
-  /** What clients wrote must neither break the table nor tell the terminal what to do. */
+  /** Escapes control characters, so that client data cannot break the table or control the terminal. */
   private static String visible(String text) {
     if (text.chars().noneMatch(Character::isISOControl)) {
       return text;

@@ -7,14 +7,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
-/**
- * The main program. {@code dev} and {@code server} with plain options start without the command
- * line library, which would cost a good part of the start-up time; all else goes through it.
- */
+/** The main class. {@code dev} and {@code server} with common options bypass picocli, which would take a large part of the startup time. */
 public final class Tidemark {
   private Tidemark() {}
 
-  /** Runs one command and ends the process with its exit code: 0, 1 failed, 2 not understood. */
+  /** Runs one command and exits with 0 on success, 1 on failure or 2 on a usage error. */
   public static void main(String[] args) {
     NameCache.shorten();
     int code = run(List.of(args));
@@ -32,7 +29,7 @@ public final class Tidemark {
     }
   }
 
-  /** Null when the arguments are not plain enough. */
+  /** Returns null if the arguments need picocli. */
   private static @Nullable Integer runFast(List<String> args) throws CommandFailure {
     if (args.isEmpty()) {
       return null;
@@ -58,7 +55,7 @@ public final class Tidemark {
     return execute(args);
   }
 
-  /** Runs a command of the command line library; leaves the log as it is. */
+  /** Runs a command through picocli, without changing the logging configuration. */
   static int execute(List<String> args) {
     CommandLine line = new CommandLine(new RootCommand());
     line.setCaseInsensitiveEnumValuesAllowed(true);

@@ -110,7 +110,7 @@ final class TopicAlterCommand extends AdminCommand {
     while (!CommitConfig.of(Topics.ownConfigs(admin, name)).equals(wanted)) {
       if (System.nanoTime() - startNs > TIMEOUT.toNanos()) {
         throw CommandFailure.failed(
-            "the switch has not finished after %d s. It goes on, and needs a leader and min ISR caught-up replicas in every partition; see '%s'"
+            "the switch has not finished after %d s. It continues in the background, and needs a leader and min ISR caught-up replicas in every partition; see '%s'"
                 .formatted(TIMEOUT.toSeconds(), SuggestedCommand.of("topic describe", name, "")));
       }
       Thread.sleep(POLL_MS);

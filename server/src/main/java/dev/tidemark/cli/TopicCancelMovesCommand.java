@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 /** {@code tidemark topic cancel-moves}. */
 @Command(
     name = "cancel-moves",
-    description = "Cancels moves under way; their partitions keep the replicas that they had.")
+    description = "Cancels reassignments in progress; the partitions keep their original replicas.")
 final class TopicCancelMovesCommand extends AdminCommand {
   @Parameters(arity = "0..1", paramLabel = "NAME", description = "The topic's name.")
   @Nullable String name;
@@ -58,7 +58,7 @@ final class TopicCancelMovesCommand extends AdminCommand {
       }
     }
     if (moves.isEmpty()) {
-      System.out.println("No move is to be cancelled.");
+      System.out.println("There are no moves to cancel.");
       return;
     }
     Map<TopicPartition, Optional<NewPartitionReassignment>> cancels = new HashMap<>();

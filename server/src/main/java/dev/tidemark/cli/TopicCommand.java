@@ -28,6 +28,6 @@ final class TopicCommand implements Runnable {
   public void run() {
     throw new CommandLine.ParameterException(
         spec.commandLine(),
-        "one of create, list, describe, alter, delete, elect, reassign, moves is missing");
+        "a subcommand is missing: create, list, describe, alter, delete, elect, reassign, moves or cancel-moves");
   }
 }

@@ -24,19 +24,19 @@ final class TopicCreateCommand extends AdminCommand {
   @Option(
       names = {"-p", "--partitions"},
       paramLabel = "N",
-      description = "How many partitions. Default: the broker's num.partitions.")
+      description = "The number of partitions. Default: the broker's num.partitions.")
   @Nullable Integer partitions;
 
   @Option(
       names = {"-r", "--replication-factor"},
       paramLabel = "N",
-      description = "How many replicas. Default: the broker's default.replication.factor.")
+      description = "The number of replicas. Default: the broker's default.replication.factor.")
   @Nullable Short replicationFactor;
 
   @Option(
       names = "--config",
       paramLabel = "KEY=VALUE",
-      description = "A topic setting; may be repeated.")
+      description = "A topic config; may be repeated.")
   Map<String, String> configs = new LinkedHashMap<>();
 
   @Option(

@@ -19,7 +19,7 @@ final class TopicDeleteCommand extends AdminCommand {
 
   @Option(
       names = "--internal",
-      description = "Also those that the broker keeps for itself, such as all groups' offsets.")
+      description = "Allow deleting internal topics, such as __consumer_offsets.")
   boolean internal;
 
   @Override
@@ -29,8 +29,7 @@ final class TopicDeleteCommand extends AdminCommand {
       if (Topic.isInternal(name) && !internal) {
         throw CommandFailure.failed(
             name
-                + " holds what the broker itself keeps, such as the committed offsets of all groups;"
-                + " nothing was deleted; give --internal if it is to go");
+                + " is an internal topic with broker state, such as the committed offsets of all groups; nothing was deleted; give --internal to delete it");
       }
     }
   }
@@ -48,7 +47,7 @@ final class TopicDeleteCommand extends AdminCommand {
     for (String name : new LinkedHashSet<>(names)) {
       KafkaFuture<Void> answer = answers.get(name);
       if (answer == null) {
-        refused.add(name + ": the broker did not answer for it");
+        refused.add(name + ": the broker returned no result");
         continue;
       }
       try {

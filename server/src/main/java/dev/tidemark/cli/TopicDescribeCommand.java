@@ -20,14 +20,14 @@ import picocli.CommandLine.Parameters;
 /** {@code tidemark topic describe}. */
 @Command(
     name = "describe",
-    description = "Prints a topic's partitions and the settings that were made for it.")
+    description = "Prints a topic's partitions and config overrides.")
 final class TopicDescribeCommand extends AdminCommand {
   @Mixin OutputOptions output = new OutputOptions();
 
   @Parameters(
       arity = "0..1",
       paramLabel = "NAME",
-      description = "The topic's name. Without it: all topics, and in JSON a list.")
+      description = "The topic's name. Default: all topics, as a list in JSON.")
   @Nullable String name;
 
   @Option(

@@ -19,18 +19,18 @@ import picocli.CommandLine.Parameters;
 /** {@code tidemark topic elect}. */
 @Command(
     name = "elect",
-    description = "Gives partitions back to their preferred leaders: the first of their replicas.")
+    description = "Moves leadership back to the preferred leader, the first replica of each partition.")
 final class TopicElectCommand extends AdminCommand {
   @Parameters(
       paramLabel = "NAME",
       arity = "0..*",
-      description = "Only these topics; all without a name.")
+      description = "Only these topics. Default: all.")
   List<String> names = new ArrayList<>();
 
   @Option(
       names = "--unclean",
       description =
-          "Where nobody leads: elect a replica that is not in sync. Acknowledged records are lost.")
+          "Elect an out-of-sync replica for partitions without a leader. This loses acknowledged records.")
   boolean unclean;
 
   @Override
@@ -39,7 +39,7 @@ final class TopicElectCommand extends AdminCommand {
       Topics.requireName(name);
     }
     if (unclean && names.isEmpty()) {
-      throw CommandFailure.usage("--unclean loses records; name the topics it is meant for");
+      throw CommandFailure.usage("--unclean loses records; name the topics explicitly");
     }
   }
 

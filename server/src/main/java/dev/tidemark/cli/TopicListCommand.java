@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 final class TopicListCommand extends AdminCommand {
   @Mixin OutputOptions output = new OutputOptions();
 
-  @Option(names = "--internal", description = "Also those that the broker keeps for itself.")
+  @Option(names = "--internal", description = "Include internal topics.")
   boolean internal;
 
   @Override

@@ -11,11 +11,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** {@code tidemark topic moves}. */
-@Command(name = "moves", description = "Lists the moves of replicas between brokers under way.")
+@Command(name = "moves", description = "Lists the partition reassignments in progress.")
 final class TopicMovesCommand extends AdminCommand {
   @Mixin OutputOptions output = new OutputOptions();
 
-  /** It knows them all; what a broker that asks it in vain would tell comes half a minute later. */
+  /** Only the controller lists reassignments. Without one, the request would fail after 30 seconds. */
   @Override
   boolean isDecidedByController() {
     return true;

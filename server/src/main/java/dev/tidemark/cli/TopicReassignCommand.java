@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 /** {@code tidemark topic reassign}. */
 @Command(
     name = "reassign",
-    description = "Moves replicas of a topic to other brokers; the partitions serve meanwhile.")
+    description = "Moves replicas of a topic to other brokers; the partitions stay available.")
 final class TopicReassignCommand extends AdminCommand {
   @Parameters(paramLabel = "NAME", description = "The topic's name.")
   String name = "";
@@ -92,14 +92,14 @@ final class TopicReassignCommand extends AdminCommand {
     ReplicaSpread spread = new ReplicaSpread(before, brokers, before);
     if (!spread.vacate(id -> !brokers.contains(id))) {
       throw CommandFailure.failed(
-          "a partition of %s has %d replicas, more than --brokers names brokers; name at least as many"
+          "a partition of %s has %d replicas, but --brokers names fewer brokers; name at least that many"
               .formatted(name, before.values().stream().mapToInt(List::size).max().orElse(0)));
     }
     if (replicationFactor != null) {
       int wanted = replicationFactor;
       if (before.values().stream().anyMatch(ids -> ids.size() > wanted)) {
         throw CommandFailure.failed(
-            "a partition of %s has more than %d replicas, and --replication-factor only adds some; choose those to keep with --partition and --replicas"
+            "a partition of %s has more than %d replicas, and --replication-factor can only add replicas; choose those to keep with --partition and --replicas"
                 .formatted(name, wanted));
       }
       spread.raiseTo(wanted);

@@ -22,27 +22,27 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
-/** What commands share that name topics. */
+/** Topic lookups and checks that several commands use. */
 final class Topics {
   private Topics() {}
 
-  /** Refuses what can be no topic's name before anything is asked, read or written. */
+  /** Rejects an invalid topic name without contacting a broker. */
   static void requireName(String name) throws CommandFailure {
     try {
       Topic.validate(name);
     } catch (InvalidTopicException e) {
       String why = FailureText.of(e).replaceFirst("^Topic name is invalid: ", "");
-      throw CommandFailure.usage("a topic's name is invalid: " + why + "; correct it");
+      throw CommandFailure.usage("the topic name is invalid: " + why + "; correct it");
     }
   }
 
-  /** A topic that must exist; fails with what to do when it does not. */
+  /** Describes a topic. Fails with a remedy if it does not exist. */
   static TopicDescription describe(Admin admin, String name)
       throws CommandFailure, InterruptedException {
     KafkaFuture<TopicDescription> answer =
         admin.describeTopics(List.of(name)).topicNameValues().get(name);
     if (answer == null) {
-      throw CommandFailure.failed("the broker did not answer for topic " + name);
+      throw CommandFailure.failed("the broker returned no result for topic " + name);
     }
     try {
       return AdminCommand.await(answer);
@@ -51,7 +51,7 @@ final class Topics {
     }
   }
 
-  /** All topics by name, the internal ones too. */
+  /** Describes all topics, including internal ones, sorted by name. */
   static List<TopicDescription> describeAll(Admin admin)
       throws CommandFailure, InterruptedException {
     Collection<String> names =
@@ -69,7 +69,6 @@ final class Topics {
     }
   }
 
-  /** Whether there is such a topic. */
   static boolean exists(Admin admin, String name) throws CommandFailure, InterruptedException {
     try {
       TopicDescription unused = describe(admin, name);
@@ -82,7 +81,7 @@ final class Topics {
     }
   }
 
-  /** Fails when one of the topics does not exist. */
+  /** Fails unless all of these topics exist. */
   static void requireAll(Admin admin, Collection<String> names)
       throws CommandFailure, InterruptedException {
     for (String name : names) {
@@ -90,7 +89,7 @@ final class Topics {
     }
   }
 
-  /** The same failure, and what to do where the topic does not exist. */
+  /** Adds a remedy if the failure is that the topic does not exist. */
   static CommandFailure explained(CommandFailure e, String name) {
     return isUnknown(e) ? unknown(name, e.getCause()) : e;
   }
@@ -111,7 +110,7 @@ final class Topics {
 
   private static CommandFailure unknown(String name, @Nullable Throwable cause) {
     return CommandFailure.failed(
-        "there is no topic " + name + "; 'tidemark topic list' shows those there are", cause);
+        "there is no topic " + name + "; see 'tidemark topic list'", cause);
   }
 
   private static boolean isUnknown(CommandFailure e) {
@@ -145,7 +144,7 @@ final class Topics {
     return own;
   }
 
-  /** Of the partition with the fewest replicas. */
+  /** Returns the smallest number of replicas of any partition. */
   static int replicationFactor(TopicDescription topic) {
     return topic.partitions().stream().mapToInt(one -> one.replicas().size()).min().orElse(0);
   }

@@ -24,17 +24,12 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/**
- * Starts a broker and the clients once, so that the JVM can keep the classes they load in an
- * archive. Run at package time, and once for another JDK. An archive of Java 25 also keeps what the
- * compilers learned of hot code (JEP 515): with {@code --load} the brokers carry load until they
- * have, and compile what they need early in every later run.
- */
+/** The training run for the JVM's class archive: starts brokers and clients once, so that their classes are loaded. It runs at package time, and once for each other JDK. On Java 25 the archive also stores method profiles (JEP 515). {@code --load} runs enough traffic to collect them, so that later runs compile hot code early. */
 final class Training {
   private static final String TOPIC = "training";
   private static final int RECORDS = 100;
 
-  /** Of reading, one record a fetch. */
+  /** How often the topic is read, at one record per Fetch. */
   private static final int PASSES = 20;
 
   private static final short BROKERS = 3;
@@ -42,7 +37,7 @@ final class Training {
 
   private Training() {}
 
-  /** Takes {@code --load} or nothing; fails the process when it fails or takes too long. */
+  /** Accepts {@code --load}. Exits with 1 on a failure or timeout. */
   public static void main(String[] args) {
     Thread watch = new Thread(Training::endAtTimeout, "watch");
     watch.setDaemon(true);
@@ -65,7 +60,7 @@ final class Training {
     Runtime.getRuntime().halt(ExitCodes.FAILURE);
   }
 
-  /** A lone broker, then a cluster: they are other code where it is about nodes. */
+  /** Runs a standalone broker and then a cluster, which load different classes. */
   private static void roundTrips(boolean load) throws Exception {
     ServerLogging.dev();
     Path folder = Files.createTempDirectory("tidemark-training-");
@@ -136,7 +131,7 @@ final class Training {
           seen += consumer.poll(Duration.ofMillis(300)).count();
         }
         if (seen < RECORDS) {
-          throw new IllegalStateException(seen + " of " + RECORDS + " records came back");
+          throw new IllegalStateException(seen + " of " + RECORDS + " records were read");
         }
         consumer.seekToBeginning(consumer.assignment());
       }

@@ -16,10 +16,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/**
- * Writing and reading in bulk, often enough that the JVM's second compiler takes the code of both
- * for hot: some thousand requests of each kind.
- */
+/** Sends a few thousand Produce and Fetch requests, enough for the JVM's C2 compiler to treat their code as hot. */
 final class TrainingLoad {
   private static final String TOPIC = "training-load";
   private static final int PARTITIONS = 6;
@@ -28,7 +25,7 @@ final class TrainingLoad {
   private static final int SINGLE_RECORDS = 4_000;
   private static final int PASSES = 40;
 
-  /** A fetch that fits the socket's buffer, and the clients' default, which does not. */
+  /** A fetch size that fits the socket buffer, and the client default, which does not. */
   private static final List<String> FETCH_BYTES = List.of("16384", "1048576");
 
   private TrainingLoad() {}
@@ -68,7 +65,7 @@ final class TrainingLoad {
     Properties own = new Properties();
     own.putAll(client);
     own.setProperty("max.partition.fetch.bytes", fetchBytes);
-    own.setProperty("fetch.max.wait.ms", "1"); // at the end there is nothing to wait for
+    own.setProperty("fetch.max.wait.ms", "1"); // do not wait at the log end
     try (KafkaConsumer<byte[], byte[]> consumer =
         new KafkaConsumer<>(own, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
       consumer.assign(

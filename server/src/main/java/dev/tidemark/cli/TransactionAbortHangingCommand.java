@@ -44,7 +44,7 @@ final class TransactionAbortHangingCommand extends AdminCommand {
     }
     output.print(
         hanging,
-        hanging.isEmpty() ? () -> System.out.println("No transaction hangs.") : table::print);
+        hanging.isEmpty() ? () -> System.out.println("There are no hanging transactions.") : table::print);
   }
 
   private List<HangingTransaction> find() throws CommandFailure {
@@ -54,7 +54,7 @@ final class TransactionAbortHangingCommand extends AdminCommand {
       survey.requireSnapshots("transaction abort-hanging");
       return HangingTransaction.findAll(calls, survey);
     } catch (IOException e) {
-      throw CommandFailure.failed("cannot tell which transactions hang: " + FailureText.of(e));
+      throw CommandFailure.failed("cannot determine which transactions are hanging: " + FailureText.of(e));
     }
   }
 }

@@ -16,6 +16,6 @@ final class TransactionCommand implements Runnable {
   @Override
   public void run() {
     throw new CommandLine.ParameterException(
-        spec.commandLine(), "one of list, abort-hanging is missing");
+        spec.commandLine(), "a subcommand is missing: list or abort-hanging");
   }
 }

@@ -16,6 +16,6 @@ final class UserCommand implements Runnable {
   @Override
   public void run() {
     throw new CommandLine.ParameterException(
-        spec.commandLine(), "one of list, set, delete is missing");
+        spec.commandLine(), "a subcommand is missing: list, set or delete");
   }
 }

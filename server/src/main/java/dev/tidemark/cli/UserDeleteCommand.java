@@ -28,7 +28,7 @@ final class UserDeleteCommand extends AdminCommand {
     return true;
   }
 
-  /** Asks the controller about each mechanism: a broker's list of users may be behind. */
+  /** Sends a deletion for each mechanism, because a broker's list of users may be stale. */
   @Override
   void run(Admin admin) throws CommandFailure, InterruptedException {
     boolean deleted = false;

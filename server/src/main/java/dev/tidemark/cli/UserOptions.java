@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Which credentials of which user a command changes. */
+/** The options that select a user and SCRAM mechanisms. */
 final class UserOptions {
   @Parameters(paramLabel = "NAME", description = "The user, without the prefix User:.")
   String name = "";

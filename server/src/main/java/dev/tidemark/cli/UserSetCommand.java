@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code tidemark user set}. The password is no argument, which other users could read. */
+/** {@code tidemark user set}. The password is not an argument, because other users could read it in the process list. */
 @Command(
     name = "set",
     description =
@@ -52,7 +52,7 @@ final class UserSetCommand extends AdminCommand {
     if (iterations < MIN_ITERATIONS || iterations > MAX_ITERATIONS) {
       throw CommandFailure.usage("--iterations must be from 4096 to 16384");
     }
-    // Kafka's SCRAM messages have no room for other names, so such a user could never log in.
+    // Kafka's SCRAM messages allow only ASCII names, so any other user could never log in.
     if (!user.name.matches("\\p{ASCII}+") || user.name.startsWith("User:")) {
       throw CommandFailure.usage("give the user's name in ASCII, without the prefix User:");
     }
@@ -67,7 +67,7 @@ final class UserSetCommand extends AdminCommand {
           "the password is empty; type it, pipe it to standard input, or give --password-file");
     }
     if (!read.equals(read.strip())) {
-      System.err.println("The password begins or ends with white space, which is part of it.");
+      System.err.println("The password starts or ends with whitespace, which is kept.");
     }
     password = read;
   }
@@ -95,7 +95,7 @@ final class UserSetCommand extends AdminCommand {
 
   @Override
   void run(Admin admin) throws CommandFailure, InterruptedException {
-    for (ScramMechanism mechanism : mechanisms) { // a request changes one credential of a user
+    for (ScramMechanism mechanism : mechanisms) { // a request can change only one credential per user
       var info = new ScramCredentialInfo(mechanism, iterations);
       await(
           admin

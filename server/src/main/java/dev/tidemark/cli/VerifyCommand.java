@@ -42,7 +42,7 @@ final class VerifyCommand implements Callable<Integer> {
   @Option(
       names = {"-p", "--partition"},
       paramLabel = "N",
-      description = "Only this partition of the one topic.")
+      description = "Only this partition; needs exactly one topic.")
   @Nullable Integer partition;
 
   @Option(
@@ -50,7 +50,7 @@ final class VerifyCommand implements Callable<Integer> {
       paramLabel = "RATE",
       defaultValue = "100MB/s",
       converter = Units.Converter.class,
-      description = "What all brokers together may read. Default: ${DEFAULT-VALUE}.")
+      description = "The maximum read rate of all brokers together. Default: ${DEFAULT-VALUE}.")
   double bytesPerSecond;
 
   @Override
@@ -148,8 +148,7 @@ final class VerifyCommand implements Callable<Integer> {
         Units.megabytes((double) report.bytesRead()));
     if (!report.ok()) {
       System.out.println(
-          "Brokers repair damage from another replica unless their scrubber is off; run this again."
-              + " If a problem stays, see docs/operations.md#when-a-replica-is-damaged and #when-replicas-differ.");
+          "Brokers repair damage from another replica unless their scrubber is off; run this again. If a problem persists, see docs/operations.md#when-a-replica-is-damaged and #when-replicas-differ.");
     }
   }
 

@@ -15,7 +15,7 @@ abstract class VoterChangeCommand extends AdminCommand {
 
   @Spec @Nullable CommandSpec spec;
 
-  /** An option of the parent command would be ignored, and the default cluster changed. */
+  /** Rejects options on the parent command: they would be ignored, and the default cluster would be changed. */
   @Override
   void refuseMistakes() throws CommandFailure {
     CommandSpec self = requireNonNull(spec);

@@ -9,18 +9,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A few threads for slow work, shared by all shards. Tasks of one queue run one after the other in
- * the order of submission. Threads start when there is work and end after some idle seconds, so an
- * idle broker has none. Tasks are never interrupted: an interrupt would close the file they use.
- */
+/** A thread pool for blocking work, shared by all shards. Tasks of one queue run one at a time, in submission order. Threads start on demand and exit when idle, so an idle broker has none. Tasks are never interrupted, because an interrupt would close the file channel in use. */
 public final class BackgroundPool {
   private static final Logger LOG = LoggerFactory.getLogger(BackgroundPool.class);
 
   private static final long NS_PER_MS = 1_000_000;
   private static final long THREAD_IDLE_MS = 10_000;
 
-  /** A stop goes on when nothing has come to an end for so long: a busy disk stays below. */
+  /** Shutdown stops waiting when no task has completed for this long. A busy disk stays below it. */
   private static final long MAX_STOP_MS = 30_000;
 
   private final int maxThreads;
@@ -34,7 +30,6 @@ public final class BackgroundPool {
   private int threadCounter;
   private boolean closed;
 
-  /** A pool of at most {@code maxThreads} threads, at least 1. */
   public BackgroundPool(int maxThreads) {
     this(maxThreads, MAX_STOP_MS);
   }
@@ -44,10 +39,7 @@ public final class BackgroundPool {
     this.maxStopMs = maxStopMs;
   }
 
-  /**
-   * Runs {@code task} after all tasks submitted earlier with an equal {@code queue}. The task must
-   * not throw. Without effect after {@link #stop} or {@link #crash}.
-   */
+  /** Runs {@code task} after all tasks submitted earlier with an equal {@code queue}. The task must not throw. Has no effect after {@link #stop} or {@link #crash}. */
   void submit(Object queue, Runnable task) {
     synchronized (this) {
       if (closed) {
@@ -55,7 +47,7 @@ public final class BackgroundPool {
       }
       ArrayDeque<Runnable> tasks = queues.get(queue);
       if (tasks != null) {
-        tasks.add(task); // The thread that runs this queue's current task takes it up afterwards.
+        tasks.add(task); // finished() reschedules the queue
         return;
       }
       tasks = new ArrayDeque<>();
@@ -72,10 +64,7 @@ public final class BackgroundPool {
     }
   }
 
-  /**
-   * Runs all that was submitted, then ends the threads and waits for them. A disk that hangs never
-   * lets go of the thread that asked it, so the wait has an end: when nothing was done for a while.
-   */
+  /** Runs the submitted tasks and waits for the threads to exit. A hung disk blocks its thread forever, so this gives up once no task has completed for {@code maxStopMs}. */
   public void stop() throws InterruptedException {
     List<Thread> all;
     synchronized (this) {
@@ -86,8 +75,7 @@ public final class BackgroundPool {
       threads.forEach(
           thread ->
               LOG.error(
-                  "{} has been at '{}' for more than {} ms, as if its disk hung; the stop goes on"
-                      + " without it",
+                  "{} has been running '{}' for more than {} ms; its disk may be hung. Shutdown continues without it",
                   thread.getName(),
                   atWork.get(thread),
                   maxStopMs));
@@ -114,7 +102,7 @@ public final class BackgroundPool {
     }
   }
 
-  /** Drops all that has not begun; what runs goes on to its end unheard. */
+  /** Drops all queued tasks. Running tasks continue to their end. */
   public void crash() {
     synchronized (this) {
       closed = true;
@@ -136,21 +124,21 @@ public final class BackgroundPool {
     }
   }
 
-  /** Waits for a queue with work; null when this thread is to end. */
+  /** Waits for a queue with work; returns null when this thread should exit. */
   private synchronized @Nullable Object nextQueue() {
     long giveUpNs = System.nanoTime() + THREAD_IDLE_MS * NS_PER_MS;
     while (ready.isEmpty()) {
       long leftMs = (giveUpNs - System.nanoTime()) / NS_PER_MS;
       if (closed || leftMs <= 0) {
         threads.remove(Thread.currentThread());
-        notifyAll(); // who stops waits for it
+        notifyAll(); // stop() may be waiting
         return null;
       }
       idleThreads++;
       try {
         wait(leftMs);
       } catch (InterruptedException e) {
-        LOG.debug("A background thread was interrupted; it goes on.", e);
+        LOG.debug("Ignoring an interrupt of a background thread.", e);
       } finally {
         idleThreads--;
       }

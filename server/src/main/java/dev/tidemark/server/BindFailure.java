@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.UnresolvedAddressException;
 
-/** A listener could not take its address; the message names it, why, and what to do. */
+/** A listener could not bind its address. The message has the listener, the cause and the remedy. */
 public final class BindFailure extends IOException {
   private static final long serialVersionUID = 1L;
 
@@ -20,7 +20,7 @@ public final class BindFailure extends IOException {
           + address.getPort()
           + " on "
           + address.getHostString()
-          + " is in use by another process; stop that one or choose another port for listener "
+          + " is in use by another process; stop that process or choose another port for listener "
           + listener;
     }
     if (why.contains("ermission denied")) {
@@ -32,7 +32,7 @@ public final class BindFailure extends IOException {
     if (cause instanceof UnresolvedAddressException || address.isUnresolved()) {
       return "the host name of "
           + where
-          + " is unknown here; correct the listeners setting of "
+          + " cannot be resolved; correct the listeners config for "
           + listener;
     }
     return "cannot listen on " + where + " for listener " + listener + ": " + why;

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Which run of the kernel this is: it changes when the machine starts anew. */
+/** Reads the kernel's boot id, which changes with every reboot. */
 final class BootId {
   private static final Logger LOG = LoggerFactory.getLogger(BootId.class);
   private static final Path FILE = Path.of("/proc/sys/kernel/random/boot_id");
@@ -36,7 +36,7 @@ final class BootId {
       }
       return bootId + "/" + Integer.toHexString(used.toString().hashCode());
     } catch (IOException e) {
-      LOG.debug("The mounts of {} cannot be read", logDirs, e);
+      LOG.debug("Cannot read the mounts of {}", logDirs, e);
       return "";
     }
   }
@@ -56,12 +56,12 @@ final class BootId {
     return found;
   }
 
-  /** Empty where the system does not tell; a start after a crash takes longer then. */
+  /** Returns the empty string if the system has no boot id. Recovery after a crash then takes longer. */
   static String read() {
     try {
       return Files.readString(FILE).trim();
     } catch (IOException e) {
-      LOG.debug("{} cannot be read", FILE, e);
+      LOG.debug("Cannot read {}", FILE, e);
       return "";
     }
   }

@@ -7,16 +7,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Waits on a thread outside the shards for a broker's start or stop. */
+/** Lets a thread outside the shards wait for a broker's startup or shutdown. */
 final class BrokerOutcome implements Broker.Outcome {
   private final CountDownLatch ended = new CountDownLatch(1);
   private volatile @Nullable Throwable failure;
 
   /**
-   * Runs {@code action} and returns when it is done; throws what it failed with.
-   *
-   * @param what the action, for the message when it takes longer than {@code timeoutMs}
-   */
+ * Runs {@code action}, waits for it to complete, and rethrows its failure.
+ *
+ * @param what names the action in the timeout message
+ */
   static void await(String what, long timeoutMs, Consumer<Broker.Outcome> action)
       throws IOException, InterruptedException {
     BrokerOutcome outcome = new BrokerOutcome();
@@ -30,7 +30,7 @@ final class BrokerOutcome implements Broker.Outcome {
 
   void await(String what, long timeoutMs) throws IOException, InterruptedException {
     if (!ended.await(timeoutMs, TimeUnit.MILLISECONDS)) {
-      throw new IOException("the " + what + " was not done within " + timeoutMs + " ms");
+      throw new IOException("the " + what + " did not complete within " + timeoutMs + " ms");
     }
     Throwable failure = this.failure;
     if (failure instanceof IOException exception) {

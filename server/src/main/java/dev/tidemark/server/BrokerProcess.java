@@ -38,24 +38,24 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A broker with all it needs from the machine: folders, threads, sockets. */
+/** Runs a broker with its log directories, threads and sockets. */
 public final class BrokerProcess {
   private static final Logger LOG = LoggerFactory.getLogger(BrokerProcess.class);
   private static final String CONTROL = "control";
 
-  /** They start when there is work. */
+  /** Background threads start on demand. */
   private static final int BACKGROUND_THREADS = 4;
 
-  /** For reads outside the page cache, and for work of which each shard has its own. */
+  /** For reads that miss the page cache, and for other work that each shard does separately. */
   private static final int THREADS_OF_A_SHARD = 2;
 
-  /** A further folder that hangs keeps one thread for each kind of work on it, and no more. */
+  /** Per additional log directory: if it hangs, it blocks one thread for each kind of work on it. */
   private static final int THREADS_OF_A_FURTHER_FOLDER = 8;
 
-  /** Recovery after a kill may have to read a lot. */
+  /** Recovery after an unclean shutdown may have to read a lot. */
   private static final long START_TIMEOUT_MS = 3_600_000;
 
-  /** After it the process ends as at a crash, and the next start recovers. */
+  /** After this timeout the shutdown is unclean, and the next startup recovers the logs. */
   private static final long STOP_TIMEOUT_MS = 30_000;
 
   private static final long ASK_TIMEOUT_MS = 10_000;
@@ -87,7 +87,7 @@ public final class BrokerProcess {
     this.tls = new NodeTls(settings); // first, because it may reject the configs
     this.callers = new NodeCallers(settings);
     this.files = new OpenFiles(embedding);
-    // A test's hooks into the network and the clock are made for one data shard.
+    // The testkit's network and clock hooks support only one data shard.
     int shards =
         embedding.equals(Embedding.NONE)
             ? DataShardCount.of(settings, Runtime.getRuntime().availableProcessors())
@@ -111,26 +111,26 @@ public final class BrokerProcess {
     return new NettyShard(name, io, pool, new SecureRandomness(), this::onFailure);
   }
 
-  /** The same; {@code formats}: empty data folders become those of a new cluster. */
+  /** Starts a broker; if {@code formatIfEmpty}, empty log directories are formatted for a new cluster. */
   public static BrokerProcess start(Map<String, String> properties, boolean formats)
       throws IOException, InterruptedException {
     return start(properties, formats ? FormatOptions.DEFAULTS : null);
   }
 
   /**
-   * Starts a broker; returns when it serves clients.
-   *
-   * @param properties what server.properties says
-   * @param format how empty data folders are formatted; null if they are refused
-   * @throws IOException what the machine refused, in one line
-   * @throws dev.tidemark.config.InvalidConfigException the first value that cannot be used
-   */
+ * Starts a broker and returns once it serves clients.
+ *
+ * @param properties the contents of server.properties
+ * @param format how to format empty log directories; null to reject them
+ * @throws IOException if a file or socket operation fails; the message is one line
+ * @throws dev.tidemark.config.InvalidConfigException for the first invalid config
+ */
   public static BrokerProcess start(Map<String, String> properties, @Nullable FormatOptions format)
       throws IOException, InterruptedException {
     return start(properties, format, Embedding.NONE);
   }
 
-  /** The same as a part of another program. */
+  /** Starts a broker that is embedded in another program. */
   public static BrokerProcess start(
       Map<String, String> properties, @Nullable FormatOptions format, Embedding embedding)
       throws IOException, InterruptedException {
@@ -152,11 +152,10 @@ public final class BrokerProcess {
   }
 
   /**
-   * Formats the data folders of a node that are empty.
-   *
-   * @return the cluster and the folders
-   * @throws IllegalArgumentException when the options do not fit the settings, in one line
-   */
+ * Formats a node's empty log directories.
+ *
+ * @throws IllegalArgumentException if the options conflict with the configs; the message is one line
+ */
   public static Formatted format(Map<String, String> properties, FormatOptions options)
       throws IOException {
     BrokerConfig settings = BrokerConfig.parse(properties);
@@ -247,7 +246,7 @@ public final class BrokerProcess {
       http.onStarting(new NodeScraper(started, isBroker, List.of(), control, sockets));
     }
     try {
-      startOutcome.await("start", START_TIMEOUT_MS);
+      startOutcome.await("startup", START_TIMEOUT_MS);
     } catch (IOException e) {
       throw sockets.explain(e);
     }
@@ -265,7 +264,7 @@ public final class BrokerProcess {
                     : started.controllerMetrics().whyNotReady()));
   }
 
-  /** Before the broker starts, which may take long: it is asked how far it is. */
+  /** Opens the HTTP listener before the broker starts, so that health checks work during recovery. */
   private void openHttp() throws IOException, InterruptedException {
     if (settings.httpListener().isPresent()) {
       http =
@@ -281,7 +280,7 @@ public final class BrokerProcess {
     }
   }
 
-  /** In one line: the node, its cluster, where it listens and where its data are. */
+  /** Describes the node in one line: its id, cluster, listeners and log directories. */
   public String description() {
     return "node %d of cluster %s, listening at %s, data in %s"
         .formatted(
@@ -321,7 +320,7 @@ public final class BrokerProcess {
     requireNonNull(http, "there is no HTTP listener").enable(controls);
   }
 
-  /** Waits until the broker cannot go on; for ever, as a rule. */
+  /** Blocks until the broker fails fatally, which normally never happens. */
   public void awaitFatalFailure() throws InterruptedException {
     fatalFailure.await();
   }
@@ -330,21 +329,21 @@ public final class BrokerProcess {
     if (startOutcome.isPending()) {
       startOutcome.onFailed(new IOException(why));
     }
-    LOG.error("The broker stops: {}", why);
+    LOG.error("Shutting down the broker: {}", why);
     probe.onFatalFailure(why);
     fatalFailure.countDown();
   }
 
   private void onFailure(String shard, Throwable failure) {
     if (stoppingShards && failure instanceof RejectedExecutionException) {
-      return; // a message to a shard that has stopped before this one
+      return; // a message to a shard that has already stopped
     }
     boolean starting = startOutcome.isPending();
-    if (starting) { // the event may have been a step of the start, which would then never end
-      startOutcome.onFailed(new IOException("the start failed: " + failure, failure));
+    if (starting) { // the failed event may be a startup step, without which startup never completes
+      startOutcome.onFailed(new IOException("startup failed: " + failure, failure));
     }
     if (starting || isFatal(shard, failure)) {
-      LOG.error("The broker stops: an event on {} failed: {}", shard, failure.toString(), failure);
+      LOG.error("Shutting down the broker: an event on {} failed: {}", shard, failure.toString(), failure);
       probe.onFatalFailure("an event on " + shard + " failed: " + failure);
       fatalFailure.countDown();
       return;
@@ -368,11 +367,7 @@ public final class BrokerProcess {
     }
   }
 
-  /**
-   * True when nobody can say what state the process is in: it lacks memory or classes, or a part of
-   * it no longer agrees with the metadata log, which only the control shard writes. After other
-   * failures, what they did not touch is still served correctly.
-   */
+  /** Whether a failure leaves the process in an unknown state: it is out of memory, a class failed to load, or its state may differ from the metadata log, which only the control shard writes. After any other failure, the unaffected components still serve correctly. */
   static boolean isFatal(String shard, Throwable failure) {
     if (failure instanceof ContainedException) {
       return false;
@@ -382,10 +377,7 @@ public final class BrokerProcess {
         || shard.equals(CONTROL);
   }
 
-  /**
-   * Stops cleanly: what was acknowledged is on disk, and the next start needs no recovery. When
-   * that fails, this says why, and threads, ports and locks are given up all the same.
-   */
+  /** Shuts down cleanly: acknowledged records are on disk, and the next startup needs no recovery. If a step fails, threads, ports and locks are still released before the failure is thrown. */
   public void stop() throws IOException, InterruptedException {
     List<StopStep> steps = new ArrayList<>();
     steps.add(this::leave);
@@ -401,7 +393,7 @@ public final class BrokerProcess {
       steps.add(sockets::close);
     }
     steps.add(sasl::close);
-    steps.add(pool::stop); // while the shards still run its completions
+    steps.add(pool::stop); // while the shards can still run its completions
     addShardStops(steps);
     NodeHttp open = http;
     if (open != null) {
@@ -414,16 +406,13 @@ public final class BrokerProcess {
     runAll(steps.iterator());
   }
 
-  /**
-   * The first part of {@link #stop}, while clients and other brokers still reach this node: it
-   * leads until others do. Its controller goes on.
-   */
+  /** The first part of {@link #stop}: moves leaderships to other brokers while the listeners are still open. The node's controller keeps running. */
   public void leave() throws IOException, InterruptedException {
     probe.onStopping();
     Broker running = broker;
     if (running != null && !hasLeft) {
       hasLeft = true;
-      BrokerOutcome.await("leave", STOP_TIMEOUT_MS, running::leave);
+      BrokerOutcome.await("controlled shutdown", STOP_TIMEOUT_MS, running::leave);
     }
   }
 
@@ -437,11 +426,11 @@ public final class BrokerProcess {
     Broker running = broker;
     if (running != null) {
       broker = null;
-      BrokerOutcome.await("stop", STOP_TIMEOUT_MS, running::stop);
+      BrokerOutcome.await("shutdown", STOP_TIMEOUT_MS, running::stop);
     }
   }
 
-  /** The first part of {@link #kill}: nothing is done any more, and nobody has heard of it yet. */
+  /** The first part of {@link #kill}: stops running events, but leaves the sockets open. */
   public void crash() {
     probe.onStopping();
     data.forEach(NettyShard::crash);
@@ -450,11 +439,7 @@ public final class BrokerProcess {
     broker = null;
   }
 
-  /**
-   * Ends at once, as near to a kill of the process as can be within one: nobody is told, nothing
-   * more is written and no folder is marked as clean, but what was written stays. Returns when
-   * threads, files, ports and locks are given up; the folders can be started again then.
-   */
+  /** Simulates a kill of the process: no peer is notified, nothing more is written, and no log directory is marked clean, but completed writes remain. Returns once threads, files, ports and locks are released, so that a new broker can use the directories. */
   public void kill() throws IOException, InterruptedException {
     crash();
     List<StopStep> steps = new ArrayList<>();
@@ -478,13 +463,12 @@ public final class BrokerProcess {
   }
 
   /**
-   * Asks the broker for what it knows, as one event on its first data shard; {@link NodeInsight}
-   * says what may be asked there.
-   *
-   * @throws IOException when the broker has not answered in time
-   */
+ * Runs a query against the broker's state, as one event on its first data shard.
+ *
+ * @throws IOException if the broker does not respond in time
+ */
   public <T> T ask(Function<NodeInsight, T> question) throws IOException, InterruptedException {
-    Broker running = requireNonNull(broker, "the broker does not run");
+    Broker running = requireNonNull(broker, "the broker is not running");
     CompletableFuture<T> answer = new CompletableFuture<>();
     data.get(0)
         .execute(
@@ -498,13 +482,13 @@ public final class BrokerProcess {
     try {
       return answer.get(ASK_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      throw new IOException("the broker has not answered for " + ASK_TIMEOUT_MS + " ms", e);
+      throw new IOException("the broker did not respond within " + ASK_TIMEOUT_MS + " ms", e);
     } catch (ExecutionException e) {
-      throw new IllegalStateException("the broker cannot tell what it knows", e.getCause());
+      throw new IllegalStateException("the query of the broker's state failed", e.getCause());
     }
   }
 
-  /** Runs every step whatever the others throw; throws what the first one threw. */
+  /** Runs all steps even if some throw, then throws the first failure. */
   private static void runAll(Iterator<StopStep> steps) throws IOException, InterruptedException {
     if (!steps.hasNext()) {
       return;
@@ -522,7 +506,6 @@ public final class BrokerProcess {
     runAll(steps);
   }
 
-  /** A part of stopping. */
   @FunctionalInterface
   private interface StopStep {
     void run() throws IOException, InterruptedException;

@@ -17,21 +17,21 @@ public interface Caller extends AutoCloseable {
 
   Caller PLAINTEXT = LoneCall::send;
 
-  /** One that connects as a Kafka client with these configs would. */
+  /** Returns a caller that connects like a Kafka client with these configs. */
   static Caller of(Map<String, String> clientConfigs) {
     String protocol = clientConfigs.getOrDefault("security.protocol", "PLAINTEXT");
     return protocol.equalsIgnoreCase("PLAINTEXT") ? PLAINTEXT : new SecuredCaller(clientConfigs);
   }
 
   /**
-   * Sends a request and waits for its response.
-   *
-   * @param frame the whole request, its length first
-   * @return the response behind its length
-   * @throws java.io.EOFException when the broker closed the connection instead
-   * @throws java.net.SocketTimeoutException when it did not respond in time
-   * @throws javax.security.sasl.AuthenticationException when TLS or the login failed
-   */
+ * Sends a request and waits for its response.
+ *
+ * @param frame the request, with its size prefix
+ * @return the response, without its size prefix
+ * @throws java.io.EOFException if the broker closed the connection
+ * @throws java.net.SocketTimeoutException if the broker did not respond in time
+ * @throws javax.security.sasl.AuthenticationException if TLS or SASL authentication failed
+ */
   ByteBuffer send(String host, int port, ByteBuffer frame, int timeoutMs) throws IOException;
 
   default ByteBuffer send(String host, int port, ByteBuffer frame) throws IOException {
@@ -44,7 +44,7 @@ public interface Caller extends AutoCloseable {
     return call(host, port, request, version, DEFAULT_TIMEOUT_MS);
   }
 
-  /** The same with a timeout for connecting and for the response. */
+  /** Sends a request and parses its response, with a timeout for connecting and for the response. */
   default ApiMessage call(String host, int port, ApiMessage request, int version, int timeoutMs)
       throws IOException {
     ApiKeys api = ApiKeys.forId(request.apiKey());
@@ -60,11 +60,11 @@ public interface Caller extends AutoCloseable {
       return AbstractResponse.parseResponse(api, new ByteBufferAccessor(response), (short) version)
           .data();
     } catch (RuntimeException e) {
-      throw new IOException("its response is no " + api.name + " response", e);
+      throw new IOException("its response is not a valid " + api.name + " response", e);
     }
   }
 
-  /** Closes the connections that it keeps. */
+  /** Closes any cached connections. */
   @Override
   default void close() {}
 }

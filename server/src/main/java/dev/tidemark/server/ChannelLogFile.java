@@ -97,7 +97,7 @@ final class ChannelLogFile implements LogFile {
   @Override
   public FileSlice slice(long position, int length) {
     if (closed) {
-      throw new IllegalStateException(file.path() + " is closed; no slice can be taken");
+      throw new IllegalStateException(file.path() + " is closed and cannot be sliced");
     }
     file.retain();
     return new ChannelSlice(file, position, length);

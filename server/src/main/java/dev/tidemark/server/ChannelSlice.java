@@ -15,7 +15,7 @@ final class ChannelSlice implements FileSlice {
   /** Up to this size, copying costs less than opening the null device. */
   private static final int COPY_BYTES = 16 << 10;
 
-  /** Others, such as macOS, map the file and write it to the null device without reading it. */
+  /** Other systems, such as macOS, map the file and write it to the null device without reading it. */
   private static final boolean LOADS_BY_SENDFILE = "Linux".equals(System.getProperty("os.name"));
 
   private final OpenFile file;
@@ -38,7 +38,7 @@ final class ChannelSlice implements FileSlice {
     return position;
   }
 
-  /** True if the file was cut below the slice's end since; the range may hold other bytes now. */
+  /** Whether the file has since been truncated below the slice's end, so that its bytes may differ. */
   boolean wasTruncated() {
     return nextCut.reachedBelow(position + length);
   }
@@ -72,7 +72,7 @@ final class ChannelSlice implements FileSlice {
     file.resident().onLoaded(position, position + length, System.nanoTime());
   }
 
-  /** The kernel reads the pages and copies none of them. */
+  /** Makes the kernel read the pages without copying them. */
   private long sendToNullDevice(FileChannel source) throws IOException {
     try (FileChannel sink = FileChannel.open(NULL_DEVICE, StandardOpenOption.WRITE)) {
       long total = 0;

@@ -10,15 +10,12 @@ import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Writes for TLS, which cannot use sendfile. The next chunk is read from its file only when the
- * socket has taken the previous one, so a slow peer holds one chunk, whatever it fetched.
- */
+/** The {@link FrameWriter} for TLS, which cannot use sendfile. The next chunk is read from its file only after the socket has accepted the previous one, so a slow peer holds one chunk, however much it fetched. */
 final class ChunkedFrameWriter implements FrameWriter {
   /** Four TLS records. */
   static final int CHUNK_BYTES = 64 << 10;
 
-  /** Chunks after which other connections get their turn. */
+  /** Yields to other connections after this many chunks. */
   private static final int MAX_CHUNKS_PER_TURN = 16;
 
   private final Channel channel;
@@ -32,7 +29,7 @@ final class ChunkedFrameWriter implements FrameWriter {
   private boolean yielded;
   private @Nullable ChannelPromise progress;
 
-  /** {@code onFailure} must close the channel: a part of a frame may have left. */
+  /** {@code onFailure} must close the channel, because part of a frame may have been sent. */
   ChunkedFrameWriter(Channel channel, Consumer<Throwable> onFailure) {
     this.channel = channel;
     this.onFailure = onFailure;
@@ -106,9 +103,8 @@ final class ChunkedFrameWriter implements FrameWriter {
 
   private void onSent(@Nullable Throwable failure) {
     if (failure != null) {
-      channel.pipeline().fireExceptionCaught(failure); // the chunk stays in flight: nothing follows
-      // A connection that closes after sending ignores exceptions, and would wait for this chunk.
-      var unused = channel.close();
+      channel.pipeline().fireExceptionCaught(failure); // the chunk stays in flight
+      var unused = channel.close(); // closeAfterSending ignores the exception, and would hang
       return;
     }
     inFlightBytes = 0;

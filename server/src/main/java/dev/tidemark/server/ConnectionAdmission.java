@@ -12,12 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides which connections a listener keeps and whose limits they count against. Used on the shard
- * only.
+ * Decides which connections a listener keeps, and which limits apply to them. Used on the shard only.
  *
- * <p>A connection counts as a client's until its first request shows that it is from another node.
- * Where nodes are expected, a connection above the limits for clients therefore gets a short time
- * to send that request.
+ * <p>A connection counts as a client's until its first request shows that it is from another node. On a listener that nodes use, a connection above the client limits therefore gets a short time to send that request.
  */
 final class ConnectionAdmission {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionAdmission.class);
@@ -71,7 +68,7 @@ final class ConnectionAdmission {
     return true;
   }
 
-  /** Returns the network that the connection belongs to, and closes it if that has no room. */
+  /** Returns the network that the connection belongs to. Closes the connection if it exceeds that network's limits. */
   ShardNetwork onFirstRead(Connection connection, ByteBuf bytes) {
     if (nodes != null
         && nodes.connections().all() < nodes.settings().maxConnections()
@@ -84,7 +81,7 @@ final class ConnectionAdmission {
     return clients;
   }
 
-  /** Frees the place that a connection holds, if any. */
+  /** Frees the connection's slot, if it has one. */
   void release(Connection connection) {
     ConnectionLimits limits = admitted.remove(connection);
     if (limits != null) {
@@ -99,7 +96,7 @@ final class ConnectionAdmission {
     }
   }
 
-  /** Returns the limit that keeps the connection out, or null. */
+  /** Returns the limit that the connection exceeds, or null if it was admitted. */
   private @Nullable String admit(Connection connection, ConnectionLimits limits) {
     admitted.put(connection, limits);
     String exceeded = limits.add(connection.remoteAddress(), exempt);
@@ -125,7 +122,7 @@ final class ConnectionAdmission {
 
   private void reject(Connection connection, String limit) {
     if (clients.mistakes().mayTell(ClientErrorLogLimiter.Kind.CONNECTION_REFUSED)) {
-      LOG.warn("Refused connection {}: {} is reached.", connection.id(), limit);
+      LOG.warn("Rejected connection {}: {} is reached.", connection.id(), limit);
     }
     connection.close();
   }

@@ -10,10 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * How many connections a node has, in all and per address, over all its listeners and shards.
- * Thread-safe.
- */
+/** Counts and limits a node's connections, in total and per address, across all listeners and shards. Thread-safe. */
 final class ConnectionLimits implements ConnectionBounds {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimits.class);
 
@@ -48,7 +45,7 @@ final class ConnectionLimits implements ConnectionBounds {
     maxPerIp = count;
   }
 
-  /** Runs on a shard, so it knows only the host names that were looked up at the start. */
+  /** Runs on a shard and must not block, so only host names that were resolved at startup work. */
   @Override
   public synchronized void maxConnectionsPerIpOverrides(List<String> pairs) {
     Map<InetAddress, Integer> now = new HashMap<>();
@@ -57,7 +54,7 @@ final class ConnectionLimits implements ConnectionBounds {
       InetAddress address = addressOf(pair.substring(0, colon));
       if (address == null) {
         LOG.warn(
-            "{} in max.connections.per.ip.overrides is not applied: give an IP address, or put the host name in server.properties.",
+            "Ignoring {} in max.connections.per.ip.overrides: use an IP address, or put the host name in server.properties.",
             pair);
       } else {
         now.put(address, Integer.parseInt(pair.substring(colon + 1)));
@@ -88,10 +85,10 @@ final class ConnectionLimits implements ConnectionBounds {
   }
 
   /**
-   * Counts a connection in, and returns the limit that it exceeds as key=value, or null.
-   *
-   * @param exempt only the file descriptor limit applies in place of max.connections
-   */
+ * Counts a connection, and returns the limit that it exceeds as key=value, or null.
+ *
+ * @param exempt whether max.connections is waived; the file descriptor limit still applies
+ */
   synchronized @Nullable String add(InetAddress ip, boolean exempt) {
     all++;
     int ofIp = perIp.merge(ip, 1, Integer::sum);
@@ -110,7 +107,7 @@ final class ConnectionLimits implements ConnectionBounds {
     return null;
   }
 
-  /** Counts one out that was counted in. */
+  /** Reverses {@link #add}. */
   synchronized void remove(InetAddress ip) {
     all--;
     perIp.computeIfPresent(ip, (unused, count) -> count == 1 ? null : count - 1);

@@ -3,7 +3,7 @@ package dev.tidemark.server;
 import dev.tidemark.env.Connection;
 import io.netty.buffer.ByteBuf;
 
-/** Where a connection comes from: a listener, or this node's own call. Used on the shard only. */
+/** The listener that accepted a connection, or the dialer that opened it. Used on the shard only. */
 interface ConnectionOwner {
   /** The listener's name, as {@link Connection#listenerName}. */
   String name();
@@ -13,10 +13,10 @@ interface ConnectionOwner {
 
   ShardNetwork network();
 
-  /** Counts a TCP connection, before any handshake; false when it was closed at once. */
+  /** Counts a TCP connection before any handshake; returns false if it was rejected and closed. */
   boolean admit(NettyConnection connection);
 
-  /** It can carry frames; returns who hears of it. */
+  /** Called once the connection can carry frames; returns the listener for its events. */
   Connection.Listener accepted(NettyConnection connection);
 
   /** True when this node opened the connection, so that it receives responses. */

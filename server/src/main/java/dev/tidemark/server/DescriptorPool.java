@@ -5,11 +5,7 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Bounds the descriptors of all {@link OpenFile}s by closing those that were not used lately
- * (second-chance eviction). Thread-safe; no system call runs under its lock, so a hanging disk does
- * not block the others.
- */
+/** Bounds the descriptors of all {@link OpenFile}s by closing those that were not used recently (second-chance eviction). Thread-safe; no system call runs under its lock, so a hung disk does not block the other disks. */
 final class DescriptorPool {
   /** Nodes in one process share its limit. */
   static final DescriptorPool OF_PROCESS = new DescriptorPool(FileDescriptors.logFiles());
@@ -35,12 +31,12 @@ final class DescriptorPool {
     return open.size();
   }
 
-  /** Makes room for one more file, unless all are in use. */
+  /** Frees a descriptor for one more file, unless all are in use. */
   void makeRoom() {
     boolean unused = shrinkTo(maxOpen - 1);
   }
 
-  /** For a process that is out of descriptors all the same; false if none could be closed. */
+  /** Closes up to half of the descriptors after the process ran out; false if none could be closed. */
   boolean shed() {
     return shrinkTo(size() / 2);
   }

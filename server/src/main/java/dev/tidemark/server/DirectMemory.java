@@ -19,7 +19,7 @@ record DirectMemory(long maxBytes) {
     return new DirectMemory(PlatformDependent.maxDirectMemory());
   }
 
-  /** The share of clients' requests. */
+  /** The share for client requests. */
   long requestBytes(BrokerConfig settings) {
     long configured = settings.queuedMaxRequestBytes();
     boolean explicit = settings.texts().containsKey(QUEUED_KEY);
@@ -28,22 +28,22 @@ record DirectMemory(long maxBytes) {
         : Math.min(NetworkSettings.DEFAULT_MAX_QUEUED_BYTES, maxBytes / 4);
   }
 
-  /** The share of other nodes' requests, which carry no records. */
+  /** The share for requests from other nodes, which carry no records. */
   long nodeRequestBytes() {
     return maxBytes / 16;
   }
 
-  /** The share of the responses that this node receives. */
+  /** The share for responses that this node receives. */
   long responseBytes() {
     return maxBytes / 4;
   }
 
-  /** One shard's share of responses that peers have not read yet. */
+  /** One shard's share for responses that peers have not read yet. */
   long unsentBytes(int shards) {
     return Math.min(UnsentAnswers.DEFAULT_MAX_BYTES, maxBytes / 8 / shards);
   }
 
-  /** The largest request of a client. A follower needs room for a Fetch response as large. */
+  /** The maximum size of a client request. A follower also needs memory for an equally large Fetch response. */
   int largestRequestBytes(BrokerConfig settings) {
     long fits = maxBytes / 4 * 3 / largeFrames(settings);
     return (int) Math.min(settings.socketRequestMaxBytes(), fits);
@@ -53,7 +53,7 @@ record DirectMemory(long maxBytes) {
     return settings.cluster().isAlone() ? 1 : 2;
   }
 
-  /** One line for each configured value that this memory cannot serve. */
+  /** Returns a warning for each configured value that needs more direct memory. */
   List<String> warnings(BrokerConfig settings) {
     List<String> warnings = new ArrayList<>();
     String key = SupportedConfigs.SOCKET_REQUEST_MAX_BYTES.name();

@@ -12,11 +12,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A file that holds back space in a log directory whose volume runs low. On a full volume it
- * shrinks for every write but those of records, so that the node can still start, commit metadata
- * and delete segments. Thread-safe.
- */
+/** A file that reserves space in a log directory whose volume runs low. On a full volume it shrinks for any write other than of records, so that the node can still start, commit metadata and delete segments. Thread-safe. */
 final class DiskReserve {
   private static final Logger LOG = LoggerFactory.getLogger(DiskReserve.class);
   private static final String FILE = "tidemark-reserve";
@@ -29,7 +25,7 @@ final class DiskReserve {
   private static final int VOLUME_FRACTION = 16;
   private static final int STEP_BYTES = 64 << 10;
 
-  /** Growing leaves enough for partitions to resume writing. */
+  /** The reserve leaves this much free, so that partitions can resume writing. */
   private static final long LEFT_FREE_BYTES = 4 << 20;
 
   private final Path directory;
@@ -40,7 +36,7 @@ final class DiskReserve {
     this.file = directory.resolve(FILE);
   }
 
-  /** Whether writes to this file must not draw on the reserve, which they would use up. */
+  /** Whether the file holds records. Writes to it must not use the reserve, which they would exhaust. */
   static boolean holdsRecords(Path path) {
     String name = String.valueOf(path.getFileName());
     return (name.contains(".log") || name.contains(".losttail")) && !OpenFiles.isMetadata(path);
@@ -55,7 +51,7 @@ final class DiskReserve {
             this::grow,
             (done, failure) -> {
               if (failure != null) {
-                LOG.debug("{} cannot grow", file, failure);
+                LOG.debug("Cannot grow {}", file, failure);
               }
               shard.timers().schedule(CHECK_INTERVAL_MS, () -> maintain(shard));
             });

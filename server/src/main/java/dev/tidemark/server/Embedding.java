@@ -7,48 +7,48 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
-/** What is different for a broker that is a part of another program, such as a test. */
+/** Hooks for a broker that runs inside another program, such as a test. */
 public interface Embedding {
-  /** A process of its own. */
+  /** No hooks: the broker has its own process. */
   Embedding NONE = new Embedding() {};
 
-  /** Has the disk keep a file or a folder as it is now, whatever becomes of the power. */
+  /** Makes a file or directory durable. */
   default void sync(Path path, FileChannel channel) throws IOException {
     channel.force(true);
   }
 
-  /** The same for all in a folder at once; false where that is not possible. */
+  /** Syncs everything in a directory with one call; returns false if that is not possible. */
   default boolean syncAll(Path folder) {
     return VolumeSync.of(folder);
   }
 
-  /** A file or directory has been renamed, and has replaced what had that name. */
+  /** Called after a file or directory was renamed, replacing any existing target. */
   default void onMoved(Path source, Path target) {}
 
-  /** A file, or a directory with all it held, has been deleted. */
+  /** Called after a file, or a directory with its contents, was deleted. */
   default void onDeleted(Path path) {}
 
-  /** Which run of the machine this is: after a loss of power it is another. */
+  /** Identifies the current boot of the machine; changes after a power loss. */
   default String bootId() {
     return BootId.read();
   }
 
-  /** What the broker takes for its data shard: that or one that passes on to it. */
+  /** Returns the data shard for the broker to use: the given one, or a wrapper. */
   default Shard dataShard(Shard shard) {
     return shard;
   }
 
-  /** The same for its control shard. */
+  /** Returns the control shard for the broker to use: the given one, or a wrapper. */
   default Shard controlShard(Shard shard) {
     return shard;
   }
 
-  /** Stands between a shard and what calls other nodes for it. */
+  /** Wraps the dialer with which a shard connects to other nodes. */
   default Dialer calls(Shard from, Dialer dialer) {
     return dialer;
   }
 
-  /** Stands between a listener's connections and the node, on their shard. */
+  /** Wraps the acceptor of a listener's connections on a shard. */
   default Connection.Acceptor accepts(Shard on, Connection.Acceptor acceptor) {
     return acceptor;
   }

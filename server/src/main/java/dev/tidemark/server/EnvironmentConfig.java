@@ -21,7 +21,7 @@ public final class EnvironmentConfig {
     return SettingsFile.values(entries(environment));
   }
 
-  /** The same with the variables' names. {@code KAFKA_CFG_X} overrides {@code KAFKA_X}. */
+  /** Like {@link #read}, with each variable's name. {@code KAFKA_CFG_X} overrides {@code KAFKA_X}. */
   static Map<String, ConfigEntry> entries(Map<String, String> environment) {
     Map<String, ConfigEntry> configs = new TreeMap<>();
     environment.forEach(
@@ -44,7 +44,7 @@ public final class EnvironmentConfig {
         .replace(".scram.sha.", ".scram-sha-");
   }
 
-  /** Restores the underscores and dashes of a listener's name, where a variable had single ones. */
+  /** Restores the underscores and dashes in a listener's name, which a variable spells as single underscores. */
   static String withListenerName(String key, Collection<String> listeners) {
     String prefix = "listener.name.";
     String best = "";
@@ -58,10 +58,7 @@ public final class EnvironmentConfig {
     return best.isEmpty() ? key : prefix + best + key.substring(prefix.length() + best.length());
   }
 
-  /**
-   * The images write a value into a properties file, so its escapes apply. Where that would only
-   * lose something, the text stays: a line break, and the backslash in a pattern's {@code \.}.
-   */
+  /** Applies the escapes of a properties file, because the images write each value into one. Text that such a file would only lose is kept: a line break, and the backslash in a pattern's {@code \.}. */
   private static String unescape(String value) {
     if (value.indexOf('\\') < 0) {
       return value.strip();

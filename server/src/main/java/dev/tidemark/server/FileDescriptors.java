@@ -9,10 +9,7 @@ import java.util.OptionalInt;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * How many files and sockets this process may have open. A part of them is kept for files: a flood
- * of connections must not keep the broker from opening a segment.
- */
+/** Divides the process's file descriptor limit between connections and files, so that a flood of connections cannot keep the broker from opening a segment. */
 final class FileDescriptors {
   private static final Logger LOG = LoggerFactory.getLogger(FileDescriptors.class);
   private static final Path LIMITS = Path.of("/proc/self/limits");
@@ -22,12 +19,12 @@ final class FileDescriptors {
   /** Jars, selectors, and files that are open only during one call. */
   private static final int KEPT_FOR_THE_JVM = 128;
 
-  /** Read once: reading it takes a descriptor. */
+  /** Read only once, because reading it needs a descriptor. */
   private static final OptionalInt LIMIT = readLimit(LIMITS);
 
   private FileDescriptors() {}
 
-  /** The connections there is room for, at most {@code asked}. */
+  /** Returns how many connections the limit allows, at most {@code requested}. */
   static int connections(int asked) {
     OptionalInt limit = LIMIT;
     if (limit.isEmpty()) {
@@ -36,8 +33,7 @@ final class FileDescriptors {
     int room = connections(asked, limit.getAsInt());
     if (room < asked && asked != Integer.MAX_VALUE) {
       LOG.warn(
-          "max.connections={} is more than the {} files this process may open allow; it is {}."
-              + " Raise the limit (ulimit -n).",
+          "max.connections={} is too high for this process's limit of {} open files; using {}. Raise the limit (ulimit -n).",
           asked,
           limit.getAsInt(),
           room);
@@ -49,7 +45,7 @@ final class FileDescriptors {
     return Math.min(asked, limit - kept(limit));
   }
 
-  /** How many connections from other nodes a listener takes beside those of clients. */
+  /** How many connections from other nodes a listener accepts in addition to those of clients. */
   static int nodeConnections() {
     return kept(LIMIT.orElse(Integer.MAX_VALUE)) / 8;
   }
@@ -60,7 +56,7 @@ final class FileDescriptors {
     return Math.max(kept / 4, kept - kept / 4 - KEPT_FOR_THE_JVM);
   }
 
-  /** What to add to the message of a failure for lack of descriptors. */
+  /** Returns the text to append to an error that was caused by a lack of descriptors. */
   static String remedy() {
     return "; raise the limit of open files (ulimit -n%s)"
         .formatted(LIMIT.isEmpty() ? "" : " is " + LIMIT.getAsInt());
@@ -71,7 +67,7 @@ final class FileDescriptors {
     return Math.min(limit / 2, Math.max(limit / 4, KEPT_FOR_FILES));
   }
 
-  /** From Linux' file if there is one, because loading the management classes delays the start. */
+  /** Prefers Linux's limits file, because loading the management classes delays startup. */
   static OptionalInt readLimit(Path limits) {
     try {
       for (String line : Files.readAllLines(limits)) {

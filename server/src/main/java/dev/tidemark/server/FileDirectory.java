@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** A folder of the file system. Safe for use by several threads. */
+/** A directory of the file system. Thread-safe. */
 public final class FileDirectory implements Directory {
   private static final String TEMPORARY_SUFFIX = ".tmp";
 
@@ -24,15 +24,14 @@ public final class FileDirectory implements Directory {
   /** The directory from which this one was reached, or itself. */
   private final Path root;
 
-  /** Of this folder and those that were reached from it. */
+  /** Shared by all directories with the same root. */
   private final OpenFiles open;
 
-  /** The folder at {@code path}, which need not exist. */
+  /** The directory need not exist. */
   public FileDirectory(Path path) {
     this(path, new OpenFiles(Embedding.NONE));
   }
 
-  /** The same, whose open files {@code open} will know. */
   FileDirectory(Path path, OpenFiles open) {
     this.path = path.toAbsolutePath().normalize();
     this.root = this.path;
@@ -90,7 +89,7 @@ public final class FileDirectory implements Directory {
     try {
       open.retrying(path, () -> FileAccess.createDirectories(path));
     } catch (IOException e) {
-      throw FileFailure.of("create the folder", path, e);
+      throw FileFailure.of("create the directory", path, e);
     }
   }
 
@@ -196,7 +195,7 @@ public final class FileDirectory implements Directory {
     }
   }
 
-  /** Deletes a file, or a folder with all it holds; without effect if there is none. */
+  /** Deletes a file, or a directory with its contents. Has no effect if the path does not exist. */
   public static void deleteAll(Path victim) throws IOException {
     try {
       WindowsFiles.whenUnused(victim, () -> FileTrees.delete(victim));
@@ -213,7 +212,7 @@ public final class FileDirectory implements Directory {
     try (FileChannel channel = open.retrying(file, () -> FileChannel.open(file, access))) {
       open.sync(file, channel);
     } catch (NoSuchFileException e) {
-      return; // nothing is left that could be lost
+      return; // a deleted file needs no sync
     } catch (IOException e) {
       throw FileFailure.of("sync", file, e);
     }
@@ -224,7 +223,7 @@ public final class FileDirectory implements Directory {
     try {
       open.syncDirectory(path);
     } catch (IOException e) {
-      throw FileFailure.of("sync the folder", path, e);
+      throw FileFailure.of("sync the directory", path, e);
     }
   }
 
@@ -245,7 +244,7 @@ public final class FileDirectory implements Directory {
   @Override
   public long usableBytes() throws IOException {
     try {
-      // File needs no descriptor, but reports a failure only as a size of 0.
+      // java.io.File needs no descriptor, but reports a failure only as a size of 0.
       File volume = path.toFile();
       return volume.getTotalSpace() > 0
           ? volume.getUsableSpace()
@@ -257,7 +256,7 @@ public final class FileDirectory implements Directory {
 
   private Path resolve(String name) {
     if (name.isEmpty() || name.indexOf('/') >= 0 || name.equals(".") || name.equals("..")) {
-      throw new IllegalArgumentException("'" + name + "' is not a name of an entry of " + path);
+      throw new IllegalArgumentException("'" + name + "' is not a valid name for an entry of " + path);
     }
     return path.resolve(name);
   }

@@ -10,7 +10,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 
-/** A file operation that failed: the message says what was tried on which path, and why not. */
+/** A failed file operation. The message has the operation, the path and the cause. */
 public final class FileFailure extends IOException {
   private static final long serialVersionUID = 1L;
 
@@ -18,7 +18,7 @@ public final class FileFailure extends IOException {
     super(message, cause);
   }
 
-  /** What was tried on {@code path}, as it stands in "cannot … path". */
+  /** Builds the message "cannot ACTION PATH: REASON". */
   public static FileFailure of(String action, Path path, IOException cause) {
     String reason = reason(cause);
     String remedy = Shortage.FILE_DESCRIPTORS.explains(reason) ? FileDescriptors.remedy() : "";
@@ -33,13 +33,13 @@ public final class FileFailure extends IOException {
       return "no permission";
     }
     if (cause instanceof NotDirectoryException) {
-      return "it is not a folder";
+      return "it is not a directory";
     }
     if (cause instanceof FileAlreadyExistsException) {
-      return "there is a file of that name";
+      return "a file with that name exists";
     }
     if (cause instanceof DirectoryNotEmptyException) {
-      return "the folder is not empty";
+      return "the directory is not empty";
     }
     if (cause instanceof FileSystemException failure && failure.getReason() != null) {
       return failure.getReason();

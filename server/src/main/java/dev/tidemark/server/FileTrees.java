@@ -9,11 +9,11 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
 
-/** Deletes directories with all they hold. */
+/** Deletes directories recursively. */
 final class FileTrees {
   private FileTrees() {}
 
-  /** Also takes a file, and has no effect if there is nothing. Returns {@code victim}. */
+  /** Also deletes a plain file, and ignores a missing path. Returns {@code victim}. */
   static Path delete(Path victim) throws IOException {
     if (Files.isDirectory(victim)) {
       Files.walkFileTree(victim, new DeleteAll());
@@ -23,7 +23,7 @@ final class FileTrees {
     return victim;
   }
 
-  /** Deletes bottom-up; entries that vanish meanwhile are none of our concern. */
+  /** Deletes bottom-up, and ignores entries that disappear concurrently. */
   private static final class DeleteAll extends SimpleFileVisitor<Path> {
     @Override
     public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {

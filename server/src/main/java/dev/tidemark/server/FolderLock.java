@@ -7,11 +7,7 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/**
- * Holds a data folder for this process alone, by Kafka's own lock file, so that neither another
- * Tidemark nor a Kafka broker writes to it meanwhile. The operating system lets go when the process
- * ends, however it ends.
- */
+/** An exclusive lock on a log directory. It uses Kafka's lock file, so it excludes Kafka brokers as well as other Tidemark processes. The operating system releases it when the process exits. */
 public final class FolderLock implements AutoCloseable {
   private static final String FILE_NAME = ".lock";
 
@@ -24,24 +20,23 @@ public final class FolderLock implements AutoCloseable {
   }
 
   /**
-   * Takes the lock.
-   *
-   * @throws IOException if another process has it, or the file cannot be written; the message says
-   *     what to do
-   */
+ * Acquires the lock.
+ *
+ * @throws IOException if another process holds it, or the lock file cannot be written
+ */
   public static FolderLock take(Path folder) throws IOException {
     Path file = folder.resolve(FILE_NAME);
     FileChannel channel;
     try {
       channel = FileAccess.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     } catch (IOException e) {
-      throw FileFailure.of("write to the data folder", folder, e);
+      throw FileFailure.of("write to the log directory", folder, e);
     }
     FileLock lock = null;
     try {
       lock = channel.tryLock();
     } catch (OverlappingFileLockException e) {
-      lock = null; // another broker in this very process
+      lock = null; // held by another broker in this process
     } finally {
       if (lock == null) {
         channel.close();
@@ -49,7 +44,7 @@ public final class FolderLock implements AutoCloseable {
     }
     if (lock == null) {
       throw new IOException(
-          "data folder "
+          "log directory "
               + folder
               + " is used by another process; stop that one or choose another folder");
     }

@@ -4,13 +4,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How data folders are formatted.
+ * How to format log directories.
  *
- * @param clusterId the cluster; null for the one of the folders, or a new one
- * @param voters who votes in the metadata log first
- * @param initialControllers their list, {@code ID@HOST:PORT:DIRECTORY_ID,…}; empty unless {@code
- *     voters} is {@link Voters#LISTED}
- * @param scram the first SCRAM users of a new cluster, as {@code --add-scram} takes them
+ * @param clusterId null to use the id in the formatted directories, or else a new one
+ * @param voters how the initial voters are chosen
+ * @param initialControllers {@code ID@HOST:PORT:DIRECTORY_ID,…}; empty unless {@code voters} is {@link Voters#LISTED}
+ * @param scram the initial SCRAM users of a new cluster, in the syntax of {@code --add-scram}
  */
 public record FormatOptions(
     @Nullable String clusterId, Voters voters, String initialControllers, List<String> scram) {
@@ -19,7 +18,7 @@ public record FormatOptions(
     this(clusterId, voters, initialControllers, List.of());
   }
 
-  /** The same with users such as {@code SCRAM-SHA-256=[name=alice,password=secret]}. */
+  /** Returns a copy with users such as {@code SCRAM-SHA-256=[name=alice,password=secret]}. */
   public FormatOptions withScram(List<String> users) {
     return new FormatOptions(clusterId, voters, initialControllers, List.copyOf(users));
   }
@@ -30,18 +29,18 @@ public record FormatOptions(
     return "FormatOptions[%s, %s, %s]".formatted(clusterId, voters, initialControllers);
   }
 
-  /** Who votes first. */
+  /** How the initial voters are chosen. */
   public enum Voters {
-    /** What the settings make of it. */
+    /** Derived from the node's configs. */
     DEFAULT,
-    /** This node alone. */
+    /** This node is the only voter. */
     STANDALONE,
     /** A list of controllers, the same on each of them. */
     LISTED,
-    /** The node joins a quorum that is there. */
+    /** The node joins an existing quorum. */
     NONE
   }
 
-  /** A new cluster, or the one of the folders. */
+  /** Keeps the cluster id of formatted directories, or else creates a new cluster. */
   public static final FormatOptions DEFAULTS = new FormatOptions(null, Voters.DEFAULT, "");
 }

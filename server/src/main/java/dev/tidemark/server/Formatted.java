@@ -3,11 +3,11 @@ package dev.tidemark.server;
 import java.util.List;
 
 /**
- * What formatting came to.
+ * The result of formatting.
  *
- * @param clusterId the cluster the folders belong to
- * @param folders the paths of all data folders
- * @param already none of them had to be formatted
+ * @param clusterId the cluster that the log directories belong to
+ * @param folders the paths of all log directories
+ * @param already whether all of them were formatted before
  * @param credentials how many SCRAM credentials were stored
  */
 public record Formatted(String clusterId, List<String> folders, boolean already, int credentials) {}

@@ -9,28 +9,24 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory for received frames of a node's clients. A frame is charged with its announced size
- * when it begins, and one that does not fit waits, so the limit is passed by one frame at most, and
- * by small frames that came with one read and are served without waiting. A frame above {@link
- * #BIG_ABOVE_BYTES} may begin in any case while there is no other of that kind, else one that is
- * larger than the limit could never be received. Big frames leave a quarter of the limit to the
- * small ones, so that peers that do not finish theirs cannot lock everybody out, and {@link
- * HeldFrames} ends peers that hold memory for nothing while others wait. With several shards, a
- * frame above the limit also needs the {@link OversizePermit}. Used on the shard only.
+ * Bounds the memory for received frames. Used on the shard only.
+ *
+ * <p>A frame is charged its announced size when it starts, and waits if it does not fit. The limit is therefore exceeded by at most one frame, plus small frames that arrived whole in one read, which never wait. A big frame (above {@link #BIG_ABOVE_BYTES}) may start whenever there is no other, or a frame above the limit could never be received; with several shards, such a frame also needs the {@link OversizePermit}.
+ *
+ * <p>Big frames leave a quarter of the limit to small ones, so that peers that never finish theirs cannot lock out all others. {@link HeldFrames} closes stalled connections while others wait.
  */
 final class FrameMemory {
-  /** Frames above it are big. */
   static final int BIG_ABOVE_BYTES = 1 << 20;
 
-  /** One arena, since one thread allocates; caches would hold memory that nobody else can use. */
+  /** One arena, since one thread allocates; caches would hold memory that no other thread can use. */
   private static final int DIRECT_ARENAS = 1;
 
   private static final int PAGE_BYTES = 8192;
 
-  /** Chunks of 4 MiB: a full produce request of Kafka's default limit of 1 MiB still fits one. */
+  /** Chunks of 4 MiB, so that a Produce request at Kafka's default limit of 1 MiB fits in one. */
   private static final int MAX_ORDER = 9;
 
-  /** Of shards that have ended. */
+  /** The allocators of stopped shards. */
   private static final Queue<ByteBufAllocator> LEFT = new ConcurrentLinkedQueue<>();
 
   private final ByteBufAllocator allocator;
@@ -45,17 +41,10 @@ final class FrameMemory {
   private long bigBytes;
   private boolean wakes;
 
-  /**
-   * Memory of about {@code limitBytes}.
-   *
-   * @param shard runs what goes on when there is room again
-   * @param allocator of the shard
-   */
   FrameMemory(long limitBytes, Shard shard, ByteBufAllocator allocator) {
     this(limitBytes, shard, allocator, new HeldFrames(shard.clock(), shard.timers()));
   }
 
-  /** With another allocator, and another judge of who keeps memory for nothing. */
   FrameMemory(long limitBytes, Shard shard, ByteBufAllocator allocator, HeldFrames held) {
     this(limitBytes, shard, allocator, held, new OversizePermit());
   }
@@ -74,7 +63,7 @@ final class FrameMemory {
     this.allocator = allocator;
   }
 
-  /** The memory of one shard, whatever networks it has: what one gives back the others take. */
+  /** Returns a shard's allocator. All networks of the shard share it, and so reuse each other's memory. */
   static ByteBufAllocator pooled() {
     ByteBufAllocator left = LEFT.poll();
     return left != null
@@ -82,7 +71,7 @@ final class FrameMemory {
         : new PooledByteBufAllocator(true, 0, DIRECT_ARENAS, PAGE_BYTES, MAX_ORDER, 64, 32, true);
   }
 
-  /** A shard has ended: its memory is for the next one, for a pool never gives all of it back. */
+  /** Keeps a stopped shard's allocator for the next shard, because a pool never frees all its memory. */
   static void leave(ByteBufAllocator pooled) {
     LEFT.add(pooled);
   }
@@ -95,7 +84,7 @@ final class FrameMemory {
     return smallBytes + bigBytes;
   }
 
-  /** False when a frame of that size has to wait: for room, or for those that came before. */
+  /** False if a frame of this size must wait, either for memory or behind earlier frames. */
   boolean mayBegin(int frameBytes) {
     return waitingFor(frameBytes).isEmpty() && hasRoom(frameBytes);
   }
@@ -131,7 +120,7 @@ final class FrameMemory {
     wakeLater();
   }
 
-  /** {@code connection} hears {@link NettyConnection#onMemoryFree} when its frame may begin. */
+  /** Queues the connection, and calls {@link NettyConnection#onMemoryFree} once its frame may start. */
   void await(NettyConnection connection, int frameBytes) {
     waitingFor(frameBytes).add(connection);
     held.onPressure(this::isUnderPressure);
@@ -145,7 +134,7 @@ final class FrameMemory {
     return isAwaited() || permit.isWantedFrom(this);
   }
 
-  /** Another shard waits, so a peer that stalls its frame here must not keep the permit. */
+  /** Another shard is waiting, so a peer that stalls its frame here must not keep the permit. */
   void onPermitWanted() {
     shard.execute(
         () -> {
@@ -168,12 +157,10 @@ final class FrameMemory {
     }
   }
 
-  /** Who has frames in memory that are unfinished or wait. */
   HeldFrames held() {
     return held;
   }
 
-  /** Forgets a connection that ended. */
   void forget(NettyConnection connection) {
     held.forget(connection);
     if (waitingForSmall.remove(connection) || waitingForBig.remove(connection)) {
@@ -181,7 +168,7 @@ final class FrameMemory {
     }
   }
 
-  /** As an event of its own: whoever gives back is in the midst of another connection's frame. */
+  /** Uses a separate event, because memory is released in the middle of handling another frame. */
   private void wakeLater() {
     if (!wakes && isAwaited()) {
       wakes = true;
@@ -189,7 +176,7 @@ final class FrameMemory {
     }
   }
 
-  /** One after the other: each takes its memory before the next one is asked. */
+  /** Wakes connections one at a time, so that each takes its memory before the next is checked. */
   private void wake() {
     wakes = false;
     while (wakeFirst(waitingForSmall) || wakeFirst(waitingForBig)) {}

@@ -10,26 +10,22 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns a connection's byte stream into frames with as few system calls and copies as can be. It
- * tells Netty where to put the next bytes:
+ * Splits a connection's byte stream into frames, with as few system calls and copies as possible. It chooses the buffer that Netty reads into:
  *
  * <ul>
- *   <li>between frames into the shard's scratch buffer, so that one read takes in many small frames
- *       with their sizes; each is then copied to memory of its exact size;
- *   <li>within a frame of which a part is missing straight into that frame's memory.
+ * <li>between frames, the shard's scratch buffer, so that one read can receive many small frames. Each is then copied to a buffer of its exact size;
+ * <li>within an incomplete frame, that frame's own buffer.
  * </ul>
  *
- * With TLS, Netty reads into its own buffers, and decrypted bytes are copied to the same places.
+ * <p>With TLS, Netty reads into its own buffers, and decrypted bytes are copied to the same places.
  *
- * <p>A frame begins when {@link FrameMemory} has room for all of it; until then what was read
- * behind its size is held, and nothing more is read. A big one gets its whole memory once the first
- * {@link FrameMemory#BIG_ABOVE_BYTES} have arrived: who only announces costs little.
+ * <p>A frame starts once all of it fits in {@link FrameMemory}. Until then, the bytes after its size prefix are held, and reading pauses. A big frame's full buffer is allocated only after the first {@link FrameMemory#BIG_ABOVE_BYTES} have arrived, so merely announcing a size costs little.
  */
 final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.ExtendedHandle {
   /** The size of the shard's scratch buffer. */
   static final int SCRATCH_BYTES = 16 << 10;
 
-  /** Reads after which other connections get their turn. */
+  /** Yields to other connections after this many reads. */
   private static final int MAX_READS_PER_BURST = 16;
 
   private static final int SIZE_PREFIX_BYTES = 4;
@@ -60,24 +56,21 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
     this.maxFrameBytes = maxFrameBytes;
   }
 
-  /** Who gets the frames. */
+  /** Receives the frames. */
   interface Sink {
-    /** False to stop for now: no further frame is delivered, nor anything read. */
+    /** False to pause: no further frame is delivered, and nothing is read. */
     boolean wantsMore();
 
-    /** A frame has begun of which a part is still to come. */
+    /** Called when a frame has started but is incomplete. */
     void onUnfinished();
 
-    /** One whole frame, charged with its size; it belongs to the sink. */
+    /** Takes ownership of a complete frame, whose size is charged to the frame memory. */
     void onFrame(ByteBuf frame);
 
-    /**
-     * The next frame waits for memory: nothing is to be read before {@link
-     * FrameReader#onMemoryFree}.
-     */
+    /** The next frame waits for memory, so reading must pause until {@link FrameReader#onMemoryFree}. */
     void onNoMemory(int frameBytes);
 
-    /** The peer announced a frame of a size that is not allowed; nothing more can be read. */
+    /** The peer announced an invalid frame size; nothing more can be read. */
     void onBadSize(int bytes);
   }
 
@@ -87,7 +80,7 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
     this.maxFrameBytes = maxFrameBytes;
   }
 
-  /** Sets a further limit for the frames that have not begun. */
+  /** Sets an additional limit for frames that have not started. */
   void limitFrameBytes(int maxBytes) {
     limitedFrameBytes = maxBytes;
   }
@@ -102,7 +95,7 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
     return sizePrefix;
   }
 
-  /** Takes in what was read into the buffer that {@link #allocate} gave; releases it. */
+  /** Consumes and releases a buffer from {@link #allocate} that Netty has read into. */
   void onRead(ByteBuf buffer) {
     if (isBehind()) { // epoll reads once more when the peer closes, even if reading is paused
       backlog.add(ownCopy(scratch));
@@ -129,7 +122,7 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
     }
   }
 
-  /** Takes over decrypted bytes. They wait while the sink wants no more. */
+  /** Takes ownership of decrypted bytes. They are queued while the sink is paused. */
   void onDecrypted(ByteBuf bytes) {
     receivedBytes += bytes.readableBytes();
     backlog.add(bytes);
@@ -148,7 +141,7 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
     }
   }
 
-  /** There is room for the frame that waits; goes on with it and with what was read behind it. */
+  /** Starts the frame that waited for memory, and continues with the bytes that were read after it. */
   void onMemoryFree() {
     ByteBuf rest = held;
     if (rest == null) {
@@ -168,8 +161,8 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
       if (!readSize(source)) {
         return;
       }
-      // A frame that is here as a whole is served even when peers that do not finish theirs hold
-      // all the memory: it needs little, for it fits the scratch buffer, and gives it back at once.
+      // A frame that has arrived whole is served even if stalled peers hold all the memory. It is
+      // no larger than the scratch buffer, and is released promptly.
       if (source.readableBytes() < sizePrefix && !memory.mayBegin(sizePrefix)) {
         hold(source);
         return;
@@ -183,20 +176,20 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
     sink.onNoMemory(sizePrefix);
   }
 
-  /** The scratch buffer is everybody's, so the rest of it moves to a buffer of its exact size. */
-  @SuppressWarnings("ReferenceEquality") // which of the two buffers it is, not what is in it
+  /** The scratch buffer is shared, so its unread bytes are copied to a buffer of their exact size. */
+  @SuppressWarnings("ReferenceEquality") // identity, not content
   private ByteBuf ownCopy(ByteBuf source) {
     return source == scratch
         ? Unpooled.buffer(source.readableBytes(), source.readableBytes()).writeBytes(source)
         : source;
   }
 
-  /** True if bytes that were read wait until the sink wants more. */
+  /** Whether bytes that were already read are waiting for the sink to resume. */
   boolean hasRest() {
     return rest != null || !backlog.isEmpty();
   }
 
-  /** The sink wants more again: goes on with what was read before. */
+  /** Continues with the buffered bytes after the sink has resumed. */
   void readRest() {
     ByteBuf read = rest;
     if (read != null) {
@@ -206,7 +199,7 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
     readBacklog();
   }
 
-  /** Completes the size prefix; false when more bytes are needed or the size is refused. */
+  /** Completes the size prefix; returns false if more bytes are needed or the size is invalid. */
   private boolean readSize(ByteBuf source) {
     if (sizePrefixBytes == 0 && source.readableBytes() >= SIZE_PREFIX_BYTES) {
       sizePrefix = source.readInt();
@@ -247,17 +240,16 @@ final class FrameReader implements RecvByteBufAllocator, RecvByteBufAllocator.Ex
     sink.onFrame(whole);
   }
 
-  /** The announced size of a frame of which a part is still to come; 0 when there is none. */
+  /** The announced size of the incomplete frame; 0 if there is none. */
   int unfinishedBytes() {
     return frame == null ? 0 : frameBytes;
   }
 
-  /** All bytes that were read so far. */
   long receivedBytes() {
     return receivedBytes;
   }
 
-  /** Gives back what a broken-off frame holds; the end of use. */
+  /** Releases the buffered bytes and any incomplete frame. */
   void close() {
     held = null;
     rest = null;

@@ -6,23 +6,23 @@ import java.io.IOException;
 
 /** Moves one connection's frames to its socket, in order. Used on the shard only. */
 interface FrameWriter {
-  /** Queues a frame and takes over its slices, also when it throws. */
+  /** Queues a frame and takes ownership of its slices, even if it throws. */
   void write(OutboundFrame frame) throws IOException;
 
-  /** Sends as much as the socket takes now; the rest follows by itself. */
+  /** Sends as much as the socket accepts; the rest is sent as the socket drains. */
   void flush();
 
   boolean isEmpty();
 
-  /** What the socket has not taken yet. */
+  /** The bytes that the socket has not accepted yet. */
   long unsentBytes();
 
-  /** The same without slices of files. */
+  /** The unsent bytes, excluding file slices. */
   long unsentBytesInMemory();
 
-  /** Completes {@code promise} at the latest when all that is queued now has left. */
+  /** Completes {@code promise} no later than when everything queued so far has been sent. */
   void awaitProgress(ChannelPromise promise);
 
-  /** Releases what is queued, once the channel is closed. */
+  /** Releases the queued frames, after the channel was closed. */
   void close();
 }

@@ -8,27 +8,21 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /**
- * The connections whose frames stay in memory beyond the event that began them: they are not
- * finished, or wait behind other requests. As long as others wait for memory, it looks at them
- * every half second and ends those that keep it for nothing:
+ * Tracks connections whose frames stay in memory beyond one event, because they are incomplete or queued behind other requests. While other connections wait for memory, it checks them every half second and closes those that make no progress:
  *
  * <ul>
- *   <li>a frame must be whole in {@link #WHOLE_WITHIN_S} seconds and keep arriving at a minimum
- *       rate. What arrives faster pays for a pause of up to {@link #MAX_PAUSE_MS};
- *   <li>of frames that wait, one must be done with in {@link #DONE_WITHIN_MS}.
+ * <li>a frame must be complete within {@link #WHOLE_WITHIN_S} seconds and keep arriving at a minimum rate. Faster arrival earns credit for a pause of up to {@link #MAX_PAUSE_MS};
+ * <li>of a connection's queued frames, one must be released within {@link #DONE_WITHIN_MS}.
  * </ul>
  *
- * While nobody waits nobody is hurried. Used on the shard only.
+ * <p>Without memory pressure, no deadline applies. Used on the shard only.
  */
 final class HeldFrames {
   static final int LOOK_EVERY_MS = 500;
   static final int WHOLE_WITHIN_S = 30;
   static final int MAX_PAUSE_MS = 5_000;
 
-  /**
-   * The most that is required. Kafka's Java client starts a large request far below its average
-   * rate.
-   */
+  /** The highest required rate. Kafka's Java client starts a large request far below its average rate. */
   static final int SUFFICIENT_BYTES_PER_S = 256 << 10;
 
   static final int SLOWEST_BYTES_PER_S = 16 << 10;
@@ -37,7 +31,7 @@ final class HeldFrames {
   private final Clock clock;
   private final Timers timers;
   private final Map<Holder, Marks> holders = new LinkedHashMap<>();
-  private long pressure; // which time of waiting this is
+  private long pressure; // numbers the periods of memory pressure
   private boolean looks;
 
   HeldFrames(Clock clock, Timers timers) {
@@ -45,27 +39,26 @@ final class HeldFrames {
     this.timers = timers;
   }
 
-  /** A connection, as far as its frames are concerned. */
+  /** A connection that may hold frames. */
   interface Holder {
     /** True while frames of this connection are in memory, whole or in part. */
     boolean holdsFrames();
 
-    /** True while it is the peer's turn to send more of a frame, or to read what it was sent. */
+    /** True while the peer has to send more of a frame, or to read its responses. */
     boolean isReceivingFrame();
 
-    /** The announced size of the frame of which a part is still to come; 0 when there is none. */
+    /** The announced size of the incomplete frame; 0 if there is none. */
     int unfinishedFrameBytes();
 
-    /** All bytes received so far. */
     long receivedBytes();
 
-    /** Frames that came whole and are done with. */
+    /** The number of frames that were received and released. */
     long doneFrames();
 
-    /** It is not among the holders any more, for it holds nothing. */
+    /** Called when the connection is no longer tracked, because it holds no frames. */
     void letGoOfHolders();
 
-    /** The connection is to end, which gives back its memory. */
+    /** Closes the connection, which releases its memory. */
     void endForHoldingMemory();
   }
 
@@ -77,7 +70,7 @@ final class HeldFrames {
     holders.remove(connection);
   }
 
-  /** Somebody waits for memory; {@code waits} tells whether that is still so. */
+  /** Starts the periodic checks, which continue while {@code underPressure} is true. */
   void onPressure(BooleanSupplier waits) {
     if (!looks) {
       looks = true;
@@ -112,7 +105,7 @@ final class HeldFrames {
     }
   }
 
-  /** What a connection had got done when it was looked at. */
+  /** A connection's progress at the last check. */
   private static final class Marks {
     private long pressure;
     private long lookedMs;
@@ -147,7 +140,7 @@ final class HeldFrames {
                 SLOWEST_BYTES_PER_S,
                 Math.min(
                     SUFFICIENT_BYTES_PER_S, connection.unfinishedFrameBytes() / WHOLE_WITHIN_S));
-        // A look that comes late was held up on this side, and the peer with it.
+        // A late check means that this side was stalled, which also held up the peer.
         long elapsedMs = Math.min(nowMs - lookedMs, LOOK_EVERY_MS);
         long surplusBytes =
             connection.receivedBytes() - receivedBytes - bytesPerS * elapsedMs / 1000;

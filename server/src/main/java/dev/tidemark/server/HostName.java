@@ -5,7 +5,7 @@ import java.net.UnknownHostException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What this machine calls itself. */
+/** Looks up this machine's host name. */
 final class HostName {
   private static final Logger LOG = LoggerFactory.getLogger(HostName.class);
 
@@ -15,7 +15,7 @@ final class HostName {
     try {
       return InetAddress.getLocalHost().getCanonicalHostName();
     } catch (UnknownHostException e) {
-      LOG.warn("This machine's name is unknown ({}); others are told localhost.", e.getMessage());
+      LOG.warn("Cannot resolve this machine's host name ({}); advertising localhost.", e.getMessage());
       return "localhost";
     }
   }

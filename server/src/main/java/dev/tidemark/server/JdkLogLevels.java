@@ -10,7 +10,7 @@ import java.util.logging.LogManager;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/** The loggers of java.util.logging, under Kafka's names of levels. */
+/** Exposes the loggers of java.util.logging with Kafka's level names. */
 final class JdkLogLevels implements LogLevels {
   private static final String JDK_ROOT = "";
 

@@ -27,7 +27,7 @@ final class ListenerLimit {
         config.security().limitOf(listener, SupportedConfigs.MAX_CONNECTIONS));
   }
 
-  /** Counts a connection in, and returns the limit as key=value if that is exceeded. */
+  /** Counts a connection, and returns the limit as key=value if it is exceeded. */
   @Nullable String add() {
     return count.incrementAndGet() > max ? key + "=" + max : null;
   }

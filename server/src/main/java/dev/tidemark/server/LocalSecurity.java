@@ -27,7 +27,7 @@ public final class LocalSecurity {
   private final Path directory;
   private final Map<String, String> passwords = new LinkedHashMap<>();
 
-  /** Creates what is missing for {@link #ADMIN} and for users without ACLs. */
+  /** Creates the missing files for {@link #ADMIN} and for {@code users}, who get no ACLs. */
   public LocalSecurity(Path directory, List<String> users) throws IOException {
     this.directory = directory.toAbsolutePath();
     Files.createDirectories(directory);
@@ -52,7 +52,7 @@ public final class LocalSecurity {
     passwords.put(user, Files.readString(passwordFile(user)).strip());
   }
 
-  /** What clients trust, in PEM. */
+  /** The PEM certificate that clients must trust. */
   public Path certificate() {
     return directory.resolve("ca.pem");
   }
@@ -85,7 +85,7 @@ public final class LocalSecurity {
     return configs;
   }
 
-  /** The further configs of a node that has a SASL_SSL listener. */
+  /** The additional configs of a node that has a SASL_SSL listener. */
   public Map<String, String> saslConfigs(String listener) {
     String prefix = SecurityConfigs.prefixOf(listener) + MECHANISM.toLowerCase(Locale.ROOT);
     return Map.of(

@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
 
-/** A formatted controller on this machine, as a voter set would name it. */
+/** The voter identity and endpoint of a formatted controller on this machine. */
 public record LocalVoter(
     String clusterId, int nodeId, Uuid directoryId, String listenerName, String host, int port) {
 
-  /** Reads it from server.properties and the first log directory; the node may be running. */
+  /** Reads the voter from server.properties and the first log directory; the node may be running. */
   public static LocalVoter read(Map<String, String> properties) throws IOException {
     BrokerConfig settings = BrokerConfig.parse(properties);
     if (settings.allListeners().controllers().isEmpty()) {

@@ -11,10 +11,7 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One line per message in Kafka's form: {@code [2026-01-31 12:00:00,123] INFO text (logger)}.
- * Messages quote users, so control characters are escaped here, once for all loggers.
- */
+/** Formats one line per message, as Kafka does: {@code [2026-01-31 12:00:00,123] INFO text (logger)}. Messages quote user input, so control characters are escaped here, once for all loggers. */
 final class LogLineFormatter extends Formatter {
   private static final int MAX_CHARS = 16 << 10;
 
@@ -64,7 +61,7 @@ final class LogLineFormatter extends Formatter {
     };
   }
 
-  /** A stack trace is printed line by line, and each exception's message is within one of them. */
+  /** Escapes each line of a stack trace. An exception's message is always printed within one line. */
   private static final class EscapedLines extends PrintWriter {
     private final StringBuilder lines;
 
@@ -85,7 +82,7 @@ final class LogLineFormatter extends Formatter {
     }
   }
 
-  /** By hand: a DateTimeFormatter would cost start-up time. */
+  /** Avoids DateTimeFormatter, which would slow down startup. */
   private void appendTime(StringBuilder line, Instant instant) {
     LocalDateTime time = LocalDateTime.ofInstant(instant, zone);
     appendPadded(line, time.getYear(), 4).append('-');

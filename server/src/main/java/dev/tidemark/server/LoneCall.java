@@ -6,7 +6,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 
-/** The {@link Caller} for PLAINTEXT: each request has a connection of its own. */
+/** The {@link Caller} for PLAINTEXT, which opens a connection for each request. */
 final class LoneCall {
   static final int CONNECT_TIMEOUT_MS = 3_000;
   static final int MAX_RESPONSE_BYTES = 64 << 20;
@@ -22,7 +22,7 @@ final class LoneCall {
       DataInputStream in = new DataInputStream(socket.getInputStream());
       int bytes = in.readInt();
       if (bytes < 0 || bytes > MAX_RESPONSE_BYTES) {
-        throw new IOException("it answers with " + bytes + " bytes");
+        throw new IOException("it announced a response of " + bytes + " bytes");
       }
       byte[] told = new byte[bytes];
       in.readFully(told);

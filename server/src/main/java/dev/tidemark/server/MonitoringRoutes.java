@@ -20,7 +20,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/** Health checks and metrics. They respond while the node starts, stops or hangs. */
+/** The routes for health checks and metrics. They respond even while the node starts, stops or hangs. */
 record MonitoringRoutes(
     ProcessProbe probe,
     Supplier<Optional<NodeScraper>> scraper,
@@ -64,7 +64,7 @@ record MonitoringRoutes(
   private HttpReply metrics() {
     try {
       Scrape scrape = new Scrape();
-      boolean serving = probe.isServing(); // first, since the scraper is replaced before it is set
+      boolean serving = probe.isServing(); // read first: the scraper is replaced before this flag is set
       Optional<NodeScraper> node = scraper.get();
       if (node.isPresent() && serving) {
         node.get().collect(scrape);
@@ -75,10 +75,10 @@ record MonitoringRoutes(
       scrape.writeTo(text);
       return HttpReply.ok(Scrape.CONTENT_TYPE, text.toByteArray());
     } catch (TimeoutException e) {
-      return HttpReply.text(SERVICE_UNAVAILABLE, "the broker does not answer; see /livez");
+      return HttpReply.text(SERVICE_UNAVAILABLE, "the broker is not responding; see /livez");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return HttpReply.text(SERVICE_UNAVAILABLE, "the broker stops");
+      return HttpReply.text(SERVICE_UNAVAILABLE, "the broker is shutting down");
     } catch (IOException | ExecutionException e) {
       throw new IllegalStateException("Cannot collect the metrics", e);
     }

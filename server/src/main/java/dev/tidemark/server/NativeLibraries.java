@@ -42,7 +42,7 @@ final class NativeLibraries {
         temporary);
   }
 
-  /** Each run unpacks under new names. An unformatted directory has to stay empty. */
+  /** Clears the directory, because each process unpacks under new names. An unformatted log directory must stay empty. */
   private static boolean recreate(Directory logDirectory) {
     try {
       if (!logDirectory.exists(LogDirIdentity.FILE)) {

@@ -23,17 +23,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A peer's connection on its shard. What is sent while a burst of bytes is read leaves in one write
- * at the end of the burst; what is sent at other times leaves at the end of the loop's turn, so
- * that the responses which one advance of a high watermark completes share a write.
- */
-@SuppressWarnings("FutureReturnValueIgnored") // failures come as exceptionCaught, ends as inactive
+/** A peer's connection on its shard. Frames sent during a burst of reads are flushed together at the end of the burst. Other frames are flushed at the end of the event loop's turn, so that the responses completed by one high watermark advance share a write. */
+@SuppressWarnings("FutureReturnValueIgnored") // see exceptionCaught and channelInactive
 final class NettyConnection extends ChannelInboundHandlerAdapter
     implements Connection, FrameReader.Sink, HeldFrames.Holder {
   private static final Logger LOG = LoggerFactory.getLogger(NettyConnection.class);
 
-  /** A peer that leaves more of its answers than this unread is not read from until they left. */
+  /** Above this many unsent bytes, reading from the peer pauses until all have been sent. */
   private static final long MAX_UNSENT_BYTES = 256 << 10;
 
   /** The first two bytes that a TLS client sends. */
@@ -202,7 +198,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
     return channel.unsafe().outboundBuffer() == null;
   }
 
-  /** What waits for the peer now, without slices of files. */
+  /** The unsent bytes, excluding file slices. */
   long unsentBytesInMemory() {
     return writer.unsentBytesInMemory();
   }
@@ -217,7 +213,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
         result -> {
           awaitsDrain = false;
           if (!result.isSuccess() || isClosed()) {
-            return; // channelInactive says so
+            return; // channelInactive handles it
           }
           lastActiveNs = System.nanoTime();
           if (writer.isEmpty()) {
@@ -281,7 +277,8 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
     if ((pauses & reason) != 0) {
       pauses &= ~reason;
       if (pauses == 0 && (reader.hasRest() || inputEnded)) {
-        // As an event of its own: whoever resumes may be in the midst of a frame of this peer.
+        // Use a separate event: the caller may be in the middle of handling one of this peer's
+        // frames.
         channel.eventLoop().execute(this::readRest);
       } else if (pauses == 0) {
         channel.config().setAutoRead(true);
@@ -295,7 +292,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
     network.memory().await(this, frameBytes);
   }
 
-  /** The frame that waits may begin. */
+  /** Called when the frame that waited for memory may start. */
   void onMemoryFree() {
     if (closing) {
       return;
@@ -310,7 +307,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
     endBurst();
   }
 
-  /** Goes on with frames that were read and left when this connection was paused. */
+  /** Continues with the frames that were already read when this connection was paused. */
   private void readRest() {
     if (pauses != 0 || closing) {
       return;
@@ -357,7 +354,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
     armIdleTimer(network.settings().maxIdleMs());
   }
 
-  /** The TLS handshake is complete; only now does anybody hear of the connection. */
+  /** Called when the TLS handshake is complete. Only then is the connection passed to its acceptor. */
   void onSecured(Optional<String> principal) {
     tlsPrincipal = principal;
     if (!closing && !network.shard().hasCrashed()) {
@@ -420,14 +417,14 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
   }
 
   private void becomeHolder() {
-    // The request timeout bounds a slow response. Cutting it earlier would only fetch it again.
+    // The request timeout bounds a slow response. Closing earlier would only fetch it again.
     if (!isHolder && !closing && !owner.isOutbound()) {
       isHolder = true;
       network.memory().held().add(this);
     }
   }
 
-  /** A frame of this connection is done with. */
+  /** Called when one of this connection's frames is released. */
   void onReleased(int frameBytes) {
     heldFrames--;
     doneFrames++;
@@ -445,11 +442,11 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
     }
     String why =
         owner.isOutbound()
-            ? "it announced a response of %d bytes, allowed are 0 to %d (-XX:MaxDirectMemorySize). Is the peer a node of this cluster?"
-            : "it announced a request of %d bytes, allowed are 0 to %d (socket.request.max.bytes, capped by direct memory). Is the peer a Kafka client?";
+            ? "the peer announced a response of %d bytes, but the allowed range is 0 to %d (-XX:MaxDirectMemorySize). Is the peer a node of this cluster?"
+            : "the peer announced a request of %d bytes, but the allowed range is 0 to %d (socket.request.max.bytes, capped by direct memory). Is the peer a Kafka client?";
     if (reader.maxFrameBytes() < network.settings().maxRequestBytes()) {
       why =
-          "it announced a frame of %d bytes, allowed are 0 to %d before authentication (sasl.server.max.receive.size). Does the peer use this listener's security protocol?";
+          "the peer announced a frame of %d bytes, but the allowed range is 0 to %d before authentication (sasl.server.max.receive.size). Does the peer use this listener's security protocol?";
     }
     closeFor(ClientErrorLogLimiter.Kind.REQUEST_SIZE, why.formatted(bytes, reader.maxFrameBytes()));
   }
@@ -467,7 +464,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
     }
   }
 
-  // ---- what HeldFrames looks at
+  // ---- HeldFrames.Holder
 
   @Override
   public boolean holdsFrames() {
@@ -504,20 +501,20 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
     int unfinished = reader.unfinishedBytes();
     String what =
         unfinished > 0
-            ? "its request of %d bytes does not arrive".formatted(unfinished)
-            : "its requests wait behind each other";
+            ? "its request of %d bytes is arriving too slowly".formatted(unfinished)
+            : "its queued requests make no progress";
     closeFor(
         ClientErrorLogLimiter.Kind.MEMORY_HELD,
-        what + " while others wait for the memory (queued.max.request.bytes)");
+        what + " while other connections wait for memory (queued.max.request.bytes)");
   }
 
   void endForNotReading() {
     closeFor(
         ClientErrorLogLimiter.Kind.ANSWERS_NOT_READ,
-        "it does not read its answers, and too many answers wait in memory");
+        "the peer is not reading its responses, and unsent responses use too much memory");
   }
 
-  // ---- the end
+  // ---- closing
 
   private void closeFor(ClientErrorLogLimiter.Kind kind, String why) {
     if (!closing && network.mistakes().mayTell(kind)) {
@@ -526,7 +523,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
     close();
   }
 
-  /** One timer per connection that looks again when it would be due, instead of one per message. */
+  /** Uses one timer per connection, rescheduled when it fires, instead of one per message. */
   private void armIdleTimer(long delayMs) {
     if (network.settings().maxIdleMs() > 0) {
       idleTimer = channel.eventLoop().schedule(this::checkIdle, delayMs, TimeUnit.MILLISECONDS);
@@ -569,9 +566,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
     }
   }
 
-  /**
-   * A client's connection concerns only that client, but a component waits for a peer's response.
-   */
+  /** Contains the failure of an inbound connection. On an outbound one, a component awaits the response. */
   private void onListenerFailure(Throwable cause) {
     close();
     network
@@ -585,7 +580,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     if (closing) {
-      return; // the rest of what we ended ourselves
+      return; // a consequence of our own close
     }
     if (cause instanceof OutOfMemoryError) {
       LOG.error(

@@ -30,24 +30,21 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connections of this node to others, on one shard. What they receive is not counted against the
- * memory for clients' requests, for clients may wait for it.
+ * Opens this node's connections to other nodes, on one shard. Their responses do not count against the memory for client requests, because those requests may be waiting for them.
  *
- * <p>A TLS handshake outlives the attempt that started it, and serves the next attempt at the same
- * address. On a machine that is short of CPU it takes longer than a vote may, and nodes that began
- * anew each time would never connect.
+ * <p>A TLS handshake outlives the attempt that started it, and serves the next attempt at the same address. On an overloaded machine a handshake takes longer than a Vote request's timeout, so nodes that restarted it each time would never connect.
  */
 public final class NettyDialer implements Dialer {
 
-  /** The listener's name of connections that no listener accepted. */
+  /** The listener name of outbound connections. */
   static final String NAME = "OUTBOUND";
 
   static final Resolver JVM_RESOLVER = host -> List.of(InetAddress.getAllByName(host));
 
-  /** While an address does not answer, the name is looked up again this often. */
+  /** While a connect is pending, the host name is resolved again at this interval. */
   private static final long LOOK_UP_INTERVAL_MS = 500;
 
-  /** How long a secured connection waits for an attempt; less than the time to authenticate. */
+  /** How long a secured connection waits for a new attempt; less than the authentication timeout. */
   private static final long SPARE_MS = 3_000;
 
   private final ShardNetwork network;
@@ -59,14 +56,12 @@ public final class NettyDialer implements Dialer {
   private long connectionCounter;
   private boolean closed;
 
-  /** Looks a name up. It may block, and is never called on the shard. */
+  /** Resolves a host name. It may block, and is never called on the shard. */
   interface Resolver {
     List<InetAddress> addressesOf(String host) throws UnknownHostException;
   }
 
-  /**
-   * @param network for these connections alone: its bounds for memory hold for what others answer
-   */
+  /** @param network used only by these connections; its memory limits apply to their responses */
   public NettyDialer(ShardNetwork network) {
     this(network, new UnreachablePeers(SystemClock.INSTANCE), JVM_RESOLVER);
   }
@@ -102,7 +97,7 @@ public final class NettyDialer implements Dialer {
   }
 
   private void lookUp(String host, Background.Completion<List<InetAddress>> completion) {
-    // A name server that is slow for one name holds up no other.
+    // One queue per host, so that a slow lookup delays no other.
     network
         .shard()
         .background()
@@ -115,7 +110,7 @@ public final class NettyDialer implements Dialer {
     }
   }
 
-  /** Connects to a host that is resolved, beginning with the address that worked last. */
+  /** Connects to a resolved host, starting with the address that worked last. */
   void connect(
       String host,
       List<InetAddress> addresses,
@@ -135,7 +130,7 @@ public final class NettyDialer implements Dialer {
         .ifPresentOrElse(handshake -> handshake.serve(call), call::tryNext);
   }
 
-  /** Netty would only log what its callback throws, and the caller might wait for ever. */
+  /** Reports a callback's exception to the shard. Netty would only log it, and the caller might wait forever. */
   private void tell(Runnable outcome) {
     try {
       outcome.run();
@@ -148,7 +143,7 @@ public final class NettyDialer implements Dialer {
     return network.shard().clock().monotonicMs();
   }
 
-  /** One attempt, at each address of the host in turn. The addresses share the timeout. */
+  /** One connection attempt, which tries each address of the host in turn. The addresses share the timeout. */
   private final class Call {
     private final String host;
     private final ArrayDeque<InetAddress> addresses;
@@ -174,10 +169,10 @@ public final class NettyDialer implements Dialer {
       this.attempt = attempt;
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // the listener hears of its end
+    @SuppressWarnings("FutureReturnValueIgnored") // a listener handles the result
     void tryNext() {
       if (closed) {
-        tell(() -> attempt.onUnreachable("this node stops"));
+        tell(() -> attempt.onUnreachable("this node is shutting down"));
         return;
       }
       NettyShard shard = network.shard();
@@ -187,8 +182,7 @@ public final class NettyDialer implements Dialer {
       ChannelFuture connecting =
           new Bootstrap()
               .group(shard.loop())
-              .disableResolver() // the address is resolved; it would start a thread at the shard's
-              // end
+              .disableResolver() // already resolved; a resolver starts a thread at shutdown
               .channelFactory(() -> shard.io().newChannel())
               .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(timeoutMs))
               .option(ChannelOption.TCP_NODELAY, true)
@@ -215,7 +209,7 @@ public final class NettyDialer implements Dialer {
           });
     }
 
-    /** The address of a node that has moved is often silent, and the timeout can be 30 s. */
+    /** Switches addresses if DNS changes. A moved node's old address often drops packets, and the timeout can be 30 s. */
     private void followName(ChannelFuture connecting, InetAddress address) {
       Background.Completion<List<InetAddress>> onLookedUp =
           (current, failure) -> {
@@ -227,14 +221,14 @@ public final class NettyDialer implements Dialer {
             } else {
               addresses.clear();
               addresses.addAll(current);
-              var unused = connecting.channel().close(); // fails it, so the next is tried
+              var unused = connecting.channel().close(); // fails the connect, which tries the next
             }
           };
       lookUpTimer =
           network.shard().timers().schedule(LOOK_UP_INTERVAL_MS, () -> lookUp(host, onLookedUp));
     }
 
-    /** A host that says so itself is told from one that is not reached. */
+    /** Distinguishes a refused connection from an unreachable host. */
     private void failed(Throwable cause, long elapsedMs) {
       if (network.shard().io().isRefusal(cause, elapsedMs)) {
         refused();
@@ -271,7 +265,7 @@ public final class NettyDialer implements Dialer {
     }
   }
 
-  /** Closes every connection and refuses new ones; callable anywhere. */
+  /** Closes all connections and fails new attempts. Callable on any thread. */
   public void close() {
     network
         .shard()
@@ -282,13 +276,13 @@ public final class NettyDialer implements Dialer {
             });
   }
 
-  /** Stands in the pipeline until the connection stands, and makes way for it. */
+  /** Sits in the pipeline until the channel is connected, then replaces itself with the connection. */
   private final class Calling extends ChannelInboundHandlerAdapter implements ConnectionOwner {
     private final SocketChannel channel;
     private final InetAddress address;
     private Call call;
 
-    /** Whether {@link #call} has had its outcome. */
+    /** Whether the outcome of {@link #call} has been reported. */
     private boolean reported;
 
     private @Nullable NettyConnection secured;
@@ -334,7 +328,7 @@ public final class NettyDialer implements Dialer {
     }
 
     void serve(Call next) {
-      report("the attempt was given up");
+      report("the attempt was abandoned");
       call = next;
       reported = false;
       if (secured == null) {
@@ -379,7 +373,7 @@ public final class NettyDialer implements Dialer {
       }
     }
 
-    /** Never a refusal: a process has accepted the connection, and may still be serving. */
+    /** Reports the peer as unreachable, never as refusing: a process accepted the connection, and may still be serving. */
     private void report(String why) {
       if (!reported) {
         reported = true;
@@ -388,10 +382,7 @@ public final class NettyDialer implements Dialer {
       }
     }
 
-    /**
-     * A call to a free port of this machine may be given that very port, and TCP then connects it
-     * to itself: nobody else is there.
-     */
+    /** Detects a TCP self-connect: a connect to a free local port may get that same port as its source. */
     private static boolean isItsOwnPeer(Channel channel) {
       return channel.localAddress().equals(channel.remoteAddress());
     }
@@ -437,7 +428,7 @@ public final class NettyDialer implements Dialer {
             "TLS failed: "
                 + Objects.requireNonNullElse(
                     failure,
-                    "it closed the connection during the handshake. If it runs, check that its listener uses TLS");
+                    "the peer closed the connection during the handshake. If it is running, check that its listener uses TLS");
         // In TLS 1.3 a peer rejects this node's certificate only after the handshake.
         if (failure != null || secured == null) {
           onFailed(call.host, call.port, why.replaceFirst("\\.$", ""));

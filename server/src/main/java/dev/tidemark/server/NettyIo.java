@@ -17,9 +17,9 @@ import java.util.Locale;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Which of the machine's ways to wait for sockets is used. */
+/** The Netty transport. */
 public enum NettyIo {
-  /** Linux' epoll through Netty's native library. */
+  /** Linux's epoll, through Netty's native library. */
   EPOLL {
     @Override
     IoHandlerFactory handlers() {
@@ -55,7 +55,7 @@ public enum NettyIo {
     }
   };
 
-  /** The system property that forces one: {@code epoll} or {@code nio}. */
+  /** The system property that forces a transport: {@code epoll} or {@code nio}. */
   public static final String PROPERTY = "tidemark.transport";
 
   /** The initial retransmission timeout of TCP (RFC 6298). */
@@ -83,11 +83,10 @@ public enum NettyIo {
   }
 
   /**
-   * The one that {@code tidemark.transport} names, else epoll where it works, else NIO.
-   *
-   * @throws IllegalArgumentException if the property has another value, or names epoll where it
-   *     does not work
-   */
+ * Returns the transport that {@code tidemark.transport} names, else epoll if available, else NIO.
+ *
+ * @throws IllegalArgumentException if the property names an unknown or unavailable transport
+ */
   public static NettyIo choose() {
     String wanted = System.getProperty(PROPERTY, "").trim().toLowerCase(Locale.ROOT);
     return switch (wanted) {
@@ -96,9 +95,9 @@ public enum NettyIo {
         if (!Epoll.isAvailable()) {
           throw new IllegalArgumentException(
               PROPERTY
-                  + "=epoll cannot be had here: "
+                  + "=epoll is not available: "
                   + Epoll.unavailabilityCause()
-                  + "; leave the property out to use NIO");
+                  + "; remove the property to use NIO");
         }
         yield EPOLL;
       }
@@ -111,7 +110,7 @@ public enum NettyIo {
       }
       default ->
           throw new IllegalArgumentException(
-              PROPERTY + "=" + wanted + " is unknown; use epoll or nio, or leave it out");
+              PROPERTY + "=" + wanted + " is unknown; use epoll or nio, or remove the property");
     };
   }
 }

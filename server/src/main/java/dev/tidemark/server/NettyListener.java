@@ -29,10 +29,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A listening socket. Its first shard accepts, and gives each connection for good to the shard that
- * has the fewest.
- */
+/** A listening socket. The first shard accepts connections, and assigns each permanently to the shard that has the fewest. */
 public final class NettyListener {
   private final ShardNetwork network;
   private final @Nullable ListenerTls tls;
@@ -46,18 +43,13 @@ public final class NettyListener {
   private @Nullable Future<?> resumption;
 
   /**
-   * A listener's part on one shard.
-   *
-   * @param admission decides which connections it keeps
-   * @param onAccept gives who hears of a new connection; called on the shard
-   */
+ * A listener's part on one shard.
+ *
+ * @param admission decides which connections are kept
+ * @param onAccept returns the listener for a new connection's events; called on the shard
+ */
   record OnShard(ConnectionAdmission admission, Connection.Acceptor onAccept) {}
 
-  /**
-   * A listener that does not listen yet.
-   *
-   * @param name the listener's name, e.g. PLAINTEXT
-   */
   NettyListener(
       List<OnShard> parts, String name, String securityProtocol, @Nullable ListenerTls tls) {
     this.network = parts.get(0).admission().clients();
@@ -71,12 +63,11 @@ public final class NettyListener {
   }
 
   /**
-   * Takes {@code address}; port 0 takes any free one. Peers that connect wait until {@link
-   * #accept}. Not callable on the shard.
-   *
-   * @return the address with the port that is used
-   * @throws IOException when the port is taken or not allowed; the message says which
-   */
+ * Binds {@code address}; port 0 picks a free port. Connections wait in the backlog until {@link #accept}. Must not be called on the shard.
+ *
+ * @return the address with the actual port
+ * @throws IOException if the port is in use or not permitted
+ */
   public InetSocketAddress bind(InetSocketAddress address)
       throws IOException, InterruptedException {
     NetworkSettings settings = network.settings();
@@ -108,7 +99,7 @@ public final class NettyListener {
     return (InetSocketAddress) bound.channel().localAddress();
   }
 
-  /** Accepts no faster than this, which other listeners may share; before {@link #bind}. */
+  /** Adds a connection rate limit, which other listeners may share. Call before {@link #bind}. */
   void limitTo(ConnectionRate rate) {
     rates.add(rate);
   }
@@ -130,17 +121,17 @@ public final class NettyListener {
     }
   }
 
-  /** From now on connections are accepted. */
+  /** Starts accepting connections. */
   public void accept() {
     accept(shards.size());
   }
 
-  /** The same on only the first {@code count} shards. */
+  /** Starts accepting connections, and assigns them only to the first {@code count} shards. */
   void accept(int count) {
     shardsInUse = count;
     ServerChannel open = server;
     if (open == null) {
-      throw new IllegalStateException("listener " + name + " has no address yet");
+      throw new IllegalStateException("listener " + name + " is not bound yet");
     }
     open.config().setAutoRead(true);
   }
@@ -159,7 +150,7 @@ public final class NettyListener {
     return least;
   }
 
-  /** Stops accepting and closes every connection; callable anywhere, once. */
+  /** Stops accepting and closes all connections. Call once, on any thread. */
   public void close() throws InterruptedException {
     ServerChannel open = server;
     try {
@@ -171,7 +162,7 @@ public final class NettyListener {
     }
   }
 
-  /** Tells how many connections there are; callable anywhere. */
+  /** Reports the connection metrics. Callable on any thread. */
   void visit(MetricVisitor visitor) {
     List<String> labels = List.of("listener", name);
     int open = shards.stream().mapToInt(one -> one.connections.size()).sum();
@@ -188,7 +179,7 @@ public final class NettyListener {
     private final Connection.Acceptor onAccept;
     private final Set<NettyConnection> connections = ConcurrentHashMap.newKeySet();
 
-    /** Also counts those that the shard has not seen yet. */
+    /** Includes sockets that the shard has not registered yet. */
     private final AtomicInteger sockets = new AtomicInteger();
 
     Accepted(ConnectionAdmission admission, Connection.Acceptor onAccept) {

@@ -34,10 +34,10 @@ public final class NettyShard implements Shard {
   private volatile boolean crashed;
 
   /**
-   * Makes a shard; its thread starts with its first event.
-   *
-   * @param onFailure hears the shard's name and what an event threw; called on the shard
-   */
+ * Creates a shard; its thread starts with its first event.
+ *
+ * @param onFailure called on the shard with the shard's name and an event's exception
+ */
   public NettyShard(
       String name,
       NettyIo io,
@@ -64,7 +64,7 @@ public final class NettyShard implements Shard {
     loop.execute(() -> run(event));
   }
 
-  /** The same for sockets and memory that are given back, which happens after a crash as well. */
+  /** Like {@link #execute}, but also runs after a crash. For releasing sockets and memory. */
   void giveBack(Runnable event) {
     loop.execute(() -> runAnyway(event));
   }
@@ -78,17 +78,17 @@ public final class NettyShard implements Shard {
   private void runAnyway(Runnable event) {
     try {
       event.run();
-    } catch (Throwable t) { // the loop would log it and go on; the owner decides instead
+    } catch (Throwable t) { // Netty would only log it; the owner decides instead
       onFailure.accept(name, t);
     }
   }
 
-  /** Treats what a socket's callback has thrown like the failure of any other event. */
+  /** Treats an exception from a socket's callback like the failure of any other event. */
   void onFailure(Throwable failure) {
     onFailure.accept(name, failure);
   }
 
-  /** Where the frames of all its connections get their memory from; used on the shard only. */
+  /** The allocator for the frames of all its connections. Used on the shard only. */
   ByteBufAllocator frames() {
     return frames;
   }
@@ -131,12 +131,11 @@ public final class NettyShard implements Shard {
     return loop;
   }
 
-  /** No event runs any more, whether queued or due later; {@link #stop} ends the thread. */
+  /** Drops all queued and future events and timers. {@link #stop} still has to end the thread. */
   void crash() {
     crashed = true;
   }
 
-  /** Whoever it served hears nothing any more. */
   boolean hasCrashed() {
     return crashed;
   }
@@ -145,7 +144,7 @@ public final class NettyShard implements Shard {
   public void stop() throws InterruptedException {
     Future<?> stopped = loop.shutdownGracefully(0, 5, TimeUnit.SECONDS);
     if (!stopped.await(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-      onFailure.accept(name, new IllegalStateException("an event does not end; stopping anyway"));
+      onFailure.accept(name, new IllegalStateException("an event has not finished; shutting down anyway"));
       return;
     }
     threads.join();
@@ -160,7 +159,7 @@ public final class NettyShard implements Shard {
     }
   }
 
-  /** Names the one thread like its shard. */
+  /** Gives the thread its shard's name. */
   private static final class ShardThreadFactory extends DefaultThreadFactory {
     private final String name;
     private volatile @Nullable Thread last;
@@ -177,7 +176,7 @@ public final class NettyShard implements Shard {
       return thread;
     }
 
-    /** Waits for the thread, which has nothing more to do. */
+    /** Waits for the thread to exit, after its loop has stopped. */
     void join() throws InterruptedException {
       Thread thread = last;
       if (thread != null) {

@@ -7,14 +7,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Limits and sizes of a node's network, by Kafka's keys.
+ * The limits and buffer sizes of a node's network, with Kafka's config for each.
  *
- * @param sendBufferBytes socket.send.buffer.bytes; -1 leaves it to the operating system
- * @param receiveBufferBytes socket.receive.buffer.bytes; -1 leaves it to the operating system
- * @param backlog socket.listen.backlog.size: connections that wait to be accepted
+ * @param sendBufferBytes socket.send.buffer.bytes; -1 for the operating system's default
+ * @param receiveBufferBytes socket.receive.buffer.bytes; -1 for the operating system's default
+ * @param backlog socket.listen.backlog.size
  * @param maxRequestBytes socket.request.max.bytes: the largest frame
- * @param maxQueuedBytes queued.max.request.bytes: received frames in memory
- * @param maxIdleMs connections.max.idle.ms: quiet connections are closed; -1 never
+ * @param maxQueuedBytes queued.max.request.bytes: the memory for received frames
+ * @param maxIdleMs connections.max.idle.ms; -1 never closes idle connections
  * @param maxConnections max.connections
  * @param maxConnectionsPerIp max.connections.per.ip
  * @param maxConnectionsPerIpOverrides max.connections.per.ip.overrides
@@ -29,10 +29,9 @@ public record NetworkSettings(
     int maxConnections,
     int maxConnectionsPerIp,
     Map<InetAddress, Integer> maxConnectionsPerIpOverrides) {
-  /** What stands for queued.max.request.bytes=-1: memory is always bounded. */
+  /** Applies for queued.max.request.bytes=-1, so that memory is always bounded. */
   public static final long DEFAULT_MAX_QUEUED_BYTES = 128L << 20;
 
-  /** The values that stand without a server.properties. */
   public static NetworkSettings defaults() {
     return new NetworkSettings(
         100 << 10,
@@ -46,7 +45,6 @@ public record NetworkSettings(
         Map.of());
   }
 
-  /** What server.properties says. */
   static NetworkSettings of(BrokerConfig settings) {
     DirectMemory memory = DirectMemory.ofProcess();
     return new NetworkSettings(
@@ -99,7 +97,7 @@ public record NetworkSettings(
             byAddress.put(InetAddress.getByName(host), count);
           } catch (UnknownHostException e) {
             throw new IllegalArgumentException(
-                "max.connections.per.ip.overrides names the host %s, which has no address"
+                "max.connections.per.ip.overrides names the host %s, which cannot be resolved"
                     .formatted(host),
                 e);
           }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * overrides both; then config providers resolve the placeholders.
  */
 public final class NodeConfigs {
-  /** The names of one config. A source that sets one replaces all of them from weaker sources. */
+  /** Synonyms of one config. A source that sets one of them replaces all of them from weaker sources. */
   private static final List<List<String>> SYNONYMS =
       List.of(
           List.of("node.id", "broker.id"),
@@ -45,12 +45,12 @@ public final class NodeConfigs {
   private final BitnamiVariables bitnami;
 
   /**
-   * Reads and checks the configs.
-   *
-   * @param environment empty if variables do not count
-   * @param root the file system's root, below which the images' scripts look for secrets
-   * @throws InvalidConfigException naming the variable, or the file and line
-   */
+ * Reads and validates the configs.
+ *
+ * @param environment empty to ignore environment variables
+ * @param root the file system's root, below which the images' scripts look for secrets
+ * @throws InvalidConfigException naming the variable, or the file and line
+ */
   public NodeConfigs(
       Path file, Map<String, String> environment, Map<String, String> overrides, Path root)
       throws IOException {
@@ -113,9 +113,7 @@ public final class NodeConfigs {
     all.putAll(stronger);
   }
 
-  /**
-   * Retention in a finer unit stays, as in Kafka: replacing it could delete records on an upgrade.
-   */
+  /** Keeps a retention config in a finer unit, as Kafka does: replacing it could delete records on an upgrade. */
   private List<String> replaced(List<String> names, Map<String, ConfigEntry> stronger) {
     String finest = names.stream().filter(stronger::containsKey).findFirst().orElseThrow();
     if (!finest.startsWith("log.retention.")) {
@@ -158,7 +156,7 @@ public final class NodeConfigs {
       if (SupportedConfigs.find(key) != null) {
         throw e;
       }
-      // The key may have no effect on this node. If it has, the parser rejects the placeholder.
+      // The key may be unused on this node. If it is used, the parser rejects the placeholder.
       origins.note(key, String.valueOf(e.getMessage()));
       return entry;
     }
@@ -189,7 +187,7 @@ public final class NodeConfigs {
     all.merge(key, entry, (old, same) -> old.origin().equals("--override") ? old : entry);
   }
 
-  /** The node would warn again, without the origin. */
+  /** Removes the key, or the node would warn about it again, without the origin. */
   private void dropUnknown(String key, String warning) {
     ConfigEntry entry = all.remove(key);
     warnings.add(warning + " (from " + entry + ")");
@@ -200,22 +198,22 @@ public final class NodeConfigs {
     return SettingsFile.values(all);
   }
 
-  /** One line each about variables and lines that have no effect. */
+  /** One warning for each variable or line that has no effect. */
   public List<String> warnings() {
     return List.copyOf(warnings);
   }
 
-  /** Adds where the keys in an error were set, and removes the values of their placeholders. */
+  /** Adds the origin of each key in an error message, and hides the values of its placeholders. */
   public String explain(String message) {
     return origins.explain(message);
   }
 
-  /** The system properties that variables ask for. */
+  /** The system properties that environment variables set. */
   public Map<String, String> systemProperties() {
     return apache.systemProperties();
   }
 
-  /** As in Bitnami's image, a formatted node keeps its cluster whatever a variable says. */
+  /** As in Bitnami's image, a formatted node keeps its cluster id regardless of the variables. */
   private boolean isFormatted() {
     return BrokerConfig.parse(values()).logDirs().stream()
         .anyMatch(directory -> Files.exists(Path.of(directory, "meta.properties")));

@@ -18,10 +18,10 @@ import java.util.List;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.jspecify.annotations.Nullable;
 
-/** Formats the data folders of one node: with which cluster, and with which voters. */
+/** Formats a node's log directories, after choosing the cluster id and the initial voters. */
 final class NodeFormat {
   private static final String CHOICE =
-      "say how this controller joins: --no-initial-controllers if the cluster exists (after a disk loss, "
+      "specify how this controller joins: --no-initial-controllers if the cluster exists (after a disk loss, "
           + QuorumBootstrap.SEE_RUNBOOK
           + "); for a new cluster, --initial-controllers ID@HOST:PORT:DIRECTORY_ID,... or --standalone";
 
@@ -36,10 +36,10 @@ final class NodeFormat {
   }
 
   /**
-   * Formats those of the folders that are empty.
-   *
-   * @throws IllegalArgumentException when options and settings do not fit, in one line
-   */
+ * Formats the log directories that are empty.
+ *
+ * @throws IllegalArgumentException if the options conflict with the configs; the message is one line
+ */
   static Formatted run(BrokerConfig settings, List<Directory> folders, FormatOptions options)
       throws IOException {
     return new NodeFormat(settings, options).run(folders);
@@ -80,7 +80,7 @@ final class NodeFormat {
     return new Formatted(id, List.copyOf(paths), already, users.size());
   }
 
-  /** Only a controller that is formatted now can give a new cluster its first users. */
+  /** Returns the initial SCRAM users, which only an initial controller stores, when it is first formatted. */
   private List<ApiMessageAndVersion> users(Directory metadataDir) throws IOException {
     if (options.scram().isEmpty()) {
       return List.of();
@@ -93,12 +93,12 @@ final class NodeFormat {
         : List.of();
   }
 
-  /** An id of its own would keep the node out of the cluster it is meant for. */
+  /** Rejects generating a cluster id for a node that must share its id with other nodes. */
   private static void requireNewCluster(InitialVoters voters) {
     if (voters instanceof InitialVoters.Unknown
         || (voters instanceof InitialVoters.Listed list && list.voters().size() > 1)) {
       throw new IllegalArgumentException(
-          "a node of a cluster of several needs --cluster-id, the same on each of them; 'tidemark random-uuid' makes one");
+          "a node of a multi-node cluster needs --cluster-id, the same on every node; 'tidemark random-uuid' generates one");
     }
   }
 
@@ -108,7 +108,7 @@ final class NodeFormat {
     }
     if (!cluster.isController()) {
       throw new IllegalArgumentException(
-          "node %d is only a broker (process.roles), so it names no voters: leave --standalone, --initial-controllers and --no-initial-controllers out"
+          "node %d is only a broker (process.roles), so it names no voters: omit --standalone, --initial-controllers and --no-initial-controllers"
               .formatted(settings.nodeId()));
     }
     if (cluster.isAlone()) {
@@ -116,12 +116,12 @@ final class NodeFormat {
         return new InitialVoters.Alone(settings.texts());
       }
       throw new IllegalArgumentException(
-          "node %d has no controller listener, so it is a cluster of its own: name one in controller.listener.names and listeners"
+          "node %d has no controller listener, so it is a standalone node: add one to controller.listener.names and listeners"
               .formatted(settings.nodeId()));
     }
     if (!cluster.staticVoters().isEmpty() && options.voters() != FormatOptions.Voters.NONE) {
       throw new IllegalArgumentException(
-          "controller.quorum.voters already names the voters: leave --standalone and --initial-controllers out");
+          "controller.quorum.voters already names the voters: omit --standalone and --initial-controllers");
     }
     return switch (options.voters()) {
       case STANDALONE -> itself();
@@ -163,7 +163,7 @@ final class NodeFormat {
   private void requireSelf(@Nullable QuorumVoter self) {
     if (self == null) {
       throw new IllegalArgumentException(
-          "--initial-controllers does not name node %d, which is formatted here; give --no-initial-controllers if it joins later"
+          "--initial-controllers does not name node %d, which is being formatted; use --no-initial-controllers if it joins later"
               .formatted(settings.nodeId()));
     }
   }
@@ -173,7 +173,7 @@ final class NodeFormat {
     String host = told.host().isEmpty() ? HostName.ofThisMachine() : told.host();
     if (told.port() == 0) {
       throw new IllegalArgumentException(
-          "the controller listener %s has no fixed port, so others could not find this controller: give it one in listeners"
+          "the controller listener %s has no fixed port, so other nodes could not find this controller: set a port in listeners"
               .formatted(told));
     }
     return new QuorumAddress(host, told.port());

@@ -38,10 +38,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Wires a node's HTTP listener. It has its own event loop, so that it responds whatever the shards
- * do.
- */
+/** Wires a node's HTTP listener. It has its own event loop, so that it responds even if the shards hang. */
 final class NodeHttp {
   private static final Logger LOG = LoggerFactory.getLogger(NodeHttp.class);
   private static final int WORKER_IDLE_SECONDS = 60;
@@ -154,10 +151,10 @@ final class NodeHttp {
   }
 
   /**
-   * The endpoint that other brokers redirect to, if this listener serves records.
-   *
-   * @param brokerHost stands for a wildcard address
-   */
+ * The endpoint that other brokers redirect to, if this listener serves records.
+ *
+ * @param brokerHost advertised in place of a wildcard address
+ */
   Optional<BrokerIncarnation.Listener> advertised(String brokerHost) {
     InetAddress bound = address.getAddress();
     if (!bound.isLoopbackAddress() && !security.requiresAuthentication()) {
@@ -180,7 +177,7 @@ final class NodeHttp {
     local.set(node.isBroker() ? node.broker() : null);
   }
 
-  /** Rejects further requests for records; health checks go on. */
+  /** Rejects further requests for records; health checks continue. */
   void closeClients() {
     local.set(null);
   }

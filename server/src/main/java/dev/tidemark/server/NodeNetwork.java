@@ -22,10 +22,7 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A node's sockets: the listeners for clients on the data shards, that for controllers on the
- * control shard, and the calls to other nodes from both.
- */
+/** A node's sockets: client listeners on the data shards, controller listeners on the control shard, and outbound connections from both. */
 final class NodeNetwork {
   private static final Logger LOG = LoggerFactory.getLogger(NodeNetwork.class);
 
@@ -65,19 +62,19 @@ final class NodeNetwork {
     return clients.get(0).connections();
   }
 
-  /** Adds the peers that cannot be reached, if any, to why the node does not serve. */
+  /** Appends the unreachable peers, if any, to the reason why the node is not serving. */
   String explain(String reason) {
     return unreachable.explain(reason);
   }
 
-  /** The same for a start that failed. */
+  /** Appends the unreachable peers, if any, to a startup failure. */
   IOException explain(IOException failure) {
     String reason = String.valueOf(failure.getMessage());
     String explained = explain(reason);
     return explained.equals(reason) ? failure : new IOException(explained, failure);
   }
 
-  /** What the node calls others with; a node that is a whole cluster calls nobody. */
+  /** Creates the dialers for connections to other nodes. A standalone node makes no such connections. */
   NodeDialers dialers() {
     if (settings.cluster().isAlone()) {
       return NodeDialers.none(List.copyOf(data), control);
@@ -95,7 +92,7 @@ final class NodeNetwork {
         embedding.calls(control, ofControl));
   }
 
-  /** Their memory is apart from that for clients, who may wait for what they bring. */
+  /** Dialers have their own memory, because client requests may be waiting for the responses. */
   private List<NettyDialer> dialers(List<NettyShard> shards) {
     List<NettyDialer> made =
         networks(shards, limits.forResponses()).stream()
@@ -111,7 +108,7 @@ final class NodeNetwork {
     return networks;
   }
 
-  /** Takes the ports; who connects waits until it is accepted. */
+  /** Binds the ports. Connections wait in the backlog until the listener accepts them. */
   void bind(Broker broker) throws IOException, InterruptedException {
     List<Connection.Acceptor> acceptors =
         IntStream.range(0, data.size())
@@ -189,19 +186,18 @@ final class NodeNetwork {
     InetAddress ip = where.getAddress();
     if (ip != null && !ip.isLoopbackAddress() && address.securityProtocol().equals("PLAINTEXT")) {
       LOG.warn(
-          "Listener {} is reachable from other machines without encryption or login; bind it to"
-              + " 127.0.0.1, or secure it as docs/tls.md describes.",
+          "Listener {} is reachable from other machines without encryption or authentication; bind it to 127.0.0.1, or secure it as docs/tls.md describes.",
           address);
     }
     return where;
   }
 
-  /** From now on clients are served. */
+  /** Starts accepting client connections. */
   void acceptClients(int shards) {
     listeners.forEach(listener -> listener.accept(shards));
   }
 
-  /** The memory for clients, by shard. */
+  /** The networks for clients, one per data shard. */
   List<ShardNetwork> clientNetworks() {
     return clients;
   }
@@ -211,12 +207,12 @@ final class NodeNetwork {
     return listeners;
   }
 
-  /** What clients are told: the advertised addresses with the ports that were really taken. */
+  /** The advertised client listeners, with port 0 replaced by the bound port. */
   List<BrokerIncarnation.Listener> advertised() {
     return told(settings.advertisedListeners(), addresses);
   }
 
-  /** The same for other controllers and brokers. */
+  /** The advertised controller listeners, with port 0 replaced by the bound port. */
   List<BrokerIncarnation.Listener> advertisedControllers() {
     return told(settings.allListeners().advertisedControllers(), controllerAddresses);
   }
@@ -234,7 +230,7 @@ final class NodeNetwork {
     return told;
   }
 
-  /** Where the node listens, in words. */
+  /** Lists the listeners' addresses, for log messages. */
   String description() {
     List<String> where = new ArrayList<>();
     describe(where, settings.listeners(), addresses);
@@ -255,12 +251,12 @@ final class NodeNetwork {
     return (addresses.isEmpty() ? controllerAddresses : addresses).get(0).getPort();
   }
 
-  /** No client is served any more. */
+  /** Closes the client listeners and their connections. */
   void closeClients() throws InterruptedException {
     close(listeners.iterator());
   }
 
-  /** Each is closed whatever becomes of the others. */
+  /** Closes all listeners, even if closing one fails. */
   private static void close(Iterator<NettyListener> rest) throws InterruptedException {
     if (rest.hasNext()) {
       try {
@@ -271,7 +267,7 @@ final class NodeNetwork {
     }
   }
 
-  /** Nobody is called or answered any more; when the broker has stopped. */
+  /** Closes the controller listeners and outbound connections, after the broker has stopped. */
   void close() throws InterruptedException {
     try {
       close(controllerListeners.iterator());

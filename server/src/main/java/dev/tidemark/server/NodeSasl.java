@@ -36,7 +36,7 @@ final class NodeSasl {
   private static final Logger LOG = LoggerFactory.getLogger(NodeSasl.class);
   private static final String HTTP = SecurityConfigs.HTTP_LISTENER;
 
-  /** A mechanism that blocks takes one thread for each shard; the rest serve the others. */
+  /** A mechanism that blocks occupies one thread per shard; the remaining threads serve the others. */
   private static final int THREADS_PER_SHARD = 3;
 
   private final BrokerConfig settings;
@@ -52,7 +52,7 @@ final class NodeSasl {
     this.settings = settings;
   }
 
-  /** Checks the configuration and logs in; throws InvalidConfigException. */
+  /** Validates the configs and logs in; throws InvalidConfigException. */
   void open() {
     List<ListenerAddress> own = new ArrayList<>(settings.listeners());
     own.addAll(settings.allListeners().controllers());
@@ -92,7 +92,7 @@ final class NodeSasl {
     return running == null ? ScramImage.EMPTY : running.scramCredentials();
   }
 
-  /** The same dialers, authenticating where the listener that they call requires it. */
+  /** Wraps the dialers with SASL authentication where the target listener requires it. */
   NodeDialers authenticating(NodeDialers plain, List<Shard> data, Shard control) {
     return new NodeDialers(
         IntStream.range(0, data.size())
@@ -109,7 +109,7 @@ final class NodeSasl {
         : new SaslDialer(plain, login, new ShardBackground(shard, pool), shard.clock());
   }
 
-  /** Has the node authenticate the connections of its SASL listeners; before its start. */
+  /** Makes the node authenticate the connections of its SASL listeners. Call before it starts. */
   void protect(Broker node, List<Shard> data, Shard control) {
     broker = node;
     settings.listeners().forEach(address -> protect(node, address.name(), data));
@@ -136,7 +136,7 @@ final class NodeSasl {
     }
   }
 
-  /** Checks the credentials of HTTP requests; once open. */
+  /** Returns the authenticator for HTTP requests. Call after {@link #open}. */
   HttpAuthenticator http() {
     if (http == null) {
       http =
@@ -149,7 +149,7 @@ final class NodeSasl {
     return http;
   }
 
-  /** Its own, or those of the listeners for clients: the nodes' passwords only as a last resort. */
+  /** Returns the HTTP listener's own mechanisms, else those of the client listeners. Inter-node credentials are the last resort. */
   private List<SaslMechanisms> httpMechanisms() {
     Map<String, SaslMechanisms> chosen = new LinkedHashMap<>(listeners);
     if (chosen.containsKey(HTTP)) {

@@ -26,7 +26,7 @@ record NodeScraper(
     NodeNetwork network) {
   private static final long TIMEOUT_MS = 5_000;
 
-  /** The control shard waits for syncs; a slow disk there must not cost the other metrics. */
+  /** The control shard waits for syncs; a slow disk there must not fail the other metrics. */
   private static final long QUORUM_TIMEOUT_MS = 500;
 
   void collect(Scrape scrape) throws InterruptedException, ExecutionException, TimeoutException {
@@ -48,10 +48,7 @@ record NodeScraper(
         .ifPresent(state -> ReplicationMetrics.addQuorumLag(scrape, state));
   }
 
-  /**
-   * What a node can report while it starts or stops. A cluster without a quorum never gets further,
-   * and alerts have to see that no controller is active.
-   */
+  /** Collects the metrics that are available during startup and shutdown. Without a quorum, startup never completes, and alerts must still see that no controller is active. */
   void collectController(Scrape scrape) throws InterruptedException, ExecutionException {
     CompletableFuture.supplyAsync(
             () -> {

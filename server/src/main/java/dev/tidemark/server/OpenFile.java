@@ -57,7 +57,7 @@ final class OpenFile {
     file.pin();
     file.options.remove(StandardOpenOption.CREATE);
     files.add(file);
-    // A node cannot outlive a failure to reopen the metadata log, so that keeps its descriptors.
+    // A node cannot survive a failure to reopen the metadata log, so its files stay pinned.
     if (!OpenFiles.isMetadata(path) || WindowsFiles.isOnWindows(path)) {
       file.unpin();
     }
@@ -85,7 +85,7 @@ final class OpenFile {
     private long size;
     private volatile @Nullable Cut next;
 
-    /** Whether this truncation has happened, and it or a later one cut below {@code end}. */
+    /** Whether this truncation has happened, and it or a later one went below {@code end}. */
     boolean reachedBelow(long end) {
       Cut cut = this;
       for (Cut later = next; later != null; cut = later, later = cut.next) {
@@ -102,7 +102,7 @@ final class OpenFile {
     return nextCut;
   }
 
-  /** Called before the file is cut, so that whoever reads other bytes afterwards learns of it. */
+  /** Called before the file is truncated, so that a reader of the changed bytes can detect it. */
   void beforeTruncation(long size) {
     Cut cut = nextCut;
     Cut next = new Cut();
@@ -111,7 +111,7 @@ final class OpenFile {
     nextCut = next;
   }
 
-  /** Held to keep the file from being reopened while its name changes. */
+  /** Held to keep the file from being reopened during a rename. */
   Lock lock() {
     return lock;
   }
@@ -206,7 +206,7 @@ final class OpenFile {
     }
   }
 
-  /** Closes the descriptor after the calls that use it now; the caller holds the {@link #lock}. */
+  /** Closes the descriptor once current operations finish; the caller holds the {@link #lock}. */
   void closeDescriptor() throws IOException {
     while (pins > 0) {
       if (unpinned == null) {
@@ -230,18 +230,18 @@ final class OpenFile {
     users.incrementAndGet();
   }
 
-  /** The last one closes the channel. */
+  /** Closes the channel when the last user releases the file. */
   void release() throws IOException {
     int left = users.decrementAndGet();
     if (left < 0) {
-      throw new IllegalStateException(path + " was released more often than it was used");
+      throw new IllegalStateException(path + " was released more often than it was retained");
     }
     if (left == 0) {
       close();
     }
   }
 
-  /** Closes the channel, whoever uses it. */
+  /** Closes the channel, even if the file is in use. */
   void close() throws IOException {
     lock.lock();
     try {

@@ -16,7 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The files that are open in a folder and those below, and how they are synced. */
+/** Tracks the open files below a directory, and renames, deletes and syncs files there. */
 final class OpenFiles {
   private static final Logger LOG = LoggerFactory.getLogger(OpenFiles.class);
   private static final int MAX_RETRIES = 32;
@@ -72,7 +72,7 @@ final class OpenFiles {
     T run() throws IOException;
   }
 
-  /** Runs a call, and again as long as descriptors or disk space can be freed for it. */
+  /** Runs a call, and retries it as long as descriptors or disk space can be freed for it. */
   <T> T retrying(Path path, Call<T> call) throws IOException {
     for (int retries = 0; ; retries++) {
       try {
@@ -145,7 +145,7 @@ final class OpenFiles {
     }
   }
 
-  /** Files that lose their name cannot be reopened, so they are pinned or get another name. */
+  /** Pins or renames the open files that are about to be unlinked, because they could not be reopened. */
   private void keepUsable(Path root, Path doomed) throws IOException {
     for (OpenFile file : below(doomed)) {
       if (!WindowsFiles.isOnWindows(doomed)) {
@@ -164,7 +164,7 @@ final class OpenFiles {
     }
   }
 
-  /** Deletes a file that was set aside, once nobody uses it. */
+  /** Deletes a file that was set aside, once it has no users. */
   void deleteIfAbandoned(Path file) {
     if (WindowsFiles.isSetAside(file) && below(file).isEmpty()) {
       try {
@@ -175,7 +175,7 @@ final class OpenFiles {
     }
   }
 
-  /** In the order in which they are locked. */
+  /** Returns the open files at or below a path, in locking order. */
   private List<OpenFile> below(Path path) {
     String prefix = prefix(path);
     return files.subMap(prefix, prefix + Character.MAX_VALUE).values().stream()
@@ -197,12 +197,12 @@ final class OpenFiles {
     }
   }
 
-  /** Syncs a folder with all it holds; false where that is not possible at once. */
+  /** Syncs everything in a directory with one call; returns false if that is not possible. */
   boolean syncAll(Path folder) {
     return embedding.syncAll(folder);
   }
 
-  /** Closes all, as the end of a process does: whoever still uses one fails. */
+  /** Closes all files, as a process exit does. Any later use of them fails. */
   void close() throws IOException {
     for (OpenFile file : List.copyOf(files.values())) {
       file.close();

@@ -4,15 +4,12 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Lets one shard at a time receive a frame that is larger than its share of memory. So every shard
- * admits the largest request, and the node needs room for only one. Thread-safe.
- */
+/** Lets one shard at a time receive a frame that is larger than its share of memory. Every shard can thus accept the largest request, while the node needs memory for only one. Thread-safe. */
 final class OversizePermit {
   private final Set<FrameMemory> waiting = new LinkedHashSet<>();
   private @Nullable FrameMemory holder;
 
-  /** After false, {@code memory} is woken when it has become the holder. */
+  /** If this returns false, {@code memory} is woken once it holds the permit. */
   synchronized boolean tryAcquire(FrameMemory memory) {
     if (holder == null) {
       holder = memory;

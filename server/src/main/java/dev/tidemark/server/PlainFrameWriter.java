@@ -10,10 +10,10 @@ import io.netty.channel.ChannelPromise;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Writes without encryption: large file slices go out through sendfile. */
-@SuppressWarnings("FutureReturnValueIgnored") // failures come as exceptionCaught
+/** The {@link FrameWriter} for unencrypted connections, which sends large file slices with sendfile. */
+@SuppressWarnings("FutureReturnValueIgnored") // see exceptionCaught
 final class PlainFrameWriter implements FrameWriter {
-  /** A frame up to this size is gathered into one buffer: one write instead of a sendfile each. */
+  /** A frame up to this size is copied into one buffer: one write instead of a sendfile per slice. */
   private static final int GATHER_UP_TO_BYTES = 16 << 10;
 
   private final Channel channel;
@@ -60,7 +60,7 @@ final class PlainFrameWriter implements FrameWriter {
     int count = slice.read(room, offset);
     if (count < length) {
       throw new IOException(
-          "a slice of %d bytes ends after %d; the file was truncated meanwhile"
+          "a slice of %d bytes ends after %d; the file was truncated concurrently"
               .formatted(slice.length(), offset + count));
     }
     requireWhole(slice);
@@ -70,7 +70,7 @@ final class PlainFrameWriter implements FrameWriter {
   /** The log's shard may have truncated and appended since it made the slice. */
   private static void requireWhole(FileSlice slice) throws IOException {
     if (slice instanceof ChannelSlice ofFile && ofFile.wasTruncated()) {
-      throw new IOException(ofFile.file().path() + " was truncated meanwhile");
+      throw new IOException(ofFile.file().path() + " was truncated concurrently");
     }
   }
 

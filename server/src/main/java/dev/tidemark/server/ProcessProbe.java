@@ -10,48 +10,45 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A node's health, judged from outside its shards: a check is one small event on each shard that
- * serves, and blocks no thread.
- */
+/** Checks a node's health from outside its shards. A check is one small event on each serving shard, and blocks no thread. */
 final class ProcessProbe {
   private final List<? extends Shard> serving;
   private final Duration timeout;
   private volatile Supplier<Optional<String>> readiness = Optional::empty;
   private volatile UnaryOperator<String> explanation = reason -> reason;
-  private volatile @Nullable String notServing = "the broker starts";
+  private volatile @Nullable String notServing = "the broker is starting";
   private volatile @Nullable String fatalFailure;
   private volatile @Nullable String internalError;
 
   /**
-   * @param serving the data shards of a broker; the control shard of a node that is none
-   * @param timeout a shard that has not run an event after this long hangs
-   */
+ * @param serving a broker's data shards, or the control shard of a controller-only node
+ * @param timeout a shard that has not run the check after this long counts as hung
+ */
   ProcessProbe(List<? extends Shard> serving, Duration timeout) {
     this.serving = serving;
     this.timeout = timeout;
   }
 
-  /** The node has started; from now on {@code whyNotReady} decides, on the first shard. */
+  /** Called after startup. Readiness is then decided by the supplier, which runs on the first shard. */
   void onServing(Supplier<Optional<String>> whyNotReady) {
     readiness = whyNotReady;
     notServing = null;
   }
 
-  /** {@code more} adds what else is known to a reason for not being ready; on any thread. */
+  /** Sets a function that adds details to the reason for not being ready. It may run on any thread. */
   void explainWith(UnaryOperator<String> more) {
     explanation = more;
   }
 
   void onStopping() {
-    notServing = "the broker stops";
+    notServing = "the broker is shutting down";
   }
 
   void onFatalFailure(String why) {
     fatalFailure = why;
   }
 
-  /** The node serves what it still can, but is not ready again before a restart. */
+  /** The node keeps serving what it can, but is not ready until it is restarted. */
   void onInternalError(String why) {
     if (internalError == null) {
       internalError = why;
@@ -62,12 +59,12 @@ final class ProcessProbe {
     return notServing == null;
   }
 
-  /** Why the process should be restarted; empty if it is alive. */
+  /** Returns the reason to restart the process; empty if it is alive. */
   CompletableFuture<Optional<String>> whyDead() {
     return check(Optional::empty);
   }
 
-  /** Why clients should go elsewhere; empty if they are served. */
+  /** Returns the reason why the node is not ready for clients; empty if it is ready. */
   CompletableFuture<Optional<String>> whyNotReady() {
     String why = notServing;
     why = why == null ? internalError : why;
@@ -92,7 +89,7 @@ final class ProcessProbe {
     return CompletableFuture.supplyAsync(onShard, shard::execute)
         .completeOnTimeout(
             Optional.of(
-                shard.name() + " has not answered for " + timeout.toMillis() + " ms; it hangs"),
+                shard.name() + " has not responded for " + timeout.toMillis() + " ms; it may be hung"),
             timeout.toMillis(),
             TimeUnit.MILLISECONDS);
   }

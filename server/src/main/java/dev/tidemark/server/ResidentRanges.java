@@ -4,27 +4,25 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The ranges of one file that are taken to be in the page cache: the end that was written in the
- * last seconds, and what was just loaded. Java 17 cannot ask the kernel without mapping the file.
- * Doubt costs a reader one trip to a background thread; an error costs a read on the shard.
+ * Estimates which ranges of a file are in the page cache: the tail that was written in the last seconds, and ranges that were just loaded. Java 17 cannot query the kernel without mapping the file. A false negative costs a reader one trip to a background thread; a false positive costs a disk read on the shard.
  *
- * <p>Writes are reported by one thread at a time; all else is thread-safe.
+ * <p>Writes are reported by one thread at a time; everything else is thread-safe.
  */
 final class ResidentRanges {
-  /** Written bytes count for one to two such periods. Linux starts to write them out after 30 s. */
+  /** Written bytes count as resident for one to two such periods. Linux starts writeback after 30 s. */
   static final long WRITE_PERIOD_NS = 10_000_000_000L;
 
-  /** Of a file that grows fast, only this much counts. */
+  /** At most this much of a fast-growing file's tail counts as resident. */
   static final long MAX_WRITTEN_BYTES = 32 << 20;
 
   static final long LOADED_NS = 2_000_000_000L;
 
-  /** Readers at different places of one file that do not disturb each other. */
+  /** How many readers at different positions of one file can be tracked. */
   private static final int MAX_LOADED_RANGES = 8;
 
   private record Range(long start, long end, long sinceNs) {}
 
-  /** Where the writes of the previous period and of this one began, and when this one did. */
+  /** The first positions written in the previous and the current period, and the current period's start time. */
   private record Written(long previousStart, long start, long sinceNs) {}
 
   private static final Written NOTHING = new Written(Long.MAX_VALUE, Long.MAX_VALUE, 0);

@@ -3,10 +3,7 @@ package dev.tidemark.server;
 import dev.tidemark.env.Randomness;
 import java.security.SecureRandom;
 
-/**
- * Values nobody can predict, from the operating system. Forks are independent because every draw
- * is; the label does not matter.
- */
+/** Unpredictable values from the operating system. Every draw is independent, so a fork ignores its label. */
 public final class SecureRandomness implements Randomness {
   private final SecureRandom random = new SecureRandom();
 

@@ -97,7 +97,7 @@ final class SecuredCaller implements Caller {
     idle.clear();
   }
 
-  /** One connection. Each reads the key store again, so it uses a renewed certificate. */
+  /** One connection. Each reloads the key store, so it uses a renewed certificate. */
   private final class Connection {
     private final Metrics metrics;
     private final Selector selector;
@@ -190,7 +190,7 @@ final class SecuredCaller implements Caller {
       }
       if (cause != null) {
         return new AuthenticationException(
-            "the login failed: "
+            "authentication failed: "
                 + cause.getMessage()
                 + ". Check sasl.mechanism and sasl.jaas.config.");
       }
@@ -198,7 +198,7 @@ final class SecuredCaller implements Caller {
         case NOT_CONNECTED -> new ConnectException("Connection refused");
         case AUTHENTICATE ->
             new EOFException(
-                "it closed the connection during the handshake; check that security.protocol is the listener's");
+                "it closed the connection during the handshake; check that security.protocol matches the listener");
         default -> new EOFException("it closed the connection");
       };
     }

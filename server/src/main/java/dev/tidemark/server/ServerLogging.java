@@ -9,10 +9,7 @@ import java.util.logging.Level;
 import java.util.logging.LogManager;
 import java.util.logging.Logger;
 
-/**
- * Sets up the log: lines on standard error. The level is INFO, or what the system property {@code
- * tidemark.log.level} says: ERROR, WARN, INFO, DEBUG or TRACE.
- */
+/** Sets up logging to standard error. The level is INFO unless the system property {@code tidemark.log.level} is ERROR, WARN, INFO, DEBUG or TRACE. */
 public final class ServerLogging {
   /** The system property with the level. */
   public static final String LEVEL_PROPERTY = "tidemark.log.level";
@@ -25,26 +22,27 @@ public final class ServerLogging {
   /** For a broker. */
   public static void server() {
     install(level(Level.INFO));
-    // The clients' classes announce themselves and their settings; nobody needs that of a broker.
+    // Kafka's client classes log their version and configs, which is noise in a broker's log.
     limit("org.apache.kafka.common", Level.WARNING);
     limit("io.netty", Level.WARNING);
-    // Two lines for each of the offsets topic's partitions at each start; we write one for all.
+    // Logs two lines per offsets topic partition at each startup; the broker logs one for all.
     limit("org.apache.kafka.coordinator.common.runtime", Level.WARNING);
     // kafka-raft dumps its whole state at each transition; RaftMetadataLog logs the outcome.
     if (level(Level.INFO).equals(Level.INFO)) {
       limit("org.apache.kafka.raft", Level.WARNING);
-      // A stack trace for each join whose subscription it cannot parse, which clients choose.
+      // Logs a stack trace for each join with an unparsable subscription, which any client can
+      // send.
       limit("org.apache.kafka.coordinator.group.classic.ClassicGroup", Level.SEVERE);
       omitWarningTraces("org.apache.kafka.coordinator.group.GroupMetadataManager");
     }
   }
 
-  /** For a development broker, whose standard output says what matters: warnings and worse. */
+  /** For a development broker, which prints its status on standard output: warnings and errors only. */
   public static void dev() {
     install(level(Level.WARNING));
   }
 
-  /** For commands, which say themselves what failed. */
+  /** For commands, which report their own errors. */
   public static void quiet() {
     install(level(Level.OFF));
   }
@@ -54,8 +52,8 @@ public final class ServerLogging {
     LogManager manager = LogManager.getLogManager();
     manager.reset();
     Logger root = Logger.getLogger("");
-    // After the first call reset() keeps the handlers, and a second one would print each line
-    // again.
+    // After the first call, reset() keeps the handlers, and a second handler would duplicate each
+    // line.
     for (Handler earlier : root.getHandlers()) {
       root.removeHandler(earlier);
     }
@@ -100,11 +98,11 @@ public final class ServerLogging {
     };
   }
 
-  /** Keeps the log going while the process stops; the JDK's own closes it at the first sign. */
+  /** Keeps logging during shutdown. The JDK's manager closes its handlers as soon as the JVM starts to exit. */
   public static final class LastingLogManager extends LogManager {
     private volatile boolean installed;
 
-    /** Made by the JDK. */
+    /** Instantiated by the JDK. */
     public LastingLogManager() {}
 
     @Override

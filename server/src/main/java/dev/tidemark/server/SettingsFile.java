@@ -13,11 +13,11 @@ import java.util.Properties;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Reads a server.properties. */
+/** Reads a server.properties file. */
 public final class SettingsFile {
   private SettingsFile() {}
 
-  /** The file's settings, sorted by key, with {@code overrides} in place of theirs. */
+  /** Returns the file's configs, sorted by key, with {@code overrides} applied. */
   public static Map<String, String> read(Path path, Map<String, String> overrides)
       throws IOException {
     Map<String, String> settings = values(entries(path, warning -> {}));
@@ -31,13 +31,13 @@ public final class SettingsFile {
     return values;
   }
 
-  /** The file's settings with their lines. Of a repeated key the last counts, as in Kafka. */
+  /** Returns the file's configs with their line numbers. As in Kafka, the last value of a repeated key wins. */
   static Map<String, ConfigEntry> entries(Path path, Consumer<String> warnings) throws IOException {
     List<String> lines;
     try {
       lines = EditedText.decode(Files.readAllBytes(path)).lines().toList();
     } catch (IOException e) {
-      throw FileFailure.of("read the settings file", path, e);
+      throw FileFailure.of("read the config file", path, e);
     }
     Map<String, ConfigEntry> entries = new TreeMap<>();
     int first = 0;
@@ -48,7 +48,7 @@ public final class SettingsFile {
       try {
         one.load(new StringReader(String.join("\n", lines.subList(first, end))));
       } catch (IllegalArgumentException e) {
-        throw new IOException("settings file " + origin + " is malformed: " + e.getMessage(), e);
+        throw new IOException("config file " + origin + " is malformed: " + e.getMessage(), e);
       }
       for (String key : one.stringPropertyNames()) {
         ConfigEntry entry = new ConfigEntry(one.getProperty(key).strip(), origin);

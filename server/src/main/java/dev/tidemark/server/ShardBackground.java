@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One shard's use of the pool: its own queues, and completions as its events. */
+/** One shard's view of the {@link BackgroundPool}: it has its own queues, and completions run on the shard. */
 final class ShardBackground implements Background {
   private static final Logger LOG = LoggerFactory.getLogger(ShardBackground.class);
 
@@ -29,7 +29,7 @@ final class ShardBackground implements Background {
     @Nullable Throwable failure = null;
     try {
       result = work.run();
-    } catch (Throwable t) { // whatever it is, the shard that asked must hear of it
+    } catch (Throwable t) { // every failure must reach the shard
       failure = t;
     }
     @Nullable T finalResult = result;
@@ -37,7 +37,7 @@ final class ShardBackground implements Background {
     try {
       shard.execute(() -> completion.onDone(finalResult, finalFailure));
     } catch (RejectedExecutionException e) {
-      LOG.debug("{} has stopped; nobody hears how work in its background ended.", shard.name(), e);
+      LOG.debug("{} has stopped; dropping the result of its background task.", shard.name(), e);
     }
   }
 

@@ -27,7 +27,7 @@ final class ShardLoop extends SingleThreadIoEventLoop {
   private long eventsStartNs;
 
   ShardLoop(ThreadFactory threads, IoHandlerFactory handlers, LoopStalls stalls) {
-    // Without a group: its end would start a thread of Netty's that lives on for a second.
+    // No parent group: stopping one starts a Netty thread that lingers for a second.
     super(null, threads, executor -> new TimedHandler(handlers.newHandler(executor), stalls));
   }
 
@@ -56,7 +56,7 @@ final class ShardLoop extends SingleThreadIoEventLoop {
     return super.pollTask();
   }
 
-  /** Only the transport's handler knows when its wait ended. */
+  /** Times the turns, since only the transport's handler sees when its wait ended. */
   private static final class TimedHandler implements IoHandler, IoHandlerContext {
     private final IoHandler handler;
     private final LoopStalls stalls;

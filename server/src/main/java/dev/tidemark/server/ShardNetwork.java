@@ -6,10 +6,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * What all listeners of a shard share, so that its bounds hold for all of them together: memory for
- * frames and answers, the number of connections, and the buffer that is read into.
- */
+/** The resources that a shard's listeners share, and their common limits: memory for frames and unsent responses, the connection count, and the read buffer. */
 public final class ShardNetwork {
   private final NettyShard shard;
   private final NetworkSettings settings;
@@ -19,7 +16,6 @@ public final class ShardNetwork {
   private final UnsentAnswers unsent;
   private final ByteBuf scratch;
 
-  /** The network of {@code shard}, with nothing in it yet. */
   public ShardNetwork(NettyShard shard, NetworkSettings settings) {
     this(
         shard,
@@ -72,13 +68,13 @@ public final class ShardNetwork {
         settings.maxConnectionsPerIpOverrides());
   }
 
-  /** Tells how much memory the clients take; on the shard. */
+  /** Reports the memory metrics. Called on the shard. */
   void visit(MetricVisitor visitor) {
     visitor.gauge("tidemark_network_frame_memory_bytes", List.of(), memory.usedBytes());
     visitor.gauge("tidemark_network_unsent_answer_bytes", List.of(), unsent.bytes());
   }
 
-  /** The end of use, once all listeners are closed; callable anywhere. */
+  /** Releases the read buffer, once all listeners are closed. Callable on any thread. */
   public void close() {
     shard.giveBack(scratch::release);
   }

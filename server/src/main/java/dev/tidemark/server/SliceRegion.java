@@ -5,15 +5,11 @@ import io.netty.channel.FileRegion;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 
-/**
- * A file slice on its way through sendfile. Netty's own region closes the file when it is done;
- * this one only lets go of the slice. Its native transport takes no other class than a subclass of
- * its own for sendfile.
- */
+/** A file slice queued for sendfile. Netty's region closes the file when it is done; this one only releases the slice. It extends that class because the native transport uses sendfile for no other. */
 final class SliceRegion extends DefaultFileRegion {
   private final ChannelSlice slice;
 
-  /** Sendfile needs the descriptor for as long as the region is queued, so only some get one. */
+  /** Sendfile needs the descriptor while the region is queued, so only a limited number of slices use this class. */
   static FileRegion of(ChannelSlice slice) {
     DescriptorPool descriptors = slice.file().files().descriptors();
     if (!WindowsFiles.isOnWindows(slice.file().path()) && descriptors.tryBeginTransfer()) {
@@ -21,7 +17,7 @@ final class SliceRegion extends DefaultFileRegion {
         return new SliceRegion(slice, slice.file().pin());
       } catch (IOException e) {
         descriptors
-            .endTransfer(); // the transfer tries again, and closes the connection if it fails
+            .endTransfer(); // the transfer retries, and closes the connection if it fails
       }
     }
     return new UnpinnedSliceRegion(slice);

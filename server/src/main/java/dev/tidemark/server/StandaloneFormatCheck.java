@@ -10,25 +10,19 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Stops {@code format --standalone} from founding a second quorum for a running cluster. Naming
- * other controllers is not an error by itself: they may be about to join (KIP-853).
- */
+/** Keeps {@code format --standalone} from creating a second quorum for a running cluster. Naming other controllers is not an error by itself: they may be about to join (KIP-853). */
 final class StandaloneFormatCheck {
   private static final Logger LOG = LoggerFactory.getLogger(StandaloneFormatCheck.class);
   private static final byte CONTROLLER_ENDPOINTS = 2;
 
   private StandaloneFormatCheck() {}
 
-  /**
-   * Throws {@link IllegalArgumentException} if one of the other controllers knows voters of this
-   * cluster.
-   */
+  /** Throws {@link IllegalArgumentException} if one of the other controllers reports voters for this cluster. */
   static void run(Caller caller, String clusterId, List<QuorumAddress> others) {
     for (QuorumAddress other : others) {
       if (knowsVoters(caller, other, clusterId)) {
         throw new IllegalArgumentException(
-            "cluster %s already has a quorum, says the controller at %s:%d, and --standalone would start a second one: use --no-initial-controllers; %s"
+            "cluster %s already has a quorum according to the controller at %s:%d, and --standalone would start a second one: use --no-initial-controllers; %s"
                 .formatted(clusterId, other.host(), other.port(), QuorumBootstrap.SEE_RUNBOOK));
       }
     }

@@ -4,7 +4,6 @@ import dev.tidemark.env.Clock;
 
 /** The machine's clocks. */
 public final class SystemClock implements Clock {
-  /** The one instance; it has no state. */
   public static final SystemClock INSTANCE = new SystemClock();
 
   private SystemClock() {}

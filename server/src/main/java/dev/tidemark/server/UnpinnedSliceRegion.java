@@ -26,7 +26,7 @@ final class UnpinnedSliceRegion extends AbstractReferenceCounted implements File
                 "send",
                 channel -> {
                   if (channel.size() < position() + count()) {
-                    throw new IOException("it was truncated meanwhile");
+                    throw new IOException("it was truncated concurrently");
                   }
                   return channel.transferTo(position() + offset, count() - offset, target);
                 });

@@ -7,12 +7,12 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The nodes that this one cannot connect to, and why; over all shards. Thread-safe. */
+/** Tracks the nodes that this node cannot connect to, and why, across all shards. Thread-safe. */
 final class UnreachablePeers {
   private static final Logger LOG = LoggerFactory.getLogger(UnreachablePeers.class);
 
-  static final String REFUSED = "the connection is refused; check that the node runs";
-  static final String UNKNOWN_NAME = "its name is unknown; check the name and DNS";
+  static final String REFUSED = "connection refused; check that the node is running";
+  static final String UNKNOWN_NAME = "its name cannot be resolved; check the name and DNS";
   static final String TIMED_OUT = "connecting timed out; check the address and firewalls";
 
   /** A node that restarts refuses connections for a moment. */
@@ -21,7 +21,7 @@ final class UnreachablePeers {
   private static final long NEW_CAUSE_INTERVAL_MS = 10_000;
   private static final long SAME_CAUSE_INTERVAL_MS = 60_000;
 
-  /** A peer that is not called for this long is of no concern any more. */
+  /** A peer is forgotten after this long without a failed attempt. */
   private static final long FORGET_MS = 60_000;
 
   private static final int MAX_DESCRIBED = 10;
@@ -64,7 +64,7 @@ final class UnreachablePeers {
     }
   }
 
-  /** The peer is remembered, so that one that comes and goes cannot flood the log. */
+  /** Keeps the peer's entry, so that a flapping peer cannot flood the log. */
   synchronized void onReached(String host, int port) {
     Peer peer = peers.get(address(host, port));
     if (peer != null) {
@@ -76,7 +76,7 @@ final class UnreachablePeers {
     }
   }
 
-  /** Adds the peers whose last connection failed to the reason why this node does not serve. */
+  /** Appends the peers whose last connection attempt failed to the reason why this node is not serving. */
   synchronized String explain(String reason) {
     forgetOld(clock.monotonicMs());
     String failing =

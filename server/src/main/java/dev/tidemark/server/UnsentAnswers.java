@@ -3,12 +3,7 @@ package dev.tidemark.server;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/**
- * The answers in memory that peers do not take. Each connection is bounded by itself, since one
- * that leaves much unread is not read from; all together are bounded here: above the limit the peer
- * that took nothing for longest is given up. Slices of files are no memory and do not count. Used
- * on the shard only.
- */
+/** Bounds the total memory of responses that peers have not read. Above the limit, it closes the connection that has made no progress for longest. Each connection also limits itself, by pausing reads. File slices use no memory and do not count. Used on the shard only. */
 final class UnsentAnswers {
   /** The limit where direct memory is plentiful. */
   static final long DEFAULT_MAX_BYTES = 48L << 20;
@@ -25,9 +20,9 @@ final class UnsentAnswers {
     return allBytes;
   }
 
-  /** So much of this connection's answers waits in memory now. */
+  /** Records how many bytes of this connection's responses are in memory. */
   void update(NettyConnection connection, long bytes) {
-    if (bytes == 0) { // all has left, or slices of files alone
+    if (bytes == 0) { // everything was sent, or only file slices remain
       forget(connection);
       return;
     }
@@ -38,7 +33,7 @@ final class UnsentAnswers {
     }
   }
 
-  /** A peer may have taken a part of what waits, of which nobody tells: that is looked up here. */
+  /** Closes the connection unless its peer has read some bytes: partial progress is not reported otherwise. */
   private void giveUpOrCredit(NettyConnection slowest) {
     long known = unsent.getOrDefault(slowest, 0L);
     long waiting = slowest.unsentBytesInMemory();
@@ -50,7 +45,7 @@ final class UnsentAnswers {
     }
   }
 
-  /** The peer has taken something. */
+  /** Called when the peer has read some bytes. */
   void onProgress(NettyConnection connection) {
     Long bytes = unsent.remove(connection);
     if (bytes != null) {
@@ -58,7 +53,6 @@ final class UnsentAnswers {
     }
   }
 
-  /** Nothing of this connection's waits any more. */
   void forget(NettyConnection connection) {
     Long bytes = unsent.remove(connection);
     if (bytes != null) {

@@ -9,19 +9,18 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The folders of {@code log.dirs} that answer at the start, each locked for this process. */
+/** Opens and locks the log directories that are usable at startup. */
 final class UsableFolders {
   private static final Logger LOG = LoggerFactory.getLogger(UsableFolders.class);
 
   private UsableFolders() {}
 
   /**
-   * Creates missing folders and locks all. One whose disk fails is left out with one line in the
-   * log, but for the first, which holds the metadata log.
-   *
-   * @param files will know which are open
-   * @param locks gets the locks, also when this throws
-   */
+ * Creates missing log directories and locks all of them. A directory whose disk fails is logged and skipped, except for the first, which holds the metadata log.
+ *
+ * @param files tracks their open files
+ * @param locks receives the locks, even if this throws
+ */
   static List<Directory> open(List<String> paths, OpenFiles files, List<FolderLock> locks)
       throws IOException {
     List<Directory> usable = new ArrayList<>();
@@ -37,8 +36,7 @@ final class UsableFolders {
           throw e;
         }
         LOG.error(
-            "Data folder {} failed: {}. Its partitions are offline, those of other folders serve."
-                + " Repair or mount the disk and restart",
+            "Log directory {} failed: {}. Its partitions are offline; those of other log directories are still served. Repair or mount the disk and restart",
             folder.path(),
             e.getMessage());
       }

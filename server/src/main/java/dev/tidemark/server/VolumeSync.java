@@ -9,23 +9,19 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Syncs a whole volume with one call of the kernel, syncfs(2), through the command that has it: for
- * thousands of files that is many times as quick as one after the other. Since Linux 5.8 it tells
- * of writes that failed; on older kernels, and where the command is not there, it is not used.
- */
+/** Syncs a whole volume with one syncfs(2) call, through the {@code sync -f} command. For thousands of files that is much faster than syncing each. It is used only where that command exists, and only since Linux 5.8, because older kernels do not report failed writes. */
 final class VolumeSync {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeSync.class);
   private static final Pattern VERSION = Pattern.compile("(\\d+)\\.(\\d+).*");
   private static final int FIRST_MAJOR = 5;
   private static final int FIRST_MINOR = 8;
 
-  /** Other things on the volume may take long; then each file of ours is synced instead. */
+  /** Other programs' writes to the volume may take long; after this timeout, files are synced one by one. */
   private static final long TIMEOUT_MS = 10_000;
 
   private VolumeSync() {}
 
-  /** True when all that was written to the volume of {@code path} is durable. */
+  /** Returns true if everything written to the volume of {@code path} is durable. */
   static boolean of(Path path) {
     if (!tellsFailures(System.getProperty("os.name", ""), System.getProperty("os.version", ""))) {
       return false;
@@ -42,7 +38,7 @@ final class VolumeSync {
       sync.destroy();
       return false;
     } catch (IOException e) {
-      LOG.debug("The volume of {} cannot be synced as a whole", path, e);
+      LOG.debug("Cannot sync the whole volume of {}", path, e);
       return false;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.FileRegion;
 import io.netty.channel.MessageSizeEstimator;
 
-/** Counts file regions in full among the unsent bytes; Netty's own counts them as nothing. */
+/** Counts file regions in full as unsent bytes; Netty's default estimator counts them as zero. */
 final class WholeSizeEstimator implements MessageSizeEstimator, MessageSizeEstimator.Handle {
   static final WholeSizeEstimator INSTANCE = new WholeSizeEstimator();
 

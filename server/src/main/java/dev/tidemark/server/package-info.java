@@ -1,4 +1,4 @@
-/** The production environment: network, files, threads and the main program. */
+/** The production environment: network, files and threads, and the wiring of a node. */
 @NullMarked
 package dev.tidemark.server;
 

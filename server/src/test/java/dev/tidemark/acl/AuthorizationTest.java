@@ -28,7 +28,7 @@ import org.apache.kafka.metadata.authorizer.StandardAclWithId;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The cache and the audit log. In this module, because the core's tests have no log. */
+/** Tests the decision cache and the audit log. It is in this module because the core's tests have no logging backend. */
 class AuthorizationTest {
   private final VirtualClock clock = new VirtualClock(0);
   private final CapturedLog log = new CapturedLog("kafka.authorizer.logger", Level.INFO);

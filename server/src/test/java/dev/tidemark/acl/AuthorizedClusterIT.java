@@ -59,7 +59,7 @@ class AuthorizedClusterIT {
   void start(@TempDir Path folder) throws Exception {
     nodes = new SecuredNodes(folder);
     controller = nodes.start("controller", Map.of());
-    // This broker alone would let bob do anything.
+    // On its own, this broker would let bob do anything.
     broker = nodes.start("broker", Map.of("super.users", "User:node;User:admin;User:bob"));
     other = nodes.start("broker", Map.of());
     nodes.awaitMetadata();

@@ -9,7 +9,7 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 
-/** What a logger and those below it log, with stack traces, while this is open. */
+/** Captures the output of a logger and its children, with stack traces, until it is closed. */
 public final class CapturedLog extends Handler implements AutoCloseable {
   private final Logger logger;
   private final Level levelBefore;

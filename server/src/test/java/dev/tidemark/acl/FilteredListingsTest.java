@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Commands of an operator, alice, from whom ACLs hide some topics or transactional ids. */
+/** Commands run by an operator, alice, whose ACLs hide some topics or transactional ids. */
 class FilteredListingsTest {
   @TempDir Path folder;
   private SecuredNodes nodes;
@@ -73,7 +73,7 @@ class FilteredListingsTest {
       assertThat(abort.exitCode()).isEqualTo(1);
       assertThat(abort.err()).contains("ACLs hide", "Describe");
       assertThat(nodes.run(node, "admin", "transaction abort-hanging").out())
-          .contains("No transaction hangs");
+          .contains("There are no hanging transactions");
     }
   }
 
@@ -133,7 +133,7 @@ class FilteredListingsTest {
             SuggestedCommand.of("topic reassign", "--dry-run", "--partition 0 --replicas 1,2"));
 
     assertThat(runLine(finding.withOptions(options).command()).out())
-        .contains("--dry-run-0", "have begun");
+        .contains("--dry-run-0", "have started");
   }
 
   private static CommandUnderTest runLine(String line) {

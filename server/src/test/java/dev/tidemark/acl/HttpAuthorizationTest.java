@@ -38,7 +38,7 @@ class HttpAuthorizationTest {
   private static final String RECORDS = "/v1/topics/orders/partitions/0/records";
   private static final String CLUSTER_VIEW = "--cluster --operation describe";
 
-  /** What each route needs, as options of {@code acl add}, and its status with that. */
+  /** The ACL that each route needs, as options of {@code acl add}, and the status that it then returns. */
   private static final List<Expected> ROUTES =
       List.of(
           new Expected("GET /", "", 200),

@@ -77,7 +77,7 @@ class SecretsTest {
                     () -> admin.incrementalAlterConfigs(Map.of(broker, List.of(set))).all().get())
                 .toString());
       }
-      // Not by toString, which hides what is marked as sensitive.
+      // Avoids toString, which hides sensitive values.
       for (ConfigEntry entry :
           admin
               .describeConfigs(List.of(broker), new DescribeConfigsOptions().includeSynonyms(true))

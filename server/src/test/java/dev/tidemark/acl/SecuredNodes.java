@@ -117,15 +117,13 @@ final class SecuredNodes implements AutoCloseable {
         command + " --command-config " + clientFile(broker, user));
   }
 
-  /**
-   * Runs {@code acl add} as a super user, and waits until the given broker and all others have it.
-   */
+  /** Runs {@code acl add} as a super user, and waits until all brokers have applied it. */
   void allow(BrokerProcess broker, String user, String options) throws Exception {
     run(broker, "admin", "acl add --principal User:" + user + " " + options).requireSuccess();
     awaitMetadata();
   }
 
-  /** Waits until every node has applied what the controller has by now. */
+  /** Waits until every node has applied the controller's current metadata. */
   void awaitMetadata() throws Exception {
     long[] offset = {0};
     for (BrokerProcess node : running) {

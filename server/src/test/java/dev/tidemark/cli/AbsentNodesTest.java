@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands that list what nodes know say which of them are not there, and what that costs. */
+/** Listing commands report which nodes are unavailable, and that the result is therefore incomplete. */
 @Tag("slow")
 class AbsentNodesTest {
   @TempDir Path folder;
@@ -66,7 +66,7 @@ class AbsentNodesTest {
     stop(2);
     assertThat(run(asked, "lost-tail", "list").requireSuccess().err())
         .isEqualTo(
-            "Broker 3 is fenced and was not asked.\nNo lost tails on the brokers that answered.\n");
+            "Broker 3 is fenced and was not asked.\nNo lost tails on the brokers that responded.\n");
     CommandUnderTest json = run(asked, "lost-tail", "list", "--format", "json").requireSuccess();
     assertThat(new ObjectMapper().readTree(json.out()).at("/missing/0/why").asText())
         .isEqualTo("Broker 3 is fenced and was not asked");
@@ -84,8 +84,8 @@ class AbsentNodesTest {
     CommandUnderTest listed = run(asked, "broker", "list", "--format", "json").requireSuccess();
     assertThat(Duration.ofNanos(System.nanoTime() - beganNs)).isLessThan(Duration.ofSeconds(6));
     assertThat(listed.err())
-        .startsWith("No active controller answers now.")
-        .contains("last metadata", "start the controllers");
+        .startsWith("No active controller responded,")
+        .contains("metadata may be stale", "start the controllers");
     assertThat(states(listed)).contains("unknown").doesNotContain("serves");
 
     stop(1);
@@ -93,11 +93,10 @@ class AbsentNodesTest {
     assertThat(tails.exitCode()).isEqualTo(1);
     assertThat(tails.err().lines())
         .as(tails.err())
-        .anySatisfy(line -> assertThat(line).startsWith("This is not all: broker 3 at "))
+        .anySatisfy(line -> assertThat(line).startsWith("Incomplete list: broker 3 at "))
         .containsSubsequence(
-            "No lost tails on the brokers that answered.",
-            "tidemark: the list of lost tails is not complete, as said above it: ask again when"
-                + " that is mended");
+            "No lost tails on the brokers that responded.",
+            "tidemark: the list of lost tails is incomplete; fix the errors above and try again");
     CommandUnderTest json = run(asked, "lost-tail", "list", "--format", "json");
     assertThat(json.exitCode()).isEqualTo(1);
     JsonNode document = new ObjectMapper().readTree(json.out());
@@ -108,7 +107,7 @@ class AbsentNodesTest {
               assertThat(one.get("broker").asInt()).isEqualTo(3);
               assertThat(one.get("why").asText()).startsWith("broker 3 at ");
             });
-    assertThat(json.err()).contains("This is not all: broker 3 at ");
+    assertThat(json.err()).contains("Incomplete list: broker 3 at ");
   }
 
   @Test
@@ -122,7 +121,7 @@ class AbsentNodesTest {
     CommandUnderTest text = run(asked, "lost-tail", "list");
     assertThat(text.exitCode()).isEqualTo(1);
     assertThat(text.err())
-        .containsPattern("This is not all: broker \\d cannot read .*tides-0/lost-tails is damaged");
+        .containsPattern("Incomplete list: broker \\d cannot read .*tides-0/lost-tails is damaged");
     CommandUnderTest json = run(asked, "lost-tail", "list", "--format", "json");
     assertThat(new ObjectMapper().readTree(json.out()).at("/missing/0/why").asText())
         .contains("tides-0/lost-tails is damaged");

@@ -3,15 +3,15 @@ package dev.tidemark.cli;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** An ACL that could never match is rejected before any broker is asked. */
+/** An ACL that could never match is rejected before any request is sent. */
 class AclArgumentsTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       value = {
         "--principal alice --topic t --producer | User:alice",
-        "--principal User:a --producer | one of --topic",
-        "--principal User:a --topic t | one of --operation",
+        "--principal User:a --producer | a resource is missing: give --topic",
+        "--principal User:a --topic t | an operation is missing: give --operation",
         "--principal User:a --group g --consumer | need --topic",
         "--principal User:a --topic t --group g --producer | no operation is given for the group",
         "--principal User:a --group g --operation write | use all, read, delete",

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server that clients cannot work with is told soon, with the reason. */
+/** An unusable bootstrap server is reported quickly, with the reason. */
 class BootstrapServerTest {
   private static CommandUnderTest list(String servers) {
     return CommandUnderTest.run(
@@ -43,24 +43,24 @@ class BootstrapServerTest {
   @Test
   void aPortWhereNobodyListensIsNamed() {
     list("127.0.0.1:1").requireRefused(1, "127.0.0.1:1 (Connection refused)", "'tidemark dev'");
-    list("127.0.0.1:1,127.0.0.1:2").requireRefused(1, "127.0.0.1:1 (", ", nor at 127.0.0.1:2 (");
+    list("127.0.0.1:1,127.0.0.1:2").requireRefused(1, "127.0.0.1:1 (", ", or at 127.0.0.1:2 (");
   }
 
   @Test
   void aPortThatIsNoBrokersIsNamed() throws Exception {
     assertThat(greetedWith("HTTP/1.1 400 Bad Request\r\n\r\n"))
-        .satisfies(ran -> ran.requireRefused(1, "does not speak Kafka", "something else"));
+        .satisfies(ran -> ran.requireRefused(1, "no Kafka response", "an unexpected response"));
     assertThat(greetedWith(""))
-        .satisfies(ran -> ran.requireRefused(1, "does not speak Kafka", "closed the connection"));
+        .satisfies(ran -> ran.requireRefused(1, "no Kafka response", "closed the connection"));
     assertThat(greetedWith(null))
-        .satisfies(ran -> ran.requireRefused(1, "does not speak Kafka", "said nothing for 4 s"));
+        .satisfies(ran -> ran.requireRefused(1, "no Kafka response", "sent no response within 4 s"));
   }
 
-  /** Runs a command against a server that says this to all it reads; null keeps it silent. */
+  /** Runs a command against a server that sends this response to any input; null keeps it silent. */
   private static CommandUnderTest greetedWith(@Nullable String answer) throws Exception {
     try (ServerSocket server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
       Thread serving = new Thread(() -> serve(server, answer), "no-broker");
-      server.setSoTimeout(30_000); // a command that never comes
+      server.setSoTimeout(30_000); // in case the command never connects
       serving.start();
       CommandUnderTest ran = list("127.0.0.1:" + server.getLocalPort());
       serving.join();
@@ -80,7 +80,7 @@ class BootstrapServerTest {
     }
   }
 
-  /** A Kafka client would ask any of them first, and wait half a minute for it. */
+  /** A Kafka client would try any of them first, and wait 30 s for it. */
   @Test
   void serversThatHangDoNotHoldUpACommandThatAnotherOneAnswers(@TempDir Path folder)
       throws Exception {
@@ -117,7 +117,7 @@ class BootstrapServerTest {
     try {
       list("127.0.0.1:" + broker.port())
           .requireRefused(
-              1, "sends clients to 127.0.0.1:1", "Connection refused", "advertised.listeners");
+              1, "advertises 127.0.0.1:1", "Connection refused", "advertised.listeners");
     } finally {
       broker.stop();
     }

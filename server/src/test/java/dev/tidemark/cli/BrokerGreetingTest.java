@@ -16,12 +16,12 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
-/** Whether clients can work with a cluster is known from one of its brokers that lives. */
+/** One live broker is enough to show that clients can use a cluster. */
 class BrokerGreetingTest {
   private static final int TIMEOUT_MS = 30_000;
-  private static final int NOBODY = 1; // no port of a test's
+  private static final int NOBODY = 1; // no test listens on it
 
-  /** The answer to Metadata that names brokers of this machine by their ports. */
+  /** A Metadata response that lists local brokers with these ports. */
   private static byte[] brokers(int... ports) {
     byte[] host = "127.0.0.1".getBytes(UTF_8);
     byte[] bytes = new byte[4 + ports.length * (4 + 2 + host.length + 4 + 2)];
@@ -34,7 +34,7 @@ class BrokerGreetingTest {
     return bytes;
   }
 
-  /** Answers ApiVersions with nothing, then Metadata with what is given. */
+  /** Sends an empty ApiVersions response, then the given Metadata response. */
   private static void serve(ServerSocket server, byte[] metadata) {
     try (Socket socket = server.accept()) {
       DataInputStream in = new DataInputStream(socket.getInputStream());
@@ -48,7 +48,7 @@ class BrokerGreetingTest {
         out.flush();
       }
     } catch (IOException e) {
-      // The greeting has ended.
+      // The probe has ended.
     }
   }
 
@@ -87,7 +87,7 @@ class BrokerGreetingTest {
       assertThat(catchThrowable(() -> greet(server, brokers(1, 2))))
           .isInstanceOf(CommandFailure.class)
           .hasMessageContainingAll(
-              "sends clients to 127.0.0.1:1 (", " and 127.0.0.1:2 (", "set advertised.listeners");
+              "advertises 127.0.0.1:1 (", " and 127.0.0.1:2 (", "set advertised.listeners");
     }
   }
 
@@ -98,7 +98,7 @@ class BrokerGreetingTest {
       byte[] part = Arrays.copyOf(whole, whole.length - 9);
       assertThat(catchThrowable(() -> greet(server, part)))
           .isInstanceOf(IOException.class)
-          .hasMessageContaining("does not speak Kafka's protocol");
+          .hasMessageContaining("no Kafka response from the server");
     }
   }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a user asks for that is not there is told soon, in one line, with what to do. */
+/** A command on something that does not exist fails quickly, with one line that names the remedy. */
 class CommandMistakesTest {
   @TempDir static Path folder;
   private static BrokerProcess broker;
@@ -51,7 +51,7 @@ class CommandMistakesTest {
     return CommandUnderTest.run(input, all);
   }
 
-  /** Standard input of which nothing may be read. */
+  /** Standard input that must not be read. */
   private static InputStream untouchable() {
     return new InputStream() {
       @Override
@@ -78,7 +78,7 @@ class CommandMistakesTest {
           {"lost-tail", "show", "99:tides-0:0-1"},
           {"lost-tail", "drop", "99:tides-0:0-1"}
         }) {
-      run(command).requireRefused(1, "there is no broker 99", "ids 1:", "correct --broker");
+      run(command).requireRefused(1, "broker 99 is unknown", "brokers are 1;", "correct --broker");
     }
   }
 
@@ -86,18 +86,18 @@ class CommandMistakesTest {
   void whatCannotBeTakenOutOrShownIsRefused() {
     run("topic", "create", "taken").requireSuccess();
     run("broker", "drain", "99").requireRefused(1, "there is no broker 99", "broker list");
-    run("broker", "drain", "1").requireRefused(1, "too few brokers serve", "add one first");
+    run("broker", "drain", "1").requireRefused(1, "too few brokers for the replication factor", "add a broker first");
     run("broker", "unregister", "99").requireRefused(1, "there is no broker 99", "broker list");
     run("broker", "unregister", "1").requireRefused(1, "still has replicas", "broker drain 1");
     run("topic", "reassign", "taken", "--brokers", "1", "--replication-factor", "2")
         .requireRefused(2, "at least that many brokers");
     run("topic", "reassign", "taken", "--brokers", "1", "--replication-factor", "0")
-        .requireRefused(1, "only adds");
+        .requireRefused(1, "can only add replicas");
     run("topic", "reassign", "taken").requireRefused(2, "give --brokers, or --partition");
     run("topic", "reassign", "taken", "--partition", "7", "--replicas", "1")
         .requireRefused(1, "no partition 7");
     run("topic", "elect", "--unclean").requireRefused(2, "name the topics");
-    run("lost-tail", "show", "some").requireRefused(2, "'some' is no lost tail", "lost-tail list");
+    run("lost-tail", "show", "some").requireRefused(2, "'some' is not a lost tail id", "lost-tail list");
     run("lost-tail", "show", "1:taken-0:0-1").requireRefused(1, "lists no lost tail");
     run("lost-tail", "drop", "1:taken-0:0-1").requireRefused(1, "lists no lost tail");
   }
@@ -144,7 +144,7 @@ class CommandMistakesTest {
           {"group", "reset-offsets", "g", "--topic", "a b", "--to", "latest"}
         }) {
       runWith(untouchable(), command)
-          .requireRefused(2, "a topic's name is invalid: 'a b' contains");
+          .requireRefused(2, "the topic name is invalid: 'a b' contains");
     }
     run("topic", "describe", "tides").requireSuccess();
     run("produce", "..").requireRefused(2, "'..'");
@@ -157,7 +157,7 @@ class CommandMistakesTest {
     CommandUnderTest moved =
         run("group", "reset-offsets", "g", "--topic", "short", "--to", "1000").requireSuccess();
     assertThat(moved.err())
-        .isEqualTo("short-0 has the offsets 0 to 2; 1000 was asked for, the group is set to 2.\n");
+        .isEqualTo("short-0 has offsets 0 to 2; 1000 is out of range, so the group is set to 2.\n");
     CommandUnderTest within =
         run("group", "reset-offsets", "g", "--topic", "short", "--to", "1").requireSuccess();
     assertThat(within.err()).isEmpty();

@@ -13,17 +13,17 @@ import java.io.PrintStream;
 import java.util.List;
 
 /**
- * A command that ran in this process.
+ * The result of a command that ran in this process.
  *
- * @param exitCode what the process would have returned
- * @param out what it printed for its user
- * @param err its notes and mistakes
- * @param tookMs how long it took
+ * @param exitCode the exit code that a process would have had
+ * @param out its standard output
+ * @param err its standard error
+ * @param tookMs its duration
  */
 public record CommandUnderTest(int exitCode, String out, String err, long tookMs) {
   private static final long SOON_MS = 15_000;
 
-  /** Runs it with {@code input} as its standard input. */
+  /** Runs a command with {@code input} as its standard input. */
   public static CommandUnderTest run(InputStream input, String... args) {
     InputStream inBefore = System.in;
     PrintStream outBefore = System.out;
@@ -52,7 +52,7 @@ public record CommandUnderTest(int exitCode, String out, String err, long tookMs
         (command + " --bootstrap-server " + servers).split(" "));
   }
 
-  /** It failed soon, in one line that has all of the parts. */
+  /** Requires a quick failure, with one line that contains all of the parts. */
   void requireRefused(int expectedExitCode, String... parts) {
     assertThat(err).contains(parts);
     assertThat(err.strip()).as("one line").doesNotContain("\n").startsWith("tidemark: ");

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the commands make of placeholders and slips in their files and arguments. */
+/** How commands handle placeholders and errors in their files and arguments. */
 class ConfigMistakesTest {
   private static final String PROVIDER =
       """
@@ -90,7 +90,7 @@ class ConfigMistakesTest {
 
     for (String option : List.of("-b=" + form.formatted(address), "--command-config=" + client)) {
       CommandUnderTest.run(InputStream.nullInputStream(), "topic", "list", option)
-          .requireRefused(1, "no broker answers at " + address + " (");
+          .requireRefused(1, "no broker responds at " + address + " (");
     }
   }
 

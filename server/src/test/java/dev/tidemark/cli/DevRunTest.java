@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What {@code tidemark dev} does with its folder before the brokers are ready. */
+/** How {@code tidemark dev} handles its data directory before the brokers are ready. */
 @Tag("slow")
 class DevRunTest {
   private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
@@ -41,12 +41,12 @@ class DevRunTest {
     assertThatThrownBy(() -> DevCluster.start(brokers, null, 0, 0, folder, DevSecurity.NONE, null))
         .isInstanceOf(CommandFailure.class)
         .hasMessage(
-            "%s holds a cluster of 3 brokers, which %d cannot go on with: start all with --brokers 3, or choose another folder with --data-dir",
+            "%s holds a cluster of 3 brokers and cannot be started with %d; use --brokers 3, or choose another directory with --data-dir",
             folder, brokers);
     assertThat(folder.resolve("broker-1")).isDirectoryContaining("glob:**/meta.properties");
   }
 
-  /** Whether that file has appeared in a temporary folder; the empty name is the folder. */
+  /** Whether this file exists in a temporary directory; the empty name means the directory itself. */
   private boolean hasAppeared(String place) throws IOException {
     try (var made = Files.list(folder)) {
       return made.anyMatch(one -> Files.exists(one.resolve(place)));

@@ -29,9 +29,7 @@ class EphemeralFolderTest {
     assertThat(folder).isEmptyDirectory();
   }
 
-  /**
-   * A start that writes only when the end of the process has done all that it can do without it.
-   */
+  /** Simulates a startup that writes only after the shutdown hook has done all that it can without waiting for it. */
   public static void main(String[] args) throws Exception {
     EphemeralFolder ephemeral = EphemeralFolder.create();
     Path path = ephemeral.path();

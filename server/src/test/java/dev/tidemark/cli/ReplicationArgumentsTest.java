@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the replication commands decide without a cluster. */
+/** The parts of the replication commands that need no cluster. */
 class ReplicationArgumentsTest {
   private static CommandUnderTest run(String line) {
     // The invalid address fails any command that tries to connect.

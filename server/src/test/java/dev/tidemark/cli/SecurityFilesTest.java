@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Slips in the files that users write for TLS and SASL. */
+/** Common errors in users' TLS and SASL files. */
 class SecurityFilesTest {
   private static final String NO_BROKER = "127.0.0.1:1";
 
@@ -78,6 +78,6 @@ class SecurityFilesTest {
   void aSpaceAfterAPasswordIsPointedOut() throws IOException {
     String command = "user set alice --password-file " + file("s3cret \r\n");
 
-    assertThat(CommandUnderTest.against(NO_BROKER, "", command).err()).contains("white space");
+    assertThat(CommandUnderTest.against(NO_BROKER, "", command).err()).contains("whitespace");
   }
 }

@@ -13,11 +13,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a server writes on its standard error from its first line to the one that says ready. */
+/** A server's standard error, from its first line to the ready line. */
 class StartLinesTest {
   @TempDir Path folder;
 
-  /** Its lines up to the one that says ready, and the one with {@code last} if that comes later. */
+  /** Returns the lines up to the ready line, or up to the one with {@code last} if that comes later. */
   private List<String> startAndStop(boolean used, String last) throws Exception {
     Process server =
         new ProcessBuilder(
@@ -56,9 +56,7 @@ class StartLinesTest {
     }
   }
 
-  /**
-   * Newer JVMs warn of native libraries; the release starts them with flags that say it is meant.
-   */
+  /** Newer JVMs warn about native libraries. The release passes flags that suppress the warnings. */
   private static boolean isOfTheJvm(String line) {
     return line.isEmpty() || line.startsWith("WARNING: ");
   }
@@ -117,7 +115,7 @@ class StartLinesTest {
         .filteredOn(line -> line.contains("old-0.AAAAAAAAAAEAAAAAAAAAAQ-delete"))
         .singleElement()
         .asString()
-        .contains("what is left of 1 deleted partitions");
+        .contains("the remaining files of 1 deleted partitions");
     assertThat(deleted).doesNotExist();
   }
 }

@@ -7,7 +7,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import org.junit.jupiter.api.Test;
 
-/** What clients wrote is shown and not obeyed. */
+/** Text from clients is displayed and cannot control the terminal. */
 class TextTableTest {
   @Test
   void controlCharactersAreShownAsTextInTheirOwnRow() {

@@ -106,10 +106,10 @@ class UserAndQuotaCommandsTest {
           user set User:bob                            | without the prefix
           user set bob --mechanism PLAIN               | server.properties
           user set bob --iterations 1                  | 4096 to 16384
-          quota set producer_byte_rate=1               | say whose quota
+          quota set producer_byte_rate=1               | an entity is missing
           quota set --user bob producer_byte_rate=1MB  | without a unit
           quota set --user bob producer_byte_rate      | =NUMBER
-          quota unset --user bob produce_rate          | is no quota
+          quota unset --user bob produce_rate          | is not a quota
           quota unset --user bob --default-user        | not both
           """)
   void aMistakeIsNamed(String command, String message) {

@@ -26,7 +26,7 @@ import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What the threads that use one {@link TidemarkClient} share. */
+/** The state that threads share when they use one {@link TidemarkClient}. */
 @Tag("nightly")
 class ClientLincheckTest {
   private static final TopicPartition PARTITION = new TopicPartition("tides", 0);

@@ -23,10 +23,10 @@ import org.apache.kafka.common.utils.internals.SecurityUtils;
  * <pre>name Api/versions flags | permissions | body | text</pre>
  *
  * A caller with the permissions must get no authorization error, and one that lacks any must get
- * one. For a response that is filtered instead, {@code text} is what only the former may see. The
+ * one. If the response is filtered instead, only the first caller may see {@code text}. The
  * flags: {@code controller} or {@code both} say which listeners get the request; with {@code
- * partly}, it also asks for what no caller may have; {@code alone} gives it a connection of its
- * own; {@code ours} marks what Kafka does not serve.
+ * partly}, it also requests something that no caller may have; {@code alone} gives it a connection of its
+ * own; {@code ours} marks requests that Kafka does not serve.
  *
  * @param shown empty if a denial is an error
  */

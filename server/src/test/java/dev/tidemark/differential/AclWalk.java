@@ -126,7 +126,7 @@ final class AclWalk implements AutoCloseable {
       admin.listConsumerGroupOffsets("team").all().get();
       admin.alterConsumerGroupOffsets("team", offsets).all().get();
       admin.alterConsumerGroupOffsets("hidden", offsets).all().get();
-      // In this order, so that "txn" never gets producer id 0, which Masking takes for no id.
+      // In this order, so that "txn" never gets producer id 0, which Masking treats as no id.
       admin.fenceProducers(List.of("hidden")).all().get();
       admin.fenceProducers(List.of("txn")).all().get();
     }

@@ -51,7 +51,7 @@ class AuthorizationWalkTest {
     }
   }
 
-  /** Its odd and invalid requests meet the rules before any handler has validated them. */
+  /** The script's unusual and invalid requests reach the ACL rules before any handler has validated them. */
   private static void sendTheDifferentialScriptAnonymously(AclWalk walk, BrokerProcess node)
       throws Exception {
     MetadataImage before = node.ask(NodeInsight::applied);

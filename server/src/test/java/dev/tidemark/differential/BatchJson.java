@@ -16,11 +16,7 @@ import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
-/**
- * Record batches from and to JSON. A batch is {@code {values: ['a'], producerId: 1, epoch: 0,
- * sequence: 0, ...}}; {@code poke: {at: 17, hex: 'ff'}} overwrites bytes of the finished batch,
- * {@code sum: true} makes its checksum right again, {@code cut: n} takes bytes off its end.
- */
+/** Converts record batches from and to JSON. A batch is {@code {values: ['a'], producerId: 1, epoch: 0, sequence: 0, ...}}. {@code poke: {at: 17, hex: 'ff'}} overwrites bytes of the finished batch, {@code sum: true} recomputes its checksum, and {@code cut: n} removes its last n bytes. */
 final class BatchJson {
   private static final int CRC_AT = 17;
   private static final int CHECKED_FROM = 21;
@@ -101,7 +97,7 @@ final class BatchJson {
     return ByteBuffer.wrap(bytes, 0, bytes.length - node.path("cut").asInt(0)).slice();
   }
 
-  /** What a Fetch answer holds: its batches with their records. */
+  /** Describes the batches and records of a Fetch response. */
   static void describe(MemoryRecords records, ArrayNode target) {
     for (MutableRecordBatch batch : records.batches()) {
       ObjectNode one = target.addObject();

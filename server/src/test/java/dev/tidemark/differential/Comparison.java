@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Compares two answers field by field. */
+/** Compares two responses field by field. */
 final class Comparison {
-  /** Fields that name the elements of an array, so that these need no common order. */
+  /** Fields that identify the elements of an array, so that their order need not match. */
   private static final List<String> NAMES =
       List.of(
           "apiKey",
@@ -84,7 +84,7 @@ final class Comparison {
   }
 
   private void compareElements(String field, JsonNode kafka, JsonNode tidemark) {
-    boolean ordered = field.endsWith(".synonyms"); // the strongest comes first
+    boolean ordered = field.endsWith(".synonyms"); // their order is their precedence
     String naming = ordered ? null : naming(kafka, tidemark);
     Map<String, JsonNode> expected = byName(kafka, naming, ordered);
     Map<String, JsonNode> found = byName(tidemark, naming, ordered);
@@ -111,7 +111,7 @@ final class Comparison {
     return elements;
   }
 
-  /** The field whose values tell the elements apart in both arrays; null if there is none. */
+  /** The field that identifies the elements of both arrays, or null if there is none. */
   private static String naming(JsonNode kafka, JsonNode tidemark) {
     for (String name : NAMES) {
       if (names(name, kafka) && names(name, tidemark)) {

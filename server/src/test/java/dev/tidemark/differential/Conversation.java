@@ -15,9 +15,9 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 
-/** Runs the script against one broker and keeps its answers. Used by one thread. */
+/** Runs the script against one broker and records its responses. Used by one thread. */
 final class Conversation implements AutoCloseable {
-  /** How long a broker has to get where the script waits for it. */
+  /** How long a broker has to meet a step's conditions. */
   private static final long SETTLE_NS = TimeUnit.SECONDS.toNanos(5);
 
   private final int port;
@@ -30,12 +30,12 @@ final class Conversation implements AutoCloseable {
     this.port = port;
   }
 
-  /** A connection with the requests whose answers are to be read yet. */
+  /** A connection, and the requests whose responses have not been read yet. */
   private record Line(WireConnection wire, ArrayDeque<Sent> waiting) {}
 
   private record Sent(Step step, RequestHeader header) {}
 
-  /** The answers by step, in the order of the script. */
+  /** Returns the responses by step, in script order. */
   Map<String, JsonNode> run(List<Step> script) throws IOException {
     for (Step step : script) {
       try {
@@ -57,7 +57,7 @@ final class Conversation implements AutoCloseable {
       if (System.nanoTime() > giveUpNs) {
         throw new IOException("the broker did not get there: " + answer);
       }
-      answer = ask(step); // the broker bounds the rate
+      answer = ask(step); // the round trip limits the rate
     }
   }
 
@@ -101,7 +101,7 @@ final class Conversation implements AutoCloseable {
     try {
       line.wire.send(StepFrame.of(step, header, body));
     } catch (java.net.SocketException e) {
-      // Closed meanwhile: reading tells.
+      // The broker has closed the connection, which the read reports.
     }
     if (step.answer() != Step.Answer.NONE) {
       line.waiting.add(new Sent(step, header));

@@ -7,10 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/**
- * docs/compatibility.md lists the differences that the differential test takes as intended. {@code
- * -Dsurefire.extra=-Dtidemark.rewrite.docs=true} on Maven's command line writes them anew.
- */
+/** Checks that docs/compatibility.md lists the differential test's intended differences. Pass {@code -Dsurefire.extra=-Dtidemark.rewrite.docs=true} to Maven to regenerate the list. */
 class DifferencesDocTest {
   private static final Path DOC = Path.of("../docs/compatibility.md");
   private static final String BEGIN = "<!-- from the differential test: begin -->\n";

@@ -16,17 +16,12 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Apache Kafka's own broker and ours are asked the same, request by request ({@link Script}). Each
- * field of each answer is the same, but for ids, times and addresses, or the difference is intended
- * and stands with its reason in {@code src/test/differential/differences}, from where
- * docs/compatibility.md takes it. The whole report is in {@code target/differential.txt}.
- */
+/** Sends the same requests ({@link Script}) to Apache Kafka's broker and to ours. Every response field must match, except for ids, times, addresses and intended differences. Those are listed with their reasons in {@code src/test/differential/differences}, from which docs/compatibility.md is generated. The full report is written to {@code target/differential.txt}. */
 @Tag("slow")
 class DifferentialIT {
   private static final long START_TIMEOUT_MS = 60_000;
 
-  /** What both brokers have in server.properties. */
+  /** The server.properties that both brokers share. */
   private static final Map<String, String> SHARED =
       Map.of(
           "node.id", "1",

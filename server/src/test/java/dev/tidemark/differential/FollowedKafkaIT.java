@@ -30,16 +30,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Our follower copies a topic of Apache Kafka's own broker: every byte of its log and the epochs
- * are the same in the end, also when the follower had records that the next leader has not.
- */
+/** Our follower replicates a topic from Apache Kafka's broker. In the end, the log bytes and the epochs must match, even if the follower had records that the next leader lacks. */
 @Tag("slow")
 class FollowedKafkaIT {
   private static final long START_TIMEOUT_MS = 60_000;
   private static final TopicPartition TOPIC = new TopicPartition("followed", 0);
 
-  /** Less than some batches, so that Kafka's answers end within one. */
+  /** Smaller than some batches, so that Kafka's responses end within a batch. */
   private static final int FETCH_BYTES = 20_000;
 
   private static final Map<String, String> SETTINGS =
@@ -96,7 +93,7 @@ class FollowedKafkaIT {
     }
   }
 
-  /** Follows the leader of now until the follower has all; returns the epoch. */
+  /** Follows the current leader until the follower has caught up, and returns the leader epoch. */
   private static int follow(KafkaUnderTest kafka, OutsideFollower follower) throws Exception {
     try (Admin admin = admin(kafka)) {
       ListOffsetsResultInfo latest =
@@ -166,7 +163,7 @@ class FollowedKafkaIT {
     return all.toByteArray();
   }
 
-  /** Lines of an epoch and its first offset. */
+  /** One line per epoch, with its start offset. */
   private static List<String> epochs(Path folder) throws IOException {
     List<String> lines = Files.readAllLines(folder.resolve("leader-epoch-checkpoint"));
     return lines.subList(2, lines.size());

@@ -9,12 +9,11 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Where our answers are meant to differ: an entry of {@code src/test/differential/differences}.
- * Steps and fields are patterns with {@code *}, separated by spaces.
+ * An intended difference from Kafka's responses: an entry of {@code src/test/differential/differences}. Steps and fields are space-separated patterns with {@code *}.
  *
- * @param where what a reader of the documentation is told it is about
- * @param kafka what Kafka answers, for that reader
- * @param tidemark what we answer
+ * @param where the subject, as shown in the documentation
+ * @param kafka Kafka's response, as shown in the documentation
+ * @param tidemark our response
  * @param why the reason
  */
 record IntendedDifference(

@@ -14,7 +14,7 @@ import org.apache.kafka.raft.DynamicVoters;
 import org.apache.kafka.server.common.MetadataVersion;
 import org.jspecify.annotations.Nullable;
 
-/** Apache Kafka's own broker, one node that is its controller as well, as a process. */
+/** Apache Kafka's broker as a process: one node that is also its controller. */
 final class KafkaUnderTest implements AutoCloseable {
   private final Path folder;
   private final int port;
@@ -25,17 +25,17 @@ final class KafkaUnderTest implements AutoCloseable {
     this.port = port;
   }
 
-  /** One that runs for as long as the peer. */
+  /** Starts a broker that runs until the returned peer is closed. */
   static Peer start(Path folder, Map<String, String> shared) throws Exception {
     return format(folder, shared).start();
   }
 
-  /** One that can be started again and again. */
+  /** Formats a broker that can be started repeatedly. */
   static KafkaUnderTest format(Path folder, Map<String, String> shared) throws Exception {
     return format(folder, shared, Peer.freePort(), Peer.freePort());
   }
 
-  /** The same on given ports; {@code shared} may replace the listeners. */
+  /** Formats a broker with the given ports; {@code shared} may replace the listeners. */
   static KafkaUnderTest format(
       Path folder, Map<String, String> shared, int port, int controllerPort) throws Exception {
     KafkaUnderTest kafka = new KafkaUnderTest(folder, port);
@@ -57,7 +57,7 @@ final class KafkaUnderTest implements AutoCloseable {
     return "127.0.0.1:" + port;
   }
 
-  /** Starts the process, which needs a while until it serves. */
+  /** Starts the process without waiting until it serves. */
   Peer start() throws IOException {
     List<String> command =
         List.of(
@@ -75,14 +75,14 @@ final class KafkaUnderTest implements AutoCloseable {
     return started;
   }
 
-  /** As kill -9 does. */
+  /** Kills the process, as kill -9 does. */
   void kill() throws InterruptedException {
     if (running != null) {
       int unused = running.process().destroyForcibly().waitFor();
     }
   }
 
-  /** Stops it in order. */
+  /** Shuts the broker down cleanly. */
   void stop() {
     if (running != null) {
       running.close();

@@ -9,10 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/**
- * Replaces in a broker's answers what differs from broker to broker. Ids become the number in which
- * they came up, so that the same id in two places is still seen to be the same.
- */
+/** Masks the response values that differ from broker to broker. Ids are numbered in order of appearance, so that equal ids stay equal. */
 final class Masking {
   private static final Set<String> IDS =
       Set.of(
@@ -28,7 +25,7 @@ final class Masking {
 
   private static final Set<String> NO_IDS = Set.of("", "-1", "0", "AAAAAAAAAAAAAAAAAAAAAA");
 
-  /** Texts that are addresses, or that each broker words in its own way. */
+  /** Text fields that hold addresses or broker-specific wording. */
   private static final Set<String> TEXTS =
       Set.of(
           "errorMessage",
@@ -40,13 +37,13 @@ final class Masking {
 
   private static final Set<String> NUMBERS = Set.of("port", "finalizedFeaturesEpoch");
 
-  /** Later than this is a time of today, not one that the script chose. */
+  /** Later timestamps come from the clock, not from the script. */
   private static final long OLD_MS = 1_700_000_000_000L;
 
   private final Map<String, Map<String, Integer>> ids = new HashMap<>();
   private final Map<String, String> topics = new HashMap<>();
 
-  /** The answers of one broker, masked; in their order, because ids are numbered. */
+  /** Masks one broker's responses. They must be in order, because ids are numbered. */
   static Map<String, JsonNode> mask(Map<String, JsonNode> answers) {
     Masking masking = new Masking();
     answers.values().forEach(masking::learnTopics);
@@ -55,7 +52,7 @@ final class Masking {
     return masked;
   }
 
-  /** A topic's id is told by its name; one that was deleted and created again has several. */
+  /** Identifies a topic id by its topic's name. A recreated topic has several ids. */
   private void learnTopics(JsonNode node) {
     JsonNode name = node.path("name");
     String id = node.path("topicId").asText();
@@ -84,7 +81,7 @@ final class Masking {
     return maskedValue(field, node);
   }
 
-  /** Whoever refuses says why in its own words, or not at all; no words are as good as none. */
+  /** Masks the message of an error, which may be worded differently or absent. Without an error, an empty message equals null. */
   private static void maskMessage(ObjectNode object) {
     if (object.has("errorMessage")) {
       if (object.path("errorCode").asInt() != 0) {

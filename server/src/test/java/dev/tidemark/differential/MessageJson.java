@@ -30,7 +30,7 @@ import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/** Kafka's generated messages from and to JSON; fields that are left out have their defaults. */
+/** Converts Kafka's generated messages from and to JSON. Omitted fields have their defaults. */
 final class MessageJson {
   private static final ObjectMapper MAPPER = mapper();
 
@@ -63,12 +63,12 @@ final class MessageJson {
     return array;
   }
 
-  /** A request's message of relaxed JSON. */
+  /** Parses a request from relaxed JSON. */
   static ApiMessage request(ApiKeys api, String body) throws IOException {
     return (ApiMessage) MAPPER.readValue(body, api.messageType.newRequest().getClass());
   }
 
-  /** An answer as JSON, with record batches spelled out. */
+  /** Converts a response to JSON, with its record batches expanded. */
   static JsonNode response(Message answer, short version) {
     try {
       Class<?> converter = Class.forName(answer.getClass().getName() + "JsonConverter");
@@ -131,7 +131,7 @@ final class MessageJson {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Makes a value of JSON. */
+  /** Converts JSON to a value. */
   @FunctionalInterface
   private interface Reading<T> {
     T of(JsonNode node);

@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A broker as a process.
+ * A broker process.
  *
- * @param port where it listens, on 127.0.0.1
- * @param log what it printed
+ * @param port its port on 127.0.0.1
+ * @param log the file with its output
  */
 record Peer(String name, Process process, int port, Path log) implements AutoCloseable {
   private static final int STOP_SECONDS = 20;
@@ -30,7 +30,7 @@ record Peer(String name, Process process, int port, Path log) implements AutoClo
     }
   }
 
-  /** Waits until it takes connections. */
+  /** Waits until the broker accepts connections. */
   Peer awaitListening(long timeoutMs) throws IOException, InterruptedException {
     long giveUpNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
     while (true) {

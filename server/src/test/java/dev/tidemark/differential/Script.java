@@ -13,25 +13,24 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * Reads the request list: the files of {@code src/test/differential/requests} in the order of their
- * names. A request is a line {@code name Api/versions body}; lines that begin with spaces carry the
- * body on, lines that begin with {@code >} say what to do with the answer:
+ * names. A request is a line {@code name Api/versions body}; indented lines continue the body, and lines that start with {@code >} say how to handle the response:
  *
  * <pre>
  * topic-twice CreateTopics/2-7 {topics: [{name: 't${version}', numPartitions: 1, replicationFactor: 1}]}
  * topic-known Metadata/13 {topics: [{name: 't7'}]}
- *   > until errorCode = 0                  everywhere in the answer
+ *   > until errorCode = 0                  everywhere in the response
  *   > until /topics/0/isInternal = false   at one place
  *   > until t7:isInternal = false          in the object with that name
  *   > let id = /topics/0/topicId
  *   > on second            another connection than main
- *   > later                the answer is read before the next request on that connection
- *   > silent               there is no answer
+ *   > later                the response is read before the next request on that connection
+ *   > silent               there is no response
  * beyond Metadata!/99 {hex: '00'}
  * </pre>
  *
  * Versions are one, a range, or {@code *} for all that Kafka's client knows. An {@code !} after the
  * API's name or number sends any version with any bytes. {@code ${version}} and the variables that
- * {@code let} sets stand in bodies.
+ * {@code let} sets are substituted in bodies.
  */
 final class Script {
   static final Path FOLDER = Path.of("src/test/differential");

@@ -8,18 +8,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** The requests of the script as frames, for whoever wants real ones of every API and version. */
+/** The script's requests as frames, for tests that need real frames of every API and version. */
 public final class ScriptFrames {
-  /** Of a node or its loggers: such configs would change the broker for all others. */
+  /** Matches broker and logger configs, which would change the broker for all other requests. */
   private static final Pattern NODE_CONFIGS = Pattern.compile("resourceType: [48]\\b");
 
   private ScriptFrames() {}
 
   /**
-   * All of them but those that alter the node itself, without their length prefix.
-   *
-   * @param topicId stands where the script has the id of a topic that it learned from an answer
-   */
+ * Returns all frames except those that alter the node itself, without their length prefix.
+ *
+ * @param topicId replaces the topic ids that the script captures from responses
+ */
   public static List<byte[]> all(String topicId) throws IOException {
     List<Step> steps = Script.load();
     Map<String, String> variables = variables(steps, topicId);
@@ -47,7 +47,7 @@ public final class ScriptFrames {
     return variables;
   }
 
-  /** The step's body with the values of variables in it. */
+  /** Substitutes the variables in a step's body. */
   static String filledIn(String body, Map<String, String> variables) {
     String text = body;
     for (Map.Entry<String, String> variable : variables.entrySet()) {

@@ -3,17 +3,17 @@ package dev.tidemark.differential;
 import java.util.List;
 
 /**
- * One request of the script and what to do with its answer.
+ * One request of the script, and how to handle its response.
  *
  * @param name unique in the script
  * @param api the name of the API, or its number in a raw request
- * @param version the version of request and answer
+ * @param version the version of the request and the response
  * @param raw whether the body is given as bytes, so that anything can be sent
  * @param body relaxed JSON, with variables as {@code ${name}}
- * @param connection the name of the connection it is sent on
- * @param answer what is waited for
- * @param captures parts of the answer that later requests use
- * @param until what the answer must say; asked again until it does
+ * @param connection the name of the connection to use
+ * @param answer when the response is read
+ * @param captures parts of the response that later requests use
+ * @param until conditions on the response; the request is repeated until they hold
  */
 record Step(
     String name,
@@ -26,23 +26,19 @@ record Step(
     List<Capture> captures,
     List<Condition> until) {
 
-  /** When the answer is read. */
+  /** When the response is read. */
   enum Answer {
     /** Before the next step. */
     NOW,
     /** Before the next step on the same connection, or at the end. */
     LATER,
-    /** Never: there is none. */
+    /** Never: there is no response. */
     NONE
   }
 
-  /** Keeps the part of the answer at {@code pointer} (RFC 6901) as a variable. */
+  /** Stores the part of the response at {@code pointer} (RFC 6901) in a variable. */
   record Capture(String variable, String pointer) {}
 
-  /**
-   * What has to read {@code value}: the part of the answer at the pointer {@code where}; each field
-   * of that name when it begins without a slash; with a colon, the field behind it of the object
-   * with the name before it, where nothing stands for no such object.
-   */
+  /** Requires a part of the response to equal {@code value}. {@code where} is a JSON pointer, a field name (every field of that name), or {@code name:field} (the field of the object with that name). In the last form, an empty value requires that there is no such object. */
   record Condition(String where, String value) {}
 }

@@ -27,7 +27,7 @@ final class StepFrame {
     return new RequestHeader(api, step.version(), "script", correlationId);
   }
 
-  /** The frame without its length; {@code body} is the step's with its variables filled in. */
+  /** Returns the frame without its length prefix; {@code body} has its variables substituted. */
   static ByteBuffer of(Step step, RequestHeader header, String body) throws IOException {
     if (step.raw()) {
       ByteBuffer head =

@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** The release's own broker as a process. */
+/** The release's broker as a process. */
 final class TidemarkUnderTest {
   private TidemarkUnderTest() {}
 

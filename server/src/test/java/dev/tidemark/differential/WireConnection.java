@@ -42,7 +42,7 @@ final class WireConnection implements AutoCloseable {
       in.readFully(frame);
       return Optional.of(ByteBuffer.wrap(frame));
     } catch (EOFException | SocketException e) {
-      return Optional.empty(); // closed in order, or with bytes that were not read
+      return Optional.empty(); // closed normally, or reset because of unread bytes
     }
   }
 

@@ -1,2 +1,2 @@
-/** One script of requests against Apache Kafka's own broker and ours, the answers compared. */
+/** Runs one script of requests against Apache Kafka's broker and ours, and compares the responses. */
 package dev.tidemark.differential;

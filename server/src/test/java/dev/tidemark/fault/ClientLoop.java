@@ -25,7 +25,7 @@ final class ClientLoop {
   private volatile boolean stopped;
   private volatile @Nullable Throwable failure;
 
-  /** {@code pauseMs} after each step leaves the machine to the nodes. */
+  /** Pausing {@code pauseMs} after each step leaves CPU time for the nodes. */
   ClientLoop(String name, long pauseMs, Step step) {
     thread = new Thread(() -> repeat(step, pauseMs), name);
   }
@@ -59,10 +59,7 @@ final class ClientLoop {
         || (error.getCause() != null && isRetriable(error.getCause()));
   }
 
-  /**
-   * Stops once one more step has succeeded and the load has reached its goal, which a busy machine
-   * may not allow during the faults. Throws what has ended the loop early.
-   */
+  /** Stops once one more step has succeeded and the load has reached its goal, which a busy machine may not allow during the faults. Throws the error that ended the loop early, if any. */
   void stopWhen(String goal, Callable<Boolean> isReached) throws Exception {
     int before = steps.get();
     Await.until(goal, () -> failure != null || (steps.get() > before && isReached.call()));

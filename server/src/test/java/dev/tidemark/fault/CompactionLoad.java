@@ -69,7 +69,7 @@ final class CompactionLoad implements FeatureLoad {
     String key = "key-" + random.nextInt(KEYS);
     requirePossible("a lookup", key, view.get(key, Consistency.linearizable()).value());
     if (++lookups % LOOKUPS_PER_VIEW == 0) {
-      view = null; // The next one loads what compaction has left.
+      view = null; // The next view loads the compacted log.
     }
   }
 

@@ -9,30 +9,30 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
-/** What is cut between the nodes; clients reach them all the same. */
+/** The kinds of network partition between nodes. Clients still reach every node. */
 enum Cut {
-  /** Two nodes from each other. */
+  /** Separates two nodes from each other. */
   TWO {
     @Override
     void cut(LinkedNetwork links, int one, int other) throws IOException {
       links.cut(one, other);
     }
   },
-  /** What one node sends does not get to another, while it hears what that one sends. */
+  /** Blocks one direction between two nodes. */
   ONE_WAY {
     @Override
     void cut(LinkedNetwork links, int one, int other) throws IOException {
       links.cutOneWay(one, other);
     }
   },
-  /** One node from the controllers of the others, and its own one from them. */
+  /** Separates a node from the other nodes' controllers, and its controller from those nodes. */
   CONTROLLERS {
     @Override
     void cut(LinkedNetwork links, int one, int other) throws IOException {
       links.cutFromControllers(one);
     }
   },
-  /** One node from all others. */
+  /** Isolates one node from all others. */
   ISOLATED {
     @Override
     void cut(LinkedNetwork links, int one, int other) throws IOException {
@@ -42,7 +42,7 @@ enum Cut {
 
   abstract void cut(LinkedNetwork links, int one, int other) throws IOException;
 
-  /** Cuts links of nodes that are drawn; {@link LinkedNetwork#heal} ends it. */
+  /** Cuts the links of randomly chosen nodes, until {@link LinkedNetwork#heal}. */
   void begin(NodeCluster cluster, Random random) throws IOException {
     List<NodeUnderTest> nodes = new ArrayList<>(cluster.nodes());
     Collections.shuffle(nodes, random);

@@ -14,9 +14,9 @@ import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 
-/** What is done to a cluster under load; each leaves all nodes running. */
+/** The faults injected into a cluster under load. Each ends with all nodes running. */
 enum Fault {
-  /** One process ends at once and comes back. */
+  /** Kills and restarts one process. */
   KILL {
     @Override
     void run(NodeCluster cluster, List<String> topics, Random random) throws Exception {
@@ -26,7 +26,7 @@ enum Fault {
       node.start();
     }
   },
-  /** Two of them do. */
+  /** Kills and restarts two processes. */
   KILL_TWO {
     @Override
     void run(NodeCluster cluster, List<String> topics, Random random) throws Exception {
@@ -40,7 +40,7 @@ enum Fault {
       }
     }
   },
-  /** One process is stopped in order and comes back. */
+  /** Shuts one process down cleanly and restarts it. */
   STOP {
     @Override
     void run(NodeCluster cluster, List<String> topics, Random random) throws Exception {
@@ -50,7 +50,7 @@ enum Fault {
       node.start();
     }
   },
-  /** One process does nothing for a while, which may be longer than its session. */
+  /** Freezes one process, possibly for longer than its session. */
   FREEZE {
     @Override
     void run(NodeCluster cluster, List<String> topics, Random random) throws Exception {
@@ -60,7 +60,7 @@ enum Fault {
       node.thaw();
     }
   },
-  /** One is frozen while another is killed, and wakes when that is back. */
+  /** Freezes one process while another is killed, and thaws it after the restart. */
   FREEZE_AND_KILL {
     @Override
     void run(NodeCluster cluster, List<String> topics, Random random) throws Exception {
@@ -74,7 +74,7 @@ enum Fault {
       two.get(0).thaw();
     }
   },
-  /** Replicas move, and with them the leader. */
+  /** Reassigns replicas, which moves the leader. */
   REASSIGN {
     @Override
     void run(NodeCluster cluster, List<String> topics, Random random) throws Exception {
@@ -91,7 +91,7 @@ enum Fault {
         pause(random, 3000);
         cluster.admin().electLeaders(ElectionType.PREFERRED, moves.keySet()).all().get();
       } catch (ExecutionException e) {
-        // No controller for a moment, or nothing to elect: what the load sees is what counts.
+        // No controller is active, or no election is needed. Only the load's results are checked.
       }
     }
   };
@@ -108,7 +108,7 @@ enum Fault {
     return nodes;
   }
 
-  /** Faults take time; of when they end nobody tells. */
+  /** Sleeps for a random time, which sets the duration of a fault. */
   static void pause(Random random, int maxMs) throws InterruptedException {
     Thread.sleep(random.nextInt(maxMs));
   }

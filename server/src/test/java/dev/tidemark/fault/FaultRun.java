@@ -36,21 +36,14 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One run: load on three nodes, faults by a seed, and what must hold in the end. Every record that
- * was acknowledged is on every replica exactly once, at the offset that was told, in the order in
- * which its writer sent it; the replicas' files are equal; what a reader saw at an offset is there;
- * no end of a partition went back; no two nodes answered as leader in one epoch or at one time;
- * every read was as fresh as its level requires; every token names its batch's leader epoch. Each
- * {@link Feature} adds its own load and checks.
- */
+/** One run: load on three nodes, seeded faults, and the final checks. Every acknowledged record is on every replica exactly once, at its acknowledged offset and in its producer's order. The replicas' files are equal. Every record that a consumer read is still at its offset. No partition's end offset decreased. No two nodes responded as leader in the same epoch or at the same time. Every read was as fresh as its level requires. Every token names its batch's leader epoch. Each {@link Feature} adds its own load and checks. */
 final class FaultRun {
   private static final int NODES = 3;
   static final int PARTITIONS = 3;
   static final String TOPIC = "tides";
   static final boolean WITH_CUTS = LinkedNetwork.isPossible();
 
-  /** Rejected clients, and the exceptions that a node survives, as a race would cause them. */
+  /** Matches rejected clients, and exceptions that a node survives, such as a race would cause. */
   private static final Pattern FORBIDDEN_LOG_LINE =
       Pattern.compile("is Denied|SCRAM nonce|An internal error on| ERROR .*ClientErrorLogLimiter");
 
@@ -76,7 +69,7 @@ final class FaultRun {
         .toList();
   }
 
-  /** How often what was done to the cluster, by {@link Injection#kind}. */
+  /** The number of injections, by {@link Injection#kind}. */
   Map<String, Integer> kinds() {
     return kinds;
   }
@@ -94,7 +87,7 @@ final class FaultRun {
             WITH_CUTS ? "" : "; no cuts: this system has only one loopback");
   }
 
-  /** Injects faults for so long, then checks. */
+  /** Injects faults for this long, then checks. */
   void run(int seconds) throws Exception {
     boolean secured = features.contains(Feature.TLS);
     try (NodeCluster cluster = NodeCluster.startForFaults(secured, config())) {
@@ -150,7 +143,7 @@ final class FaultRun {
             features.contains(Feature.LOG_DIR_MOVES) ? LogDirMoves.BROKER_CONFIG : "");
   }
 
-  /** What is done to a cluster under load. */
+  /** Disrupts a cluster under load. */
   @FunctionalInterface
   interface Disruption {
     void run(Load load) throws Exception;
@@ -292,7 +285,7 @@ final class FaultRun {
         .batches()
         .forEach(batch -> epochsByLastOffset.put(batch.lastOffset(), batch.partitionLeaderEpoch()));
     for (Token token : load.tokens()) {
-      // The replica's bytes leave out the epoch markers at the end.
+      // The replica's bytes omit the trailing epoch markers.
       var batch = epochsByLastOffset.ceilingEntry(token.offset());
       if (token.partition() == partition && !token.isStart() && batch != null) {
         assertThat(token.leaderEpoch())

@@ -4,7 +4,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.SplittableRandom;
 
-/** What a fault run may add to its load. */
+/** Optional features that a fault run adds to its load. */
 enum Feature {
   COMPACTION(2),
   LOG_DIR_MOVES(2),

@@ -33,10 +33,7 @@ final class HttpSession {
   private static final AtomicLong WRITES = new AtomicLong();
   private static final long PAUSE_MS = 50;
 
-  /**
-   * Redirects, retriable errors, writes of unknown outcome, and a topic that a node has not heard
-   * of yet.
-   */
+  /** Redirects, retriable errors, writes of unknown outcome, and a topic that the node does not know yet. */
   private static final Set<Integer> REFUSALS = Set.of(307, 421, 503, 504, 404);
 
   private final NodeUnderTest node;
@@ -114,7 +111,8 @@ final class HttpSession {
     if (level == Level.SESSION && token == null) {
       return;
     }
-    // Never beyond what this node has served: the level alone must make it wait or refuse.
+    // Never beyond the offsets that this node has served: the level alone must make it wait or
+    // reject.
     long offset = Math.max(0, highWatermarks.getOrDefault(partition, 0L) - 1);
     String query = "&max-records=1&max-bytes=1&offset=" + offset + "&" + level.query;
     long sentNs = System.nanoTime();

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** What is done to a cluster at a time: a fault, a cut, or a fault while something is cut. */
+/** One injected disruption: a fault, a network cut, or a fault during a cut. */
 record Injection(@Nullable Fault fault, @Nullable Cut cut) {
   private static final List<Fault> FAULTS = List.of(Fault.values());
 
@@ -16,7 +16,7 @@ record Injection(@Nullable Fault fault, @Nullable Cut cut) {
 
   private static final int MAX_CUT_BEFORE_FAULT_MS = 2000;
 
-  /** Each kind once, in another order every time; each cut also with a fault that is drawn. */
+  /** Returns each kind once, in random order. Each cut also occurs with a random fault. */
   static List<Injection> round(Random random, boolean withCuts) {
     List<Injection> all = new ArrayList<>();
     for (Fault fault : FAULTS) {
@@ -32,12 +32,12 @@ record Injection(@Nullable Fault fault, @Nullable Cut cut) {
     return all;
   }
 
-  /** All kinds that count by themselves. */
+  /** All kinds that are counted separately. */
   static List<String> kinds(boolean withCuts) {
     return round(new Random(0), withCuts).stream().map(Injection::kind).sorted().toList();
   }
 
-  /** How it counts. */
+  /** The kind under which this injection is counted. */
   String kind() {
     if (cut == null) {
       return String.valueOf(fault);

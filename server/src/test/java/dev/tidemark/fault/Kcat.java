@@ -11,12 +11,12 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** A run of kcat, the C client, whose outputs are files. */
+/** A run of kcat, the C client, with its output in files. */
 final class Kcat implements AutoCloseable {
   private static final Path PROGRAM = Path.of("/usr/bin/kcat");
   private static final long TIMEOUT_S = 150;
 
-  /** What it says when it gives up because it reaches no broker, as it does by design. */
+  /** kcat's messages when it exits, by design, because it reaches no broker. */
   private static final List<String> NO_BROKER =
       List.of("broker connections are down", "Failed to query metadata");
 
@@ -54,36 +54,36 @@ final class Kcat implements AutoCloseable {
     return process.isAlive();
   }
 
-  /** Writes a line to its input; it may have ended. */
+  /** Writes a line to kcat's input. The process may have exited. */
   void tell(String line) throws IOException {
     process.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
     process.getOutputStream().flush();
   }
 
-  /** Ends its input and waits until it has ended by itself. */
+  /** Closes kcat's input and waits for it to exit. */
   void finish() throws IOException, InterruptedException {
     try {
       process.getOutputStream().close();
     } catch (IOException e) {
-      // It has ended and reads no more; its messages say why.
+      // The process has exited; its messages give the reason.
     }
     if (!process.waitFor(TIMEOUT_S, TimeUnit.SECONDS)) {
       throw new AssertionError("kcat does not end: " + errors());
     }
   }
 
-  /** Ends it at once. */
+  /** Kills the process. */
   void kill() throws InterruptedException {
     process.destroyForcibly().waitFor();
   }
 
-  /** Whether it ended in order or for want of a broker. */
+  /** Whether kcat exited normally or because it reached no broker. */
   boolean isExcused() throws IOException {
     String errors = errors();
     return process.exitValue() == 0 || NO_BROKER.stream().anyMatch(errors::contains);
   }
 
-  /** All whole lines that it has printed. */
+  /** All complete lines of the output. */
   List<String> lines() throws IOException {
     return wholeLines(out);
   }

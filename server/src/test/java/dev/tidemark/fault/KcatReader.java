@@ -6,10 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * Reads a topic with kcat. Where that gives up, as it does when it reaches no broker, another one
- * begins anew.
- */
+/** Reads a topic with kcat. If kcat exits, as it does when it reaches no broker, a new one starts from the beginning. */
 final class KcatReader {
   private final Map<String, String> connection;
   private final List<String> arguments;
@@ -35,14 +32,14 @@ final class KcatReader {
     keepReading();
   }
 
-  /** Begins anew if the last one has given up. */
+  /** Starts a new kcat if the last one has exited. */
   void keepReading() throws IOException {
     if (runs.isEmpty() || !runs.get(runs.size() - 1).isRunning()) {
       runs.add(new Kcat(connection, arguments));
     }
   }
 
-  /** Ends reading; then {@link #polled} and {@link #violations} can be asked. */
+  /** Stops reading. Call it before {@link #polled} and {@link #violations}. */
   void stop() throws IOException, InterruptedException {
     for (Kcat run : runs) {
       try (run) {
@@ -71,12 +68,11 @@ final class KcatReader {
     return runs.size();
   }
 
-  /** What was read, in its order. */
+  /** The records read, in order. */
   List<Polled> polled() {
     return polled;
   }
 
-  /** What must not have happened. */
   List<String> violations() {
     return violations;
   }

@@ -8,10 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A thread that writes numbered records to one partition with kcat, idempotent and with acks=all,
- * and keeps what was acknowledged. Where a kcat gives up another one goes on under another name.
- */
+/** A thread that writes numbered records to one partition with kcat, idempotent and with acks=all, and records the acknowledgments. If kcat exits, a new one continues under another name. */
 final class KcatWriter {
   private static final char FIRST_NAME = 'k';
   private static final char LAST_NAME = 'z';
@@ -79,14 +76,14 @@ final class KcatWriter {
     try {
       for (long number = 0; !stopped && kcat.isRunning(); number++) {
         kcat.tell("%c-%d:%d".formatted(name, number, number));
-        Thread.sleep(PAUSE_MS); // load, not as much as goes
+        Thread.sleep(PAUSE_MS); // limits the load
       }
     } catch (IOException e) {
-      // It gave up; its messages say why.
+      // kcat has exited; its messages give the reason.
     }
   }
 
-  /** The answers of an idempotent producer come in the order in which it sent. */
+  /** An idempotent producer's acknowledgments arrive in sending order. */
   private void take(List<String> lines) {
     long number = 0;
     for (String line : lines) {
@@ -98,18 +95,18 @@ final class KcatWriter {
                 Long.parseLong(delivered.group(2)),
                 name + "-" + number++));
       } else if (line.contains("Delivery failed")) {
-        return; // which one it was kcat does not say, so of later ones nothing is known
+        return; // kcat does not say which record failed, so later ones cannot be matched
       }
     }
   }
 
-  /** Ends writing once all that was sent has an end. */
+  /** Stops writing, and waits for the outcome of every record sent. */
   void stop() throws InterruptedException {
     stopped = true;
     thread.join();
   }
 
-  /** Ends writing without waiting for answers. */
+  /** Stops writing without waiting for responses. */
   void abandon() throws InterruptedException {
     stopped = true;
     Kcat running = current;

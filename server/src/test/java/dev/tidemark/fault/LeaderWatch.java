@@ -20,10 +20,7 @@ import org.apache.kafka.common.requests.ListOffsetsResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 
-/**
- * Asks every node by itself, all the time, where the partitions of a topic end, which only their
- * leaders answer, and keeps the answers. A thread for each node.
- */
+/** Continuously sends ListOffsets for a topic to every node, and records the responses, which only leaders serve. Uses one thread per node. */
 final class LeaderWatch {
   private static final short VERSION = 9;
   private static final long PAUSE_MS = 10;
@@ -36,7 +33,7 @@ final class LeaderWatch {
   private final ConcurrentLinkedQueue<String> failures = new ConcurrentLinkedQueue<>();
   private volatile boolean stopped;
 
-  /** Starts to ask. */
+  /** Starts the threads. */
   LeaderWatch(NodeCluster cluster, String topic, int partitions) {
     this.topic = topic;
     this.partitions = partitions;
@@ -61,7 +58,7 @@ final class LeaderWatch {
             Thread.sleep(PAUSE_MS);
           }
         } catch (IOException e) {
-          Thread.sleep(PAUSE_WITHOUT_NODE_MS); // it is down; when it is back nobody tells
+          Thread.sleep(PAUSE_WITHOUT_NODE_MS); // the node is down, and nothing signals its return
         }
       }
     } catch (InterruptedException | RuntimeException e) {
@@ -109,7 +106,6 @@ final class LeaderWatch {
         .setTopics(List.of(new ListOffsetsTopic().setName(topic).setPartitions(all)));
   }
 
-  /** Ends asking. */
   void stop() throws InterruptedException {
     stopped = true;
     for (Thread thread : threads) {
@@ -117,12 +113,12 @@ final class LeaderWatch {
     }
   }
 
-  /** What was answered of a partition; after {@link #stop}. */
+  /** The responses for a partition. Call it after {@link #stop}. */
   List<LeaderAnswer> answers(int partition) {
     return List.copyOf(answers.get(partition));
   }
 
-  /** Why a watch ended too early, if one did. */
+  /** The errors that ended a thread early. */
   List<String> failures() {
     return List.copyOf(failures);
   }

@@ -50,7 +50,7 @@ final class LibrarySession {
     loop.start();
   }
 
-  /** A client that gives up well within a fault. */
+  /** Creates a client whose timeouts are much shorter than a fault. */
   static TidemarkClient connect(Map<String, String> connection, String rack) {
     Map<String, Object> configs = new HashMap<>(connection);
     configs.putAll(
@@ -130,7 +130,7 @@ final class LibrarySession {
     return List.copyOf(polled);
   }
 
-  /** All that its writes and reads returned. */
+  /** The tokens that its writes and reads returned. */
   List<Token> tokens() {
     return List.copyOf(tokens);
   }

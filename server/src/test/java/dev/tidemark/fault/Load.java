@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Who writes and reads a topic during a run, and what they were told. */
+/** The producers and consumers of a topic during a run, and their results. */
 final class Load {
   /** The partition that kcat writes. */
   private static final int KCAT_PARTITION = 0;
@@ -70,7 +70,7 @@ final class Load {
     return libraries.stream().flatMap(library -> library.tokens().stream()).toList();
   }
 
-  /** Whoever has given up begins again. */
+  /** Restarts the clients that have exited. */
   void keepUp() throws IOException {
     for (KcatReader one : kcatReaders) {
       one.keepReading();
@@ -92,7 +92,7 @@ final class Load {
                     == ServedRead.Level.values().length);
   }
 
-  /** Ends writing once all that was sent has an end. */
+  /** Stops writing, and waits for the outcome of every record sent. */
   void stopWriting() throws Exception {
     for (Writer writer : writers) {
       writer.stop();
@@ -109,7 +109,7 @@ final class Load {
     }
   }
 
-  /** Ends all that still runs without waiting for the answers of writes. */
+  /** Stops all clients without waiting for the responses to writes. */
   void end() throws IOException, InterruptedException {
     writers.forEach(Writer::abandon);
     sessions.forEach(HttpSession::abandon);
@@ -124,7 +124,6 @@ final class Load {
     }
   }
 
-  /** What must not have happened. */
   List<String> violations() {
     List<String> all = new ArrayList<>(reader.violations());
     writers.forEach(writer -> writer.failures().forEach(one -> all.add(String.valueOf(one))));
@@ -142,7 +141,6 @@ final class Load {
     return all;
   }
 
-  /** What the cluster promised to keep. */
   List<Writer.Acknowledged> acknowledged() {
     List<Writer.Acknowledged> all = new ArrayList<>();
     writers.forEach(writer -> all.addAll(writer.acknowledged()));
@@ -152,17 +150,17 @@ final class Load {
     return all;
   }
 
-  /** How many records of the Java producers were acknowledged so far; callable while they write. */
+  /** The number of records acknowledged to the Java producers so far. Safe to call while they write. */
   int progress() {
     return writers.stream().mapToInt(writer -> writer.acknowledged().size()).sum();
   }
 
-  /** Lets the Java reader come to the end of what was acknowledged. */
+  /** Waits until the Java consumer has read all acknowledged records. */
   void readToTheEnd() throws InterruptedException {
     reader.awaitPast(acknowledged());
   }
 
-  /** What the readers were given. */
+  /** The records that the consumers received. */
   List<Polled> polled() {
     List<Polled> all = new ArrayList<>(reader.polled());
     kcatReaders.forEach(one -> all.addAll(one.polled()));

@@ -17,10 +17,7 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
-/**
- * A thread that reads all partitions of a topic from their begin as they grow, asks where they end
- * in between, and keeps what it saw.
- */
+/** A thread that consumes all partitions of a topic from the beginning, requests their end offsets between polls, and records the results. */
 final class Reader {
   private static final Duration POLL = Duration.ofMillis(100);
   private static final Duration PATIENCE = Duration.ofSeconds(3);
@@ -34,7 +31,7 @@ final class Reader {
   private final ConcurrentLinkedQueue<String> violations = new ConcurrentLinkedQueue<>();
   private volatile boolean stopped;
 
-  /** Starts to read; {@code rack} is where the reader is, empty for nowhere. */
+  /** Starts the thread; {@code rack} is the consumer's rack, or empty for none. */
   Reader(Map<String, String> connection, String topic, int count, String rack) {
     this.partitions =
         IntStream.range(0, count).mapToObj(index -> new TopicPartition(topic, index)).toList();
@@ -60,7 +57,7 @@ final class Reader {
         consumer.poll(POLL).forEach(this::see);
         askEnds();
       } catch (RetriableException e) {
-        // A broker is gone; the next round asks another one.
+        // A broker is down; the next round tries another one.
       } catch (RuntimeException e) {
         violations.add("a reader failed: " + e);
         return;
@@ -75,7 +72,7 @@ final class Reader {
     notifyAll();
   }
 
-  /** Waits until it is past all these, at most a minute; what it has not read by then is unseen. */
+  /** Waits up to a minute until the consumer is past these records. Any others count as unseen. */
   synchronized void awaitPast(List<Writer.Acknowledged> records) throws InterruptedException {
     long endNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
     for (Writer.Acknowledged one : records) {
@@ -98,14 +95,13 @@ final class Reader {
             });
   }
 
-  /** Ends reading. */
   void stop() throws InterruptedException {
     stopped = true;
     thread.join();
     consumer.close();
   }
 
-  /** The same for several, which take their time together. */
+  /** Stops several readers in parallel. */
   static void stopAll(Collection<Reader> readers) throws InterruptedException {
     readers.forEach(reader -> reader.stopped = true);
     for (Reader reader : readers) {
@@ -113,12 +109,11 @@ final class Reader {
     }
   }
 
-  /** What was read, in its order; after {@link #stop}. */
+  /** The records read, in order. Call it after {@link #stop}. */
   List<Polled> polled() {
     return polled;
   }
 
-  /** What must not have happened. */
   List<String> violations() {
     return List.copyOf(violations);
   }

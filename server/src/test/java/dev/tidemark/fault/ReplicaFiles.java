@@ -14,10 +14,10 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
- * The log of one replica as its files say, of a node that has stopped.
+ * The log of one replica, read from the files of a stopped node.
  *
- * @param nodeId whose it is
- * @param bytes of all segments, one after the other
+ * @param nodeId the node
+ * @param bytes all segments, concatenated
  */
 record ReplicaFiles(int nodeId, ByteBuffer bytes) {
   static ReplicaFiles read(NodeUnderTest node, String topic, int partition) throws IOException {
@@ -55,7 +55,7 @@ record ReplicaFiles(int nodeId, ByteBuffer bytes) {
     return MemoryRecords.readableRecords(bytes.duplicate()).batches();
   }
 
-  /** All records, in their order. */
+  /** All records, in order. */
   List<StoredRecord> records() {
     return StoredRecord.of(bytes);
   }

@@ -118,7 +118,7 @@ class RollingSecurityIT {
     return writers.get(writers.size() - 1);
   }
 
-  /** What the page calls port 9192, 9193 or 9194 of a host. */
+  /** The address that stands for port 9192, 9193 or 9194 of a host on that page. */
   private String address(int id, int listener) {
     return "127.0.0.1:" + ports.get(3 * (id - 1) + listener);
   }

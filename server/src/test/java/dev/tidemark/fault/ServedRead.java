@@ -12,12 +12,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * A successful read. A record is committed before it is acknowledged and a request arrives after it
- * is sent, so the times of this process suffice to prove a read stale.
+ * A successful read. A record is committed before it is acknowledged and a request arrives after it is sent, so this process's clock is enough to prove a read stale.
  *
- * @param tokenOffset of the token that it presented, or -1
- * @param stalenessMs as the response states it, or -1
- * @param keys of the returned records, by offset
+ * @param tokenOffset the offset of the token that the read presented, or -1
+ * @param stalenessMs the staleness that the response states, or -1
+ * @param keys the keys of the returned records, by offset
  */
 record ServedRead(
     int nodeId,

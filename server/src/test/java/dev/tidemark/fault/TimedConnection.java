@@ -26,9 +26,7 @@ import org.apache.kafka.common.security.JaasContext;
 import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A connection to a node that tells when an answer left it, as closely as can be told from here.
- */
+/** A connection to a node that bounds, as tightly as a client can, when each response was sent. */
 final class TimedConnection implements AutoCloseable {
   private static final int WAIT_MS = 20;
   private static final int LOGIN_TIMEOUT_MS = 5_000;
@@ -109,14 +107,14 @@ final class TimedConnection implements AutoCloseable {
   }
 
   /**
-   * An answer.
-   *
-   * @param notBeforeNs at that moment nothing of it was there
-   * @param receivedNs at that moment all of it was
-   */
+ * A response and the interval in which it was sent.
+ *
+ * @param notBeforeNs the last time at which none of it had arrived
+ * @param receivedNs the time at which all of it had arrived
+ */
   record Answer(ByteBuffer frame, long notBeforeNs, long receivedNs) {}
 
-  /** Waits for the answer as long as it takes; null if it was told to stop before. */
+  /** Waits for the response without a timeout. Returns null if {@code stopped} becomes true first. */
   @Nullable Answer call(ByteBuffer request, BooleanSupplier stopped) throws IOException {
     ByteBuffer frame = ByteBuffer.allocate(LENGTH_BYTES + request.remaining());
     frame.putInt(request.remaining()).put(request);
@@ -135,7 +133,7 @@ final class TimedConnection implements AutoCloseable {
           return null;
         }
         if (!hasLength && answer.position() == 0) {
-          // On loopback what is sent is there: nothing had been sent when the wait ended.
+          // Loopback delivers at once, so nothing had been sent when the wait ended.
           notBeforeNs = askedNs + TimeUnit.MILLISECONDS.toNanos(WAIT_MS - 1);
         }
       }
@@ -147,7 +145,7 @@ final class TimedConnection implements AutoCloseable {
     return new Answer(answer.flip(), notBeforeNs, System.nanoTime());
   }
 
-  /** How many bytes; 0 when none have come for a while. */
+  /** Returns the number of bytes read, or 0 after a short timeout. */
   private int read(ByteBuffer into) throws IOException {
     try {
       byte[] bytes = new byte[into.remaining()];

@@ -47,7 +47,7 @@ final class TransactionLoad implements FeatureLoad {
   private final Map<String, Reader> readers = new LinkedHashMap<>();
   private final Set<String> committed = new HashSet<>();
 
-  /** Those whose commit was requested, in order. It may have succeeded without a response. */
+  /** The transactions whose commit was requested, in order. A commit may succeed without a response. */
   private final List<String> mayBeCommitted = new ArrayList<>();
 
   private volatile @Nullable KafkaProducer<String, byte[]> producer;
@@ -55,7 +55,7 @@ final class TransactionLoad implements FeatureLoad {
   private int transactions;
   private int producers;
 
-  /** Returns once the coordinator serves, whose topic can only be created with all nodes up. */
+  /** Returns once the coordinator is available. Its topic can only be created with all nodes up. */
   TransactionLoad(NodeCluster cluster, long seed) throws Exception {
     this.cluster = cluster;
     this.random = new Random(seed);

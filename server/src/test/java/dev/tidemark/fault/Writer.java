@@ -16,14 +16,11 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/**
- * A thread that writes numbered records to all partitions of a topic with an idempotent producer
- * and acks=all, and keeps what was acknowledged.
- */
+/** A thread that writes numbered records to all partitions of a topic with an idempotent producer and acks=all, and records the acknowledgments. */
 final class Writer {
   private static final int MAX_VALUE_BYTES = 1500;
 
-  /** Only the optimizing compiler has AES intrinsics. Without them TLS would take the machine. */
+  /** Only the optimizing compiler has AES intrinsics. Without them TLS would use all CPU time. */
   private static final int MAX_SLOWLY_ENCRYPTED_BYTES = 100;
 
   private static final long PAUSE_MS = 2;
@@ -39,14 +36,14 @@ final class Writer {
   private final ConcurrentLinkedQueue<Exception> failures = new ConcurrentLinkedQueue<>();
   private volatile boolean stopped;
 
-  /** A record that the cluster promised to keep, and that was committed before {@code atNs}. */
+  /** An acknowledged record, which was committed before {@code atNs}. */
   record Acknowledged(int partition, long offset, String key, long atNs) {
     Acknowledged(int partition, long offset, String key) {
       this(partition, offset, key, System.nanoTime());
     }
   }
 
-  /** Starts to write; the writer's name is the first part of all its keys. */
+  /** Starts the thread. The writer's name is the prefix of all its keys. */
   Writer(String name, Map<String, String> connection, String topic, int partitions, long seed) {
     this.name = name;
     this.topic = topic;
@@ -74,7 +71,7 @@ final class Writer {
         for (int partition = 0; partition < partitions; partition++) {
           send(partition, "%s-%d".formatted(name, number));
         }
-        Thread.sleep(PAUSE_MS); // load, not as much as goes: the nodes share the machine
+        Thread.sleep(PAUSE_MS); // limits the load, because the nodes share the machine
       }
       producer.flush();
     } catch (Exception e) {
@@ -100,7 +97,7 @@ final class Writer {
     }
   }
 
-  /** Ends writing once all that was sent has an end. */
+  /** Stops writing, and waits for the outcome of every record sent. */
   void stop() throws InterruptedException {
     stopped = true;
     thread.join(TimeUnit.SECONDS.toMillis(150));
@@ -110,7 +107,7 @@ final class Writer {
     producer.close();
   }
 
-  /** Ends writing without waiting for answers. */
+  /** Stops writing without waiting for responses. */
   void abandon() {
     stopped = true;
     producer.close(Duration.ZERO);
@@ -120,7 +117,7 @@ final class Writer {
     return List.copyOf(acknowledged);
   }
 
-  /** What went wrong beside time-outs, after which nothing is known of a record. */
+  /** All failures except timeouts, which leave a record's outcome unknown. */
   List<Exception> failures() {
     return List.copyOf(failures);
   }

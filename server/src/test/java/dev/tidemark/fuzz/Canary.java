@@ -20,7 +20,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** A healthy client beside the others: it can write and read, and reads all it ever wrote. */
+/** A well-behaved client that must always be able to write, and to read back all of its records. */
 final class Canary implements AutoCloseable {
   private static final String TOPIC = "canary-in-the-mine";
   private static final Set<String> KEPT =
@@ -53,7 +53,7 @@ final class Canary implements AutoCloseable {
     consumer.assign(List.of(new TopicPartition(TOPIC, 0)));
   }
 
-  /** Writes {@code line}, then reads all from the beginning. */
+  /** Writes {@code line}, then reads the whole topic. */
   void sing(String line) {
     try {
       producer.send(new ProducerRecord<>(TOPIC, 0, null, line)).get();
@@ -76,7 +76,7 @@ final class Canary implements AutoCloseable {
     return read;
   }
 
-  /** Deletes the topics and the groups that spoiled frames have created. */
+  /** Deletes the topics and groups that mutated frames have created. */
   void tidyUp() {
     try {
       Set<String> topics = new HashSet<>(admin.listTopics().names().get());
@@ -88,7 +88,7 @@ final class Canary implements AutoCloseable {
     }
   }
 
-  /** Those that still have members are refused; they will have none the next time. */
+  /** Ignores failures: a group that still has members is deleted in a later round. */
   private void deleteGroups(List<String> groups) {
     for (KafkaFuture<Void> deleted : admin.deleteConsumerGroups(groups).deletedGroups().values()) {
       deleted

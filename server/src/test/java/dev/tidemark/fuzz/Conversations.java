@@ -28,10 +28,7 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/**
- * Clients that begin well: what they are told in the first answer stands in the frames that follow,
- * so that the broker has taken them in when it meets the spoiled ones.
- */
+/** Conversations that start with a valid request. The later frames use the ids from its response, so that the broker already has state for the client when the mutated frames arrive. */
 final class Conversations {
   private static final int GROUPS = 20;
   private static final String TOPIC = "fuzz-a";
@@ -42,7 +39,7 @@ final class Conversations {
     this.random = random;
   }
 
-  /** Has the beginning of one of them, and gives the frames that would follow. */
+  /** Starts a random conversation and returns the frames that would follow. */
   List<byte[]> begin(FuzzPeer peer) throws IOException {
     return switch (random.nextInt(5)) {
       case 0 -> classicMember(peer);
@@ -220,7 +217,7 @@ final class Conversations {
     return FrameCorpus.frame(api, (short) version, request);
   }
 
-  /** The body of an answer, behind its correlation id and the empty tagged fields of version 1. */
+  /** Returns the body of a response, after its correlation id and the empty tagged fields of header version 1. */
   private static ByteBufferAccessor answer(ByteBuffer frame, int headerVersion) {
     return new ByteBufferAccessor(frame.position(Integer.BYTES + headerVersion));
   }

@@ -7,7 +7,7 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
-/** Keeps what is logged as an error: a client's mistake must never be one. */
+/** Captures logged errors. A client's invalid request must never be logged as one. */
 final class ErrorLog extends Handler implements AutoCloseable {
   private final Logger logger = Logger.getLogger("dev.tidemark");
   private final List<String> errors = new ArrayList<>();
@@ -20,7 +20,7 @@ final class ErrorLog extends Handler implements AutoCloseable {
     logger.addHandler(this);
   }
 
-  /** The first few. */
+  /** The first few errors. */
   synchronized List<String> errors() {
     return List.copyOf(errors.subList(0, Math.min(5, errors.size())));
   }
@@ -30,7 +30,7 @@ final class ErrorLog extends Handler implements AutoCloseable {
     return List.copyOf(traces.subList(0, Math.min(5, traces.size())));
   }
 
-  /** Lines about connections that were closed. */
+  /** The number of lines about closed connections. */
   synchronized int closings() {
     return closings;
   }

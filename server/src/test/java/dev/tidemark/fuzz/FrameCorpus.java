@@ -33,7 +33,7 @@ import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** Frames to spoil: what real clients sent, and one of every API in every version. */
+/** The frames to mutate: those that real clients sent, and one for every version of every API. */
 final class FrameCorpus {
   private FrameCorpus() {}
 
@@ -65,7 +65,7 @@ final class FrameCorpus {
         frame(ApiKeys.REMOVE_RAFT_VOTER, (short) 0, remove));
   }
 
-  /** The APIs of which there is a frame. */
+  /** The APIs that these frames cover. */
   static Set<ApiKeys> apisOf(List<byte[]> frames) {
     Set<ApiKeys> apis = EnumSet.noneOf(ApiKeys.class);
     for (byte[] frame : frames) {
@@ -74,7 +74,7 @@ final class FrameCorpus {
     return apis;
   }
 
-  /** The APIs that a broker says it answers. */
+  /** The APIs that a broker advertises. */
   static Set<ApiKeys> apisAnsweredAt(int port) throws IOException {
     short version = 0;
     try (FuzzPeer peer = new FuzzPeer(port)) {
@@ -106,7 +106,7 @@ final class FrameCorpus {
     return bytes.array();
   }
 
-  /** Lets real clients do a bit of everything against {@code bootstrap}. */
+  /** Runs a varied workload of real clients against {@code bootstrap}. */
   static void drive(String bootstrap) throws ExecutionException, InterruptedException {
     Map<String, Object> config = Map.of("bootstrap.servers", bootstrap);
     try (Admin admin = Admin.create(config)) {

@@ -18,12 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Spoiled frames of every API: the broker answers or closes the connection, goes on serving others,
- * what was stored stays as it was, and nothing is held on to. Frames come alone, among good ones,
- * and after the good beginning of a conversation. {@code -Dtidemark.fuzz.frames=N} and {@code
- * -Dtidemark.fuzz.seed=N} choose how many and which.
- */
+/** Sends mutated frames of every API. The broker must respond or close the connection, keep serving other clients, keep its stored records, and leak nothing. Frames are sent alone, among valid ones, and after the valid start of a conversation. {@code -Dtidemark.fuzz.frames=N} and {@code -Dtidemark.fuzz.seed=N} set their number and the seed. */
 @Tag("slow")
 class FrameFuzzTest {
   private static final int FRAMES = Integer.getInteger("tidemark.fuzz.frames", 100_000);
@@ -145,7 +140,7 @@ class FrameFuzzTest {
     return corpus.get(random.nextInt(corpus.size()));
   }
 
-  /** Connections end and files are deleted a little later than their last answer comes. */
+  /** Connections close and files are deleted shortly after the last response. */
   private static void awaitReturnTo(Resources before) throws IOException, InterruptedException {
     Resources now = Resources.now();
     for (int i = 0; i < MAX_LOOKS && !now.isBackAt(before, HEAP_SLACK_BYTES, SLACK); i++) {

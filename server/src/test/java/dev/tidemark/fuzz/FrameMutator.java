@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 
-/** Spoils a frame in one of the ways in which frames go wrong. */
+/** Mutates a frame in one of several typical ways. */
 final class FrameMutator {
   private static final int[] EXTREMES = {
     -1, 0, 1, Integer.MAX_VALUE, Integer.MIN_VALUE, 0x7fff, 0xffff, 0x1_0000, 1 << 20, -2
@@ -63,7 +63,7 @@ final class FrameMutator {
     return longer;
   }
 
-  /** Another API or version with this body. */
+  /** Keeps the body but changes the API or version. */
   private byte[] changeHeader(byte[] frame) {
     if (frame.length >= Integer.BYTES) {
       boolean api = random.nextBoolean();

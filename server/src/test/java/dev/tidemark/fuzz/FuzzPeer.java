@@ -12,7 +12,7 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** One connection of a client that sends what it should not. */
+/** One connection of a client that sends invalid frames. */
 final class FuzzPeer implements AutoCloseable {
   private static final int TIMEOUT_MS = 20_000;
   private static final int BUFFER_BYTES = 16 << 10;
@@ -27,7 +27,7 @@ final class FuzzPeer implements AutoCloseable {
     in = new DataInputStream(socket.getInputStream());
   }
 
-  /** Sends one frame and reads its answer. */
+  /** Sends one frame and reads its response. */
   ByteBuffer ask(byte[] frame) throws IOException {
     send(List.of(frame));
     return receive();
@@ -50,10 +50,10 @@ final class FuzzPeer implements AutoCloseable {
   }
 
   /**
-   * Sends frames and the end of the stream, and waits until the broker ends its side too.
-   *
-   * @throws SocketTimeoutException when it neither answers nor closes
-   */
+ * Sends the frames, closes the output, and waits until the broker closes its side too.
+ *
+ * @throws SocketTimeoutException if the broker neither responds nor closes
+ */
   void sendToTheEnd(List<byte[]> frames) throws SocketTimeoutException {
     try {
       send(frames);
@@ -67,11 +67,11 @@ final class FuzzPeer implements AutoCloseable {
     } catch (SocketTimeoutException e) {
       throw e;
     } catch (IOException e) {
-      return; // it closed the connection in the middle: that is an answer too
+      return; // the broker closed the connection early, which is acceptable
     }
   }
 
-  /** True for an end that came from the broker, and not for want of an answer. */
+  /** Whether the broker closed the connection, as opposed to a timeout. */
   static boolean isEnd(IOException e) {
     return e instanceof EOFException || !(e instanceof SocketTimeoutException);
   }

@@ -50,10 +50,7 @@ final class GeneratedHttpRun {
     this.generator = new HttpGenerator(random, node.httpRoutes(), hasAcls ? logins : List.of(""));
   }
 
-  /**
-   * Arguments: the log directory, the seed, the number of requests, of shards, and whether ACLs
-   * apply.
-   */
+  /** Arguments: the log directory, the seed, the numbers of requests and shards, and whether ACLs apply. */
   public static void main(String[] args) throws Exception {
     boolean hasAcls = Boolean.parseBoolean(args[4]);
     Map<String, String> config =
@@ -140,7 +137,7 @@ final class GeneratedHttpRun {
           connection.send(request.bytes(), random.nextBoolean() ? length : random.nextInt(length));
           return;
         }
-        // A client that writes much without reading would wait for the node, and the node for it.
+        // If a client wrote much without reading, it and the node would wait for each other.
         if (length > 4_096 && !readAll(connection, unanswered)) {
           return;
         }

@@ -25,11 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * SASL exchanges of every mechanism with one frame or token spoiled, each followed by a request.
- * With wrong credentials that request is never served; with right ones the spoiled frame also
- * reaches re-authentication. Takes the properties of {@link FrameFuzzTest}.
- */
+/** SASL exchanges of every mechanism with one frame or token mutated, each followed by a request. With wrong credentials that request is never served; with valid ones the mutated frame also reaches re-authentication. Uses the system properties of {@link FrameFuzzTest}. */
 @Tag("slow")
 class HandshakeFuzzTest {
   private static final int EXCHANGES = Integer.getInteger("tidemark.fuzz.frames", 100_000) / 50;
@@ -111,7 +107,7 @@ class HandshakeFuzzTest {
     return frames;
   }
 
-  /** SCRAM's last token cannot be right, since it does not repeat the server's nonce. */
+  /** SCRAM's last token is never valid, since it does not repeat the server's nonce. */
   private List<String> tokens(String mechanism, boolean right) {
     return switch (mechanism) {
       case "PLAIN" -> List.of("\0alice\0" + (right ? PASSWORD : "guess"));

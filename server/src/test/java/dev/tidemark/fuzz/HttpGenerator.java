@@ -93,7 +93,7 @@ final class HttpGenerator {
   private final List<String> tokens = new ArrayList<>(List.of(""));
   private final Random random;
 
-  /** How often in a hundred a value of the current request is extreme or invalid. */
+  /** The percentage of the current request's values that are extreme or invalid. */
   private int twistPercent;
 
   HttpGenerator(Random random, List<Route> routes, List<String> logins) throws IOException {
@@ -142,7 +142,7 @@ final class HttpGenerator {
     return Set.copyOf(operations);
   }
 
-  /** Later requests may use a token that a response had. */
+  /** Remembers a token from a response for later requests. */
   void remember(String token) {
     tokens.add(token);
     if (tokens.size() > 16) {

@@ -31,7 +31,7 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every version of the APIs that read and write records gets an answer a client of it can read. */
+/** Every version of the record APIs gets a response that a client of that version can parse. */
 class RecordRequestVersionsTest {
   private static final int READ_TIMEOUT_MS = 20_000;
 
@@ -68,7 +68,7 @@ class RecordRequestVersionsTest {
     }
   }
 
-  /** Consumers as old as Produce version 6 could not read it (KIP-110). */
+  /** Clients as old as Produce version 6 cannot read zstd (KIP-110). */
   private static void checkOldClientWithZstd(int port, SampleRequests samples) throws IOException {
     short version = 6;
     ByteBuffer answer =

@@ -10,7 +10,7 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Stands between clients and a broker, and keeps the frames that clients send. */
+/** A proxy between clients and a broker that records the clients' frames. */
 final class RecordingProxy implements AutoCloseable {
   private static final int MAX_FRAME_BYTES = 4096;
   private static final int MAX_FRAMES = 4000;
@@ -77,7 +77,7 @@ final class RecordingProxy implements AutoCloseable {
         out.flush();
       }
     } catch (IOException e) {
-      return; // one of them went away
+      return; // one side disconnected
     }
   }
 
@@ -95,7 +95,7 @@ final class RecordingProxy implements AutoCloseable {
       InputStream in = broker.getInputStream();
       in.transferTo(client.getOutputStream());
     } catch (IOException e) {
-      return; // one of them went away
+      return; // one side disconnected
     }
   }
 

@@ -6,10 +6,10 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
- * What this process holds on to.
+ * The resources that this process holds.
  *
- * @param heapBytes used after a collection
- * @param files open file descriptors, sockets included; 0 where the system does not tell
+ * @param heapBytes the heap in use after a garbage collection
+ * @param files open file descriptors, including sockets; 0 if the system does not report them
  */
 record Resources(long heapBytes, long files, int threads) {
   private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
@@ -30,7 +30,7 @@ record Resources(long heapBytes, long files, int threads) {
     }
   }
 
-  /** True if this is no more than {@code before}, but for what a JVM does by itself. */
+  /** Whether this is no more than {@code before}, allowing for the JVM's own variation. */
   boolean isBackAt(Resources before, long heapSlackBytes, int slack) {
     return heapBytes <= before.heapBytes + heapSlackBytes
         && files <= before.files + slack

@@ -27,7 +27,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/** A sensible request of each API that reads or writes records, about one topic that exists. */
+/** A valid request of each API that reads or writes records, for one existing topic. */
 final class SampleRequests {
   static final Set<ApiKeys> APIS =
       Set.of(
@@ -46,7 +46,7 @@ final class SampleRequests {
     this.topicId = topicId;
   }
 
-  /** Frames of all of them in every version. */
+  /** Frames of all these requests in every version. */
   static List<byte[]> ofAllVersions(String topic, Uuid topicId) {
     SampleRequests samples = new SampleRequests(topic, topicId);
     List<byte[]> frames = new ArrayList<>();

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class LeaderLeaseLincheckTest {
   private static final long SESSION_MS = 9_000;
 
-  /** The old term is over by the wall clock, and the new one by the monotonic clock. */
+  /** The old term has expired by the wall clock, and the new one by the monotonic clock. */
   @Test
   void noShardMakesALeaseOfTwoExpiredTerms() {
     explore(

@@ -6,11 +6,11 @@ import org.apache.kafka.common.metadata.RegisterBrokerRecord.BrokerEndpoint;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataProvenance;
 
-/** Tells a broker's parts where a broker is of which no controller of ours knows. */
+/** Publishes the address of a broker that is not registered with any Tidemark controller. */
 public final class ForeignBroker {
   private ForeignBroker() {}
 
-  /** On the data shard: from now on broker {@code id} is at that port of this machine. */
+  /** Publishes broker {@code id} at this local port. Call it on the data shard. */
   public static void publish(MetadataView view, int id, String listener, int port) {
     RegisterBrokerRecord record =
         new RegisterBrokerRecord()

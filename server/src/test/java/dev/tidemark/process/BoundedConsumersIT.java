@@ -40,7 +40,7 @@ class BoundedConsumersIT {
   private interface Client {
     List<String> values() throws IOException;
 
-    /** The brokers that it has fetched from, in order. */
+    /** The brokers that the client has fetched from, in order. */
     List<Integer> route() throws IOException;
 
     void close();

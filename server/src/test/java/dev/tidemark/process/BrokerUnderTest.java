@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A {@code tidemark dev} of the release as a process of its own, as a rule with one broker. */
+/** A {@code tidemark dev} process of the release, usually with one broker. */
 final class BrokerUnderTest implements AutoCloseable {
   private static final Pattern READY =
       Pattern.compile(
@@ -48,16 +48,16 @@ final class BrokerUnderTest implements AutoCloseable {
     return start(environment, "--data-dir", dataFolder.toString());
   }
 
-  /** One that keeps its data nowhere. */
+  /** Starts a broker whose data is deleted when it stops. */
   static BrokerUnderTest startEphemeral() throws Exception {
     return start(Map.of(), "--ephemeral");
   }
 
   /**
-   * Several brokers in one process, of which this is the first.
-   *
-   * @param brokers 0 for as many as there are by default
-   */
+ * Starts several brokers in one process, and returns the first.
+ *
+ * @param brokers 0 for the default number
+ */
   static BrokerUnderTest startCluster(Path dataFolder, int brokers, String... more)
       throws Exception {
     List<String> command =
@@ -119,7 +119,7 @@ final class BrokerUnderTest implements AutoCloseable {
     return process.pid();
   }
 
-  /** From the start of the process to its line that says so. */
+  /** The time from the start of the process to its ready line. */
   long readyAfterMs() {
     return readyAfterMs;
   }
@@ -144,24 +144,24 @@ final class BrokerUnderTest implements AutoCloseable {
     return Ran.of(Installation.get().command(Map.of(), all.toArray(new String[0])), input);
   }
 
-  /** As kill -9 does. */
+  /** Kills the process, as kill -9 does. */
   void kill() throws InterruptedException {
     assertThat(process.destroyForcibly().waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
   }
 
-  /** SIGTERM; returns the exit code. */
+  /** Sends SIGTERM and returns the exit code. */
   int stop() throws InterruptedException {
     process.destroy();
     return awaitExit();
   }
 
-  /** What Ctrl-C sends; returns the exit code. */
+  /** Sends SIGINT, as Ctrl-C does, and returns the exit code. */
   int interrupt() throws IOException, InterruptedException {
     Ran.of(new ProcessBuilder("kill", "-INT", String.valueOf(pid())), "").requireSuccess();
     return awaitExit();
   }
 
-  /** Waits until it has ended; returns the exit code. */
+  /** Waits for the process to exit and returns the exit code. */
   int awaitExit() throws InterruptedException {
     assertThat(process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)).as("ends in time").isTrue();
     return process.exitValue();

@@ -14,7 +14,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The commands that move replicas and take a broker out, as the runbook has them. */
+/** The runbook's commands that move replicas and remove a broker. */
 @Tag("slow")
 class BrokersOfAClusterIT {
   private static final int TIMEOUT_SECONDS = 60;
@@ -67,7 +67,7 @@ class BrokersOfAClusterIT {
       awaitReplicas(cluster, 1, 2);
       Ran early = cluster.run("broker", "unregister", "3");
       assertThat(early.exitCode()).isEqualTo(1);
-      assertThat(early.err()).contains("still serves", "stop it first");
+      assertThat(early.err()).contains("is still running", "stop it first");
       cluster.node(3).kill();
       cluster.await(
           "broker 3 to be fenced",
@@ -85,9 +85,10 @@ class BrokersOfAClusterIT {
       cluster.run("topic", "create", TOPIC).requireSuccess();
       cluster.node(1).kill();
       cluster.node(2).kill();
-      // The third may have been the active controller, and notices a moment later that it is alone.
+      // The third node may have been the active controller, and notices the lost quorum a moment
+      // later.
       cluster.await("no controller", () -> cluster.run("quorum").exitCode() == 1);
-      // Each waits 8 s for a controller, so they wait together.
+      // Each command waits 8 s for a controller, so they run in parallel.
       List<Callable<Ran>> commands =
           Stream.of(
                   "topic create other",
@@ -101,7 +102,7 @@ class BrokersOfAClusterIT {
       for (Ran ran : Together.call(commands)) {
         assertThat(ran.exitCode()).as(ran.err()).isEqualTo(1);
         assertThat(ran.err().strip())
-            .startsWith("tidemark: no controller has become active within 8 s")
+            .startsWith("tidemark: no controller became active within 8 s")
             .contains("start those that are down")
             .doesNotContain("\n");
       }

@@ -17,11 +17,7 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/**
- * What an application does with Kafka's Java client, in the part of its API that old and new
- * versions share, so that it can be loaded with either. Takes {@code bootstrap topic codec
- * group.protocol}.
- */
+/** An application of Kafka's Java client. It uses only the API that old and new versions share, so that it can be loaded with either. Arguments: {@code bootstrap topic codec group.protocol}. */
 public final class ClientScenario implements Consumer<String[]> {
   private static final int RECORDS = 2_000;
   private static final int PARTITIONS = 3;
@@ -45,7 +41,7 @@ public final class ClientScenario implements Consumer<String[]> {
     if (!written.equals(read)) {
       throw new AssertionError("written and read differ for " + topic);
     }
-    // The group has committed what it read: a second member finds nothing new but what comes now.
+    // The group has committed its offsets, so a second member gets only the new records.
     Map<Integer, List<String>> more = write(bootstrap, topic, codec);
     Map<Integer, List<String>> readNext =
         read(bootstrap, topic, "g-" + topic, groupProtocol, RECORDS);

@@ -10,7 +10,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Node;
 import org.junit.jupiter.api.Test;
 
-/** Three processes of the release form a cluster, and go on without the active controller. */
+/** Three processes of the release form a cluster and survive the loss of the active controller. */
 class ClusterIT {
   private static final int NODES = 3;
   private static final int TIMEOUT_SECONDS = 60;

@@ -30,17 +30,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Kafka 4.4's own tools as an operator of a cluster of three uses them. In order, since the last
- * ones stop nodes.
- */
+/** Kafka 4.4's tools against a cluster of three. The tests are ordered, since the last ones stop nodes. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("slow")
 class ClusterToolsIT {
   private static final int NODES = 3;
   private static final int TIMEOUT_SECONDS = 60;
 
-  /** They take what follows a command's name for its own. */
+  /** These tools need the bootstrap option before the subcommand. */
   private static final List<String> BOOTSTRAP_FIRST =
       List.of("MetadataQuorumCommand", "FeatureCommand");
 
@@ -61,7 +58,7 @@ class ClusterToolsIT {
     cluster.close();
   }
 
-  /** Runs a tool against all brokers; it is to succeed. */
+  /** Runs a tool against all brokers. It must succeed. */
   private static String tool(String tool, String... args) throws Exception {
     return ran(tool, args).requireSuccess().out();
   }
@@ -176,7 +173,7 @@ class ClusterToolsIT {
     assertThat(replicaVerification()).contains("max lag is 0");
   }
 
-  /** It never ends by itself: the line of its first look is what it has to tell. */
+  /** The tool never exits, so this returns its first report. */
   private static String replicaVerification() throws Exception {
     Process process =
         KafkaTool.builder(
@@ -400,13 +397,13 @@ class ClusterToolsIT {
         .contains("Valid replica already elected for partitions lacking-0");
   }
 
-  /** Of partition 0. */
+  /** Runs an election for partition 0. */
   private static String elect(String type, String topic) throws Exception {
     return tool(
         "LeaderElectionCommand", "--election-type", type, "--topic", topic, "--partition", "0");
   }
 
-  /** The tool itself refuses to begin it, so that it had been begun before the node went down. */
+  /** The tool refuses to start such a move, so the admin client does, as if it had started before the node went down. */
   private void aMoveToANodeThatIsDownIsCalledOff() throws Exception {
     String json = reassignment("stuck", "3").toString();
     Ran refused =
@@ -438,7 +435,7 @@ class ClusterToolsIT {
         .contains("No partition reassignments found.");
   }
 
-  /** Of two replicas the one that was in sync is gone, and the other is elected all the same. */
+  /** The in-sync one of two replicas is down, and the other is elected anyway. */
   @Test
   @Order(9)
   void anUncleanElectionIsAskedFor() throws Exception {

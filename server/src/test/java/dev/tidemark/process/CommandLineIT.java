@@ -95,14 +95,14 @@ class CommandLineIT {
     Ran.of(installation.command(environment, format), "").requireSuccess();
     Ran again = Ran.of(installation.command(environment, format), "").requireSuccess();
     assertThat(again.err()).as("it is there already").doesNotContain("preparing fast starts");
-    if (Runtime.version().feature() < 25) { // newer ones take that of the release wherever it is
+    if (Runtime.version().feature() < 25) { // newer JVMs use the release's archive at any path
       try (var made = Files.list(cache.resolve("tidemark"))) {
         assertThat(made).singleElement().satisfies(archive -> assertThat(archive).isNotEmptyFile());
       }
     }
   }
 
-  /** The flag with which the JVM does not start unless it can use its archive. */
+  /** The flag that makes the JVM fail if it cannot use its archive. */
   private static String failsWithoutArchive() {
     return Runtime.version().feature() >= 25 ? "-XX:AOTMode=on" : "-Xshare:on";
   }
@@ -113,7 +113,7 @@ class CommandLineIT {
     failsWith(
         1,
         tidemark("produce", "t", "--property", "transactional.id=x"),
-        "this command writes no transactions; leave it out");
+        "this command does not use transactions; remove it");
   }
 
   @Test
@@ -147,7 +147,7 @@ class CommandLineIT {
         line = lines.readLine();
       }
       assertThat(line).contains("node 1 of cluster ", "PLAINTEXT://127.0.0.1:", data.toString());
-      assertThat(server.toHandle().destroy()).as("asked to stop").isTrue(); // keeps our end open
+      assertThat(server.toHandle().destroy()).as("asked to stop").isTrue(); // keeps our end of the pipes open
       assertThat(lines.lines()).filteredOn(last -> last.contains("Tidemark stopped.")).hasSize(1);
       assertThat(server.waitFor()).isZero();
     }
@@ -172,7 +172,7 @@ class CommandLineIT {
   @Execution(ExecutionMode.CONCURRENT)
   void aPortThatTakesRightsIsNamed() throws Exception {
     Path first = Path.of("/proc/sys/net/ipv4/ip_unprivileged_port_start");
-    try (var lines = Files.newBufferedReader(first)) { // asked for less, such a file tells less
+    try (var lines = Files.newBufferedReader(first)) { // a smaller read of a /proc file returns only part of it
       Needed.of(Integer.parseInt(lines.readLine()) > 1, "ports for root alone");
     }
     failsWith(1, tidemark("dev", "--ephemeral", "--port", "1"), "no permission", "port above 1023");
@@ -225,7 +225,7 @@ class CommandLineIT {
         tidemark("dev", "--port", "0", "--data-dir", data.toString()),
         data.toString(),
         "permission",
-        "choose another folder");
+        "choose another directory");
   }
 
   @Test

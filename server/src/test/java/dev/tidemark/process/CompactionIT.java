@@ -19,7 +19,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Real clients on a compacted topic; Kafka's own tool on what compaction leaves. */
+/** Real clients use a compacted topic, and Kafka's dump tool reads the compacted files. */
 @Tag("slow")
 class CompactionIT {
   private static final int KEYS = 100;

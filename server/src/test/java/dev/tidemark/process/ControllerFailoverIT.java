@@ -20,17 +20,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Three brokers and three separate controllers with the shipped timeouts lose the active controller
- * again and again. The producer does not retry, so every error counts.
- */
+/** Three brokers and three separate controllers with the default timeouts repeatedly lose the active controller. The producer does not retry, so every error counts. */
 @Tag("nightly")
 class ControllerFailoverIT {
   private static final int ROUNDS = Integer.getInteger("tidemark.failover.rounds", 20);
   private static final int CONTROLLERS = 3;
   private static final int BROKERS = 3;
 
-  /** An election, and the session in which the next controller must hear from every broker. */
+  /** Covers an election, and the session in which every broker must reach the next controller. */
   private static final long OBSERVED_NS = TimeUnit.SECONDS.toNanos(6);
 
   private final List<NodeUnderTest> nodes = new ArrayList<>();
@@ -85,7 +82,8 @@ class ControllerFailoverIT {
 
         assertThat(failedWrites).isEmpty();
         assertThat(activeController(admin)).as(name).isNotEqualTo(active.id());
-        // A fencing takes the broker's leaderships, and each partition begins on another broker.
+        // Fencing would move a broker's leaderships, and each partition starts on a different
+        // broker.
         assertThat(admin.describeTopics(List.of("t")).allTopicNames().get().get("t").partitions())
             .as(name)
             .allMatch(NodeCluster::isComplete)
@@ -142,7 +140,7 @@ class ControllerFailoverIT {
     }
   }
 
-  /** Returns whether no write has failed. */
+  /** Returns whether all writes succeeded. */
   private boolean writeToAll(KafkaProducer<String, String> producer, String round) {
     int failedBefore = failedWrites.size();
     for (int partition = 0; partition < BROKERS; partition++) {
@@ -163,7 +161,7 @@ class ControllerFailoverIT {
     return admin.describeMetadataQuorum().quorumInfo().get().leaderId();
   }
 
-  /** The next fault must find a whole quorum. */
+  /** The next fault needs all voters to be caught up. */
   private static void awaitCaughtUp(Admin admin, NodeUnderTest voter) throws Exception {
     long committed = admin.describeMetadataQuorum().quorumInfo().get().highWatermark();
     Await.until(

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** What was acknowledged is there after the process was killed. */
+/** Acknowledged records survive a kill of the process. */
 class CrashIT {
   private static final int LINES = 100_000;
 
@@ -75,7 +75,7 @@ class CrashIT {
                 });
       }
       broker.kill();
-      producer.close(Duration.ZERO); // nobody answers what is still on its way
+      producer.close(Duration.ZERO); // the requests in flight get no response
     }
     try (BrokerUnderTest again = BrokerUnderTest.start(data)) {
       int expected = acknowledged.get();
@@ -102,7 +102,7 @@ class CrashIT {
     assertThat(dumpFindsNothingWrong(data)).contains("baseOffset: 0 ");
   }
 
-  /** Returns what Kafka's tool tells of all files of partitions. */
+  /** Runs Kafka's dump tool on all partition files and returns its output. */
   static String dumpFindsNothingWrong(Path data) throws Exception {
     String told;
     try (Stream<Path> all = Files.walk(data)) {

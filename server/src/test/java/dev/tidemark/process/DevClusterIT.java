@@ -25,7 +25,7 @@ class DevClusterIT {
       throws Exception {
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
       assertThat(admin.describeCluster().nodes().get()).hasSize(replicas);
-      // By the controller's own answer: a broker that is asked next may not know the topic yet.
+      // Uses the controller's response, because the next broker may not know the topic yet.
       var created = admin.createTopics(List.of(new NewTopic("t", -1, (short) -1)));
       assertThat(created.replicationFactor("t").get()).isEqualTo(replicas);
       assertThat(created.config("t").get().get(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG).value())
@@ -60,7 +60,7 @@ class DevClusterIT {
     }
   }
 
-  /** They know each other by their addresses, which must be the same after a restart. */
+  /** Voters know each other by address, so the addresses must not change on a restart. */
   @Test
   void threeVotersStartStopAndStartAgain() throws Exception {
     Path data = installation.newFolder("data");
@@ -71,7 +71,7 @@ class DevClusterIT {
       assertThat(cluster.log())
           .doesNotContain("ERROR")
           .doesNotContain("Exception")
-          .doesNotContain("does not answer"); // the last ones still had their controllers
+          .doesNotContain("does not respond"); // the last brokers to stop still had their controllers
     }
     for (int id = 1; id <= 4; id++) {
       assertThat(data.resolve("broker-" + id).resolve(".kafka_cleanshutdown")).exists();
@@ -87,7 +87,7 @@ class DevClusterIT {
                 Map.of(), "dev", "--data-dir", data.toString(), "--brokers", "4", "--voters", "1"),
             "");
     assertThat(other.exitCode()).isEqualTo(1);
-    assertThat(other.err()).contains(data.toString(), "3 voting controllers");
+    assertThat(other.err()).contains(data.toString(), "with 3 voters");
   }
 
   @Test

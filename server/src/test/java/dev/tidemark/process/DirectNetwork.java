@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/** All nodes on 127.0.0.1, each with one listener for clients and brokers, and nothing between. */
+/** Connects all nodes directly on 127.0.0.1, each with one listener for clients and brokers. */
 final class DirectNetwork implements NodeNetwork {
   private static final String HOST = "127.0.0.1:";
 
@@ -15,7 +15,7 @@ final class DirectNetwork implements NodeNetwork {
     this(FreePorts.take(2 * count));
   }
 
-  /** {@code ports} has those of all brokers, then those of all controllers. */
+  /** {@code ports} lists the brokers' ports, then the controllers'. */
   DirectNetwork(List<Integer> ports) {
     this.count = ports.size() / 2;
     this.ports = ports;

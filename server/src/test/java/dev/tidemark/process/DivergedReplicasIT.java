@@ -18,7 +18,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What operators see of replicas that differ, on three processes. */
+/** How diverged replicas appear to operators, on three processes. */
 @Tag("slow")
 class DivergedReplicasIT {
   private static final String CONFIG =

@@ -23,7 +23,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Configs and features that are changed while the release runs, with Kafka's own clients. */
+/** Changes configs and features of a running release with Kafka's clients. */
 @Tag("slow")
 class DynamicConfigsIT {
   private static final ConfigResource BROKER = new ConfigResource(ConfigResource.Type.BROKER, "1");

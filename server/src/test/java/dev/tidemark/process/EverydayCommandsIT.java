@@ -46,7 +46,7 @@ class EverydayCommandsIT {
     assertThat(ran.err()).contains(message);
   }
 
-  /** Commands ask any broker, and each applies the metadata in its own time. */
+  /** A command may reach any broker, and each applies metadata at its own pace. */
   private static void awaitOnAll(String line, String text) throws Exception {
     for (NodeUnderTest node : cluster.nodes()) {
       cluster.await(
@@ -64,7 +64,7 @@ class EverydayCommandsIT {
             cluster.bootstrap(), "a\nb\nc\n", "produce lines -p 1 -H id=7 -H q=x=y")
         .requireSuccess();
 
-    // The variable stands for --bootstrap-server.
+    // The variable replaces --bootstrap-server.
     ProcessBuilder consume =
         Installation.get()
             .command(
@@ -179,7 +179,7 @@ class EverydayCommandsIT {
     awaitOnAll("contract", "needing");
     assertThat(json("topic describe avoiding").findValues("replicas").toString())
         .doesNotContain("3");
-    assertRefused("broker drain 2", "drained ones do not count");
+    assertRefused("broker drain 2", "drained brokers do not count");
 
     run("config unset --broker 3 cordoned.log.dirs");
     run("topic create spread -p 6 -r 2");

@@ -39,7 +39,7 @@ import org.apache.kafka.storage.internals.log.LogDirFailureChannel;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What Kafka's own classes and tools read in our files. */
+/** Kafka's classes and tools can read our files. */
 class FilesForKafkaTest {
   private static final TopicPartition FIRST = new TopicPartition("kept", 0);
   private static final TopicPartition SECOND = new TopicPartition("kept", 1);
@@ -63,8 +63,7 @@ class FilesForKafkaTest {
     assertThat(marker.read()).as("it can be read").isPresent();
 
     File partition = folder.resolve("kept-0").toFile();
-    // Epochs from below the log start stay known for replicas; Kafka drops them when it opens a
-    // log.
+    // Epochs below the log start are kept for replicas; Kafka drops them when it opens a log.
     assertThat(
             new LeaderEpochCheckpointFile(LeaderEpochCheckpointFile.newFile(partition), failures)
                 .read())

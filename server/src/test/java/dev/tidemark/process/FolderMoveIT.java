@@ -25,7 +25,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A partition moves between data folders under a real producer, asked by a real Admin. */
+/** An admin client moves a partition between log directories while a real producer writes. */
 @Tag("slow")
 class FolderMoveIT {
   private static final TopicPartition PARTITION = new TopicPartition("moving", 0);
@@ -110,7 +110,7 @@ class FolderMoveIT {
         .isEqualTo(IntStream.range(0, RECORDS).mapToObj(i -> "" + i).toList());
   }
 
-  /** Where the partition lies for good. */
+  /** The log directory of the partition's current log, as opposed to a future one. */
   private static String folderOf(Admin admin) throws Exception {
     Map<String, LogDirDescription> dirs =
         admin.describeLogDirs(List.of(1)).allDescriptions().get().get(1);

@@ -6,21 +6,18 @@ import java.net.ServerSocket;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/**
- * Ports of this machine that nobody uses. They lie below the ephemeral range, in which any outgoing
- * connection could take one before its node listens, or while that node restarts.
- */
+/** Finds unused local ports. They are below the ephemeral range, where an outgoing connection could take one before its node listens or while the node restarts. */
 public final class FreePorts {
   private static final int FIRST = 21_000;
   private static final int RANGE = 8_000;
   private static final int ATTEMPTS = 100;
 
-  /** JVMs that run at the same time start far apart, though their ids are close. */
+  /** Concurrent JVMs start far apart, although their process ids are close. */
   private static int next = (int) (ProcessHandle.current().pid() * 997 % RANGE);
 
   private FreePorts() {}
 
-  /** Ports that follow one another. */
+  /** Returns consecutive ports. */
   public static synchronized List<Integer> take(int count) throws IOException {
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       List<Integer> ports = IntStream.range(FIRST + next, FIRST + next + count).boxed().toList();

@@ -55,8 +55,8 @@ class FullDiskIT {
       assertThat(broker.log().lines().filter(line -> line.contains("ERROR")))
           .singleElement()
           .asString()
-          .contains("tides-0 takes no more writes", "No space left", "Free some space");
-      assertThat(broker.log()).contains("tides-0 takes writes again").doesNotContain("\tat ");
+          .contains("tides-0 rejects writes:", "No space left", "Free some space");
+      assertThat(broker.log()).contains("tides-0 accepts writes again").doesNotContain("\tat ");
       broker.kill();
 
       try (BrokerUnderTest again = BrokerUnderTest.start(volume.root().resolve("data"))) {
@@ -78,10 +78,7 @@ class FullDiskIT {
     }
   }
 
-  /**
-   * Starts and kills, so that there is no clean marker whose page would do, until what a start adds
-   * to the metadata log does not fit in the log's last page, which a full disk leaves it.
-   */
+  /** Starts and kills the broker until the next start's metadata records do not fit in the log's last page, which stays writable on a full disk. A kill leaves no clean shutdown marker, whose page the next start could reuse. */
   private static void startUntilTheNextOneNeedsRoom(Path data) throws Exception {
     Path log = data.resolve("__cluster_metadata-0/00000000000000000000.log");
     BrokerUnderTest.start(data).kill();
@@ -106,7 +103,7 @@ class FullDiskIT {
           .cause()
           .isInstanceOf(KafkaStorageException.class);
       assertThat(broker.awaitExit()).isEqualTo(1);
-      assertThat(broker.log().lines().filter(line -> line.contains("The broker stops")))
+      assertThat(broker.log().lines().filter(line -> line.contains("Shutting down the broker")))
           .singleElement()
           .asString()
           .contains(data.toString(), "holds the metadata log", "unmounted or replaced");

@@ -13,10 +13,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/**
- * The packed release, unpacked once per test run into a read-only folder whose path has spaces, and
- * used by an ordinary user: what runs there runs anywhere.
- */
+/** The packed release, unpacked once per test run into a read-only directory whose path has spaces, and run by an unprivileged user. These are the least favorable conditions. */
 public final class Installation {
   private static final int NOBODY = 65534;
   private static final int SIGINT = 2;
@@ -55,7 +52,7 @@ public final class Installation {
     }
   }
 
-  /** As a user's first start does. It pays off only in runs that start many processes. */
+  /** Creates the class archive, as a user's first start does. It pays off only in runs that start many processes. */
   private void makeClassArchive() throws IOException {
     run("mkdir", "-m", "777", cache().toString());
     run(
@@ -86,21 +83,21 @@ public final class Installation {
     return home;
   }
 
-  /** An empty folder that the ordinary user may write to. */
+  /** Creates an empty directory that the unprivileged user may write to. */
   public Path newFolder(String name) throws IOException {
     Path folder = Files.createTempDirectory(work, name + "-");
     run("chmod", "777", folder.toString());
     return folder;
   }
 
-  /** A process of bin/tidemark as an ordinary user without a home; not started yet. */
+  /** Builds a bin/tidemark process that runs as an unprivileged user without a home directory. */
   public ProcessBuilder command(Map<String, String> environment, String... args) {
     List<String> command = new ArrayList<>();
     if (ignoresInterrupts()) {
       command.addAll(List.of("env", "--default-signal=INT"));
     }
     if (isRoot()) {
-      // Root may write to read-only folders: it would prove nothing.
+      // Root can write to read-only directories, so running as root would prove nothing.
       command.addAll(
           List.of("setpriv", "--reuid", "" + NOBODY, "--regid", "" + NOBODY, "--clear-groups"));
     }
@@ -120,10 +117,7 @@ public final class Installation {
     return builder;
   }
 
-  /**
-   * Whether SIGINT is ignored here, and so by what is started from here: a shell without job
-   * control starts like this what it starts in the background.
-   */
+  /** Whether this process, and therefore its children, ignore SIGINT. A shell without job control starts background jobs that way. */
   private static boolean ignoresInterrupts() {
     try (Stream<String> lines = Files.lines(Path.of("/proc/self/status"))) {
       return lines

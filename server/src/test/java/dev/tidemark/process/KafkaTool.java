@@ -11,7 +11,7 @@ public final class KafkaTool {
     return Ran.of(builder(tool, args), input).requireSuccess();
   }
 
-  /** For one that does not end by itself. */
+  /** For a tool that does not exit by itself. */
   static ProcessBuilder builder(String tool, String... args) {
     List<String> command = new ArrayList<>();
     command.add(System.getProperty("java.home", "") + "/bin/java");

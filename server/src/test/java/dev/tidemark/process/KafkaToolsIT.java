@@ -7,7 +7,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Kafka 4.4's own tools as an operator uses them. */
+/** Kafka 4.4's tools, as an operator uses them. */
 @Tag("slow")
 class KafkaToolsIT {
   private static BrokerUnderTest broker;

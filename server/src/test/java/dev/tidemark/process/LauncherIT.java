@@ -16,9 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * The script {@code bin/tidemark} in a checkout and a release whose JDK and Maven are stand-ins.
- */
+/** Runs {@code bin/tidemark} in a checkout and in a release, with a fake JDK and Maven. */
 @Tag("slow")
 class LauncherIT {
   private static final String BUILDING = "building; the first time takes some minutes";
@@ -55,7 +53,7 @@ class LauncherIT {
     return Files.exists(bin) ? bin : Path.of("/usr/bin", tool);
   }
 
-  /** A JDK whose java says only where it is. */
+  /** A fake JDK whose java only prints its location. */
   private Path jdk(String name, int version) throws IOException {
     Path folder = work.resolve(name);
     Files.createDirectories(folder.resolve("bin"));
@@ -129,7 +127,7 @@ class LauncherIT {
     assertThat(ran.out()).isEqualTo("run by " + jdk + "/bin/java\n");
   }
 
-  /** Apple's /usr/bin/java runs $JAVA_HOME/bin/java, and so itself for ever if that is /usr. */
+  /** Apple's /usr/bin/java runs $JAVA_HOME/bin/java, so it loops forever if JAVA_HOME is /usr. */
   @Test
   void theDirectoryAboveAStubIsNotTakenForAJdk() throws Exception {
     Path usr = work.resolve("usr");

@@ -26,7 +26,7 @@ class LeaseOffReadsIT {
       client.write(new ProducerRecord<>(ORDERS.topic(), new byte[1]));
       assertThat(client.read(ORDERS, 0, Consistency.linearizable()).records()).hasSize(1);
 
-      // Node 1 cannot tell this from being cut off and replaced.
+      // Node 1 cannot distinguish this from being partitioned and replaced.
       cluster.node(2).kill();
       cluster.node(3).kill();
 

@@ -11,12 +11,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The way on which one node calls a listener of another: a proxy at an address of its own. While a
- * direction is cut nothing gets through in it, neither bytes nor the end of a connection, and new
- * connections are taken and go no further; what is held back goes on when the cut is healed. As
- * soon as no process is there, a call is refused, as the system of that node would do it.
- */
+/** A proxy, at its own address, for the connections from one node to a listener of another. A cut direction passes neither bytes nor a close, and new connections are accepted but not forwarded. Held data is delivered when the cut is healed. While the target has no process, connections are refused, as its kernel would do. */
 final class Link {
   private static final int BUFFER_BYTES = 64 * 1024;
 
@@ -30,21 +25,23 @@ final class Link {
   private boolean answersCut;
 
   /**
-   * @param at where the caller calls
-   * @param toPort the port of 127.0.0.1 where the other node listens
-   */
+ * Creates a link.
+ *
+ * @param at the address that the calling node connects to
+ * @param toPort the target's port on 127.0.0.1
+ */
   Link(String at, int atPort, int toPort) {
     this.at = new InetSocketAddress(at, atPort);
     this.to = new InetSocketAddress(InetAddress.getLoopbackAddress(), toPort);
   }
 
-  /** Whether there is a process at the other end. */
+  /** Sets whether the target has a process. */
   synchronized void setAlive(boolean alive) throws IOException {
     this.alive = alive;
     listenIfNeeded();
   }
 
-  /** Whether what the caller sends is held back, and what the called node sends. */
+  /** Sets which directions are held back: from the caller, and from the target. */
   synchronized void cut(boolean calls, boolean answers) throws IOException {
     callsCut = calls;
     answersCut = answers;
@@ -66,7 +63,7 @@ final class Link {
     notifyAll();
   }
 
-  /** Where a link is cut nobody hears a refusal either. */
+  /** Keeps listening while the link is cut, because a refusal would not get through either. */
   private void listenIfNeeded() throws IOException {
     boolean needed = !closed && (alive || callsCut || answersCut);
     ServerSocket socket = listening;
@@ -83,7 +80,7 @@ final class Link {
     }
   }
 
-  /** The system takes calls for a closed socket as long as a thread still waits for one there. */
+  /** The kernel accepts connections for a closed socket as long as a thread is blocked in accept. */
   private void awaitRefusals() {
     try {
       requireNonNull(accepting).join();
@@ -120,7 +117,7 @@ final class Link {
       var unused = daemon(() -> pass(called, caller, false));
       pass(caller, called, true);
     } catch (IOException e) {
-      close(caller); // nobody listens there, not yet or no more
+      close(caller); // the target is not listening
     }
   }
 
@@ -134,7 +131,7 @@ final class Link {
         out.write(buffer, 0, read);
       }
     } catch (IOException e) {
-      // One of them went away, of which the other is to hear like of an end in order.
+      // One side disconnected; the other sees a normal close.
     }
     try {
       awaitPassage(calls);

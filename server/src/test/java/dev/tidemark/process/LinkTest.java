@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a link lets through, and what not. */
+/** Tests which traffic a link forwards. */
 class LinkTest {
   private static final String AT = "127.77.99.98";
   private static final int NOTHING_COMES_MS = 200;
@@ -105,7 +105,7 @@ class LinkTest {
 
   @Test
   void whereNoProcessIsCallsAreRefused() throws IOException {
-    for (int i = 0; i < ENDS; i++) { // a port may stay open for a moment after its socket's end
+    for (int i = 0; i < ENDS; i++) { // a port may stay open for a moment after its socket is closed
       link.setAlive(false);
       assertThatThrownBy(this::call).isInstanceOf(ConnectException.class);
       link.setAlive(true);

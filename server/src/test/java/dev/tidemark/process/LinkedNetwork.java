@@ -16,12 +16,7 @@ import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
-/**
- * Nodes between which each way can be cut by itself. Brokers and controllers are called by names,
- * and a JVM can be given a hosts file of its own: so the same name is another address of
- * 127.0.0.0/8 for each node, behind which stands a {@link Link}. Clients call the nodes at
- * 127.0.0.1, over another listener, which no cut concerns.
- */
+/** A network in which each direction between two nodes can be cut separately. Nodes address each other by name, and each JVM has its own hosts file, so a name resolves to a different {@link Link} in 127.0.0.0/8 for each node. Clients connect to another listener at 127.0.0.1, which cuts do not affect. */
 public final class LinkedNetwork implements NodeNetwork {
   private static final String HOST = "127.0.0.1";
 
@@ -30,7 +25,7 @@ public final class LinkedNetwork implements NodeNetwork {
   private final Map<Way, Link> links = new TreeMap<>();
   private final Map<Integer, Path> hosts = new TreeMap<>();
 
-  /** From one node to a listener of another. */
+  /** The route from one node to a listener of another. */
   private record Way(int from, int to, boolean control) implements Comparable<Way> {
     @Override
     public int compareTo(Way other) {
@@ -52,7 +47,7 @@ public final class LinkedNetwork implements NodeNetwork {
     }
   }
 
-  /** Whether this system has the addresses for it: Linux has all of 127.0.0.0/8. */
+  /** Whether this system has the necessary addresses. Linux has all of 127.0.0.0/8. */
   public static boolean isPossible() {
     try {
       new ServerSocket(0, 1, InetAddress.getByName(address(1, 2))).close();
@@ -70,7 +65,7 @@ public final class LinkedNetwork implements NodeNetwork {
     return new Link(address(from, to), port, port);
   }
 
-  /** In a folder without spaces, which TIDEMARK_JVM_OPTS could not tell. */
+  /** Writes the hosts file to a path without spaces, which TIDEMARK_JVM_OPTS could not express. */
   private Path hostsOf(int from) throws IOException {
     Path file = Files.createTempFile("tidemark-hosts-", "");
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
@@ -133,7 +128,7 @@ public final class LinkedNetwork implements NodeNetwork {
     return HOST + ":" + clientPort(id);
   }
 
-  /** A call is taken from now on, though it comes to nothing before the process listens. */
+  /** Accepts connections from now on, although they fail until the process listens. */
   @Override
   public void starting(int id) throws IOException {
     setAlive(id, true);
@@ -156,13 +151,13 @@ public final class LinkedNetwork implements NodeNetwork {
     }
   }
 
-  /** Nothing that one node sends gets to the other any more. */
+  /** Blocks all traffic from one node to the other. */
   public void cutOneWay(int from, int to) throws IOException {
     cut(from, to, false);
     cut(from, to, true);
   }
 
-  /** Nothing gets from one node to the other any more, and nothing back. */
+  /** Blocks all traffic between two nodes. */
   public void cut(int one, int other) throws IOException {
     cutOneWay(one, other);
     cutOneWay(other, one);
@@ -174,14 +169,14 @@ public final class LinkedNetwork implements NodeNetwork {
     cut(other, one, false);
   }
 
-  /** Nothing gets to or from any other node. */
+  /** Blocks all traffic between a node and the others. */
   public void isolate(int id) throws IOException {
     for (int other : othersThan(id)) {
       cut(id, other);
     }
   }
 
-  /** The node neither reaches another's controller nor is its own one reached. */
+  /** Cuts the node from the other controllers, and its own controller from the other nodes. */
   public void cutFromControllers(int id) throws IOException {
     for (int other : othersThan(id)) {
       cut(id, other, true);
@@ -205,7 +200,7 @@ public final class LinkedNetwork implements NodeNetwork {
     return links.values().stream().anyMatch(Link::callsAreCut);
   }
 
-  /** All links are whole; what was held back goes on. */
+  /** Restores all links and delivers the held data. */
   public void heal() throws IOException {
     for (Link link : links.values()) {
       link.cut(false, false);

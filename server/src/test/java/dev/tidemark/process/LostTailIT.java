@@ -28,7 +28,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a killed leader had acknowledged with acks=1 alone is known, shown and dropped. */
+/** Records that only a killed leader had acknowledged, with acks=1, are listed, shown and dropped. */
 @Tag("slow")
 class LostTailIT {
   private static final int TIMEOUT_SECONDS = 60;
@@ -59,10 +59,7 @@ class LostTailIT {
     }
   }
 
-  /**
-   * The first of them may be on their way to the follower, which the kernel hands over when it goes
-   * on; so what is lost is what the new leader does not have.
-   */
+  /** The first records may already be in the frozen follower's socket buffer, so the lost ones are those that the new leader lacks. */
   static void loseATail(NodeCluster cluster) throws Exception {
     cluster
         .admin()
@@ -125,7 +122,7 @@ class LostTailIT {
       Ran early = cluster.run("lost-tail", "show", open.at("/0/id").asText());
       assertThat(early.exitCode()).isEqualTo(1);
       assertThat(early.err())
-          .contains("what broker 1 had is not known before it comes back", "drop");
+          .contains("the records of broker 1 are unknown until it rejoins", "drop");
 
       cluster.node(1).start();
       cluster.node(1).awaitReady();

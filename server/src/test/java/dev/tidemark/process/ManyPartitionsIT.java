@@ -21,16 +21,13 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Ten thousand partitions on one node. What is promised is measured alone on a machine (see
- * docs/performance.md); here bounds are several times as wide, since a build shares its machine.
- */
+/** Ten thousand partitions on one node. The documented figures are measured on an idle machine (see docs/performance.md). The bounds here are several times wider, since a build shares its machine. */
 @Tag("slow")
 class ManyPartitionsIT {
   private static final String TOPIC = "many";
   private static final int PARTITIONS = 10_000;
 
-  /** Files that a broker has open with no partition at all, jars among them, and some more. */
+  /** The files that a broker without partitions has open, including jars, plus a margin. */
   private static final int FEW_FILES = 150;
 
   private static final long CREATED_WITHIN_MS = 30_000;
@@ -60,8 +57,8 @@ class ManyPartitionsIT {
       assertThat(third.readyAfterMs()).isLessThan(READY_AFTER_KILL_WITHIN_MS);
       assertEnds(third, 2);
     }
-    // So many files that the end of all tests would wait for them. Without a timeout: how long
-    // the file system takes to delete them says nothing of the broker.
+    // Deletes the many files here, so that the end of the test run does not wait for them. There is
+    // no timeout, because the file system's speed says nothing about the broker.
     assertThat(new ProcessBuilder("rm", "-rf", data.toString()).start().waitFor()).isZero();
   }
 
@@ -126,7 +123,7 @@ class ManyPartitionsIT {
     }
   }
 
-  /** Polls: nothing tells when the broker closes files that idle. */
+  /** Polls, because nothing signals when the broker closes idle files. */
   private static void awaitFewOpenFiles(BrokerUnderTest broker) throws Exception {
     long giveUpNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(90);
     int open = openFiles(broker);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Snapshots of the metadata log are such as Kafka's own tools read. */
+/** Kafka's tools can read the snapshots of the metadata log. */
 @Tag("slow")
 class MetadataSnapshotIT {
   @TempDir Path data;

@@ -22,9 +22,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * What an operator sees of faults in three real processes. Broker 2 leads, and broker 1 is watched.
- */
+/** How faults in three real processes appear to an operator. Broker 2 leads, and broker 1 is watched. */
 @Tag("slow")
 class MonitoringIT {
   private final List<String> targets = new ArrayList<>();
@@ -115,7 +113,7 @@ class MonitoringIT {
     assertThat(doctor(cluster)).contains("broker-fenced broker 3", "apply-below-write orders-0");
     prometheus.await("kafka_cluster_partition_insyncreplicascount{topic='orders'} == 2");
     cluster.node(3).thaw();
-    // Asks the leader, because the thawed broker's old metadata still has the full ISR.
+    // Queries the leader, because the thawed broker's old metadata still has the full ISR.
     prometheus.await("kafka_cluster_partition_insyncreplicascount{topic='orders'} == 3");
   }
 

@@ -21,7 +21,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/** Nodes that are brokers and voters, each in a process of its own. */
+/** A cluster of combined broker and controller nodes, each in its own process. */
 public final class NodeCluster implements AutoCloseable {
 
   private final List<NodeUnderTest> nodes;
@@ -53,10 +53,7 @@ public final class NodeCluster implements AutoCloseable {
     return startFormatted(nodes, network, security);
   }
 
-  /**
-   * As the test JVM has them. In a short run, nodes that restart often would spend the machine on
-   * the optimizing compiler; the nightly profile leaves it on.
-   */
+  /** The test JVM's compiler options. In a short run, nodes that restart often would spend most CPU time in the optimizing compiler. The nightly profile leaves it on. */
   public static String compilerOptions() {
     return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(option -> option.startsWith("-XX:TieredStopAtLevel"))
@@ -70,22 +67,22 @@ public final class NodeCluster implements AutoCloseable {
         : security.clientConfigs(bootstrap(), user);
   }
 
-  /** Formats and starts so many nodes, and waits until all say that they are ready. */
+  /** Formats and starts this many nodes, and waits until all are ready. */
   public static NodeCluster start(int count) throws Exception {
     return start(count, "");
   }
 
-  /** The same with more lines for the server.properties of each. */
+  /** Starts a cluster with additional lines in each server.properties. */
   public static NodeCluster start(int count, String more) throws Exception {
     return start(count, new DirectNetwork(count), more);
   }
 
-  /** The same, of nodes whose {@link #links} can be cut. */
+  /** Starts a cluster whose {@link #links} can be cut. */
   public static NodeCluster startLinked(int count) throws Exception {
     return startLinked(count, "");
   }
 
-  /** The same with more lines for the server.properties of each. */
+  /** Starts a linked cluster with additional lines in each server.properties. */
   public static NodeCluster startLinked(int count, String more) throws Exception {
     return start(count, new LinkedNetwork(count), more);
   }
@@ -188,7 +185,7 @@ public final class NodeCluster implements AutoCloseable {
     return nodes;
   }
 
-  /** What is between the nodes; of a cluster that was started with links. */
+  /** The network between the nodes. The cluster must have been started with links. */
   public LinkedNetwork links() {
     if (network instanceof LinkedNetwork linked) {
       return linked;
@@ -204,7 +201,7 @@ public final class NodeCluster implements AutoCloseable {
     return admin;
   }
 
-  /** Where the controllers are asked, of all nodes. */
+  /** The controller addresses of all nodes. */
   public String controllers() {
     return nodes.stream()
         .map(node -> network.controller(node.id()))
@@ -215,7 +212,7 @@ public final class NodeCluster implements AutoCloseable {
     return nodes.stream().map(NodeUnderTest::bootstrap).collect(Collectors.joining(","));
   }
 
-  /** Runs {@code bin/tidemark} with these words and the cluster's addresses. */
+  /** Runs {@code bin/tidemark} with these arguments and the cluster's addresses. */
   public Ran run(String... command) throws Exception {
     List<String> words = new ArrayList<>(List.of(command));
     words.addAll(List.of("--bootstrap-server", bootstrap()));
@@ -239,7 +236,7 @@ public final class NodeCluster implements AutoCloseable {
     }
   }
 
-  /** What a command tells with {@code --format json}; it must succeed. */
+  /** Returns a command's output with {@code --format json}. The command must succeed. */
   JsonNode json(String... command) throws Exception {
     List<String> words = new ArrayList<>(List.of(command));
     words.addAll(List.of("--format", "json"));
@@ -247,7 +244,7 @@ public final class NodeCluster implements AutoCloseable {
     return new ObjectMapper().readTree(ran.out());
   }
 
-  /** Waits until all nodes are brokers that serve. */
+  /** Waits until all nodes serve as brokers. */
   public void awaitBrokers() throws Exception {
     await("all brokers", () -> admin.describeCluster().nodes().get().size() == nodes.size());
   }
@@ -277,7 +274,7 @@ public final class NodeCluster implements AutoCloseable {
     return admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic);
   }
 
-  /** Waits until that holds, and then for all brokers to know as much as the one that said so. */
+  /** Waits until the condition holds, and then until all brokers have applied the same metadata. */
   void await(String what, Callable<Boolean> condition) throws Exception {
     try {
       Await.until(what, condition);
@@ -287,7 +284,7 @@ public final class NodeCluster implements AutoCloseable {
     awaitMetadata();
   }
 
-  /** What the nodes have printed. */
+  /** The output of all nodes. */
   public String logs() throws Exception {
     StringBuilder all = new StringBuilder();
     for (NodeUnderTest node : nodes) {
@@ -296,7 +293,7 @@ public final class NodeCluster implements AutoCloseable {
     return all.toString();
   }
 
-  /** Ends all nodes in order, one after the other, so that their files can be looked at. */
+  /** Shuts the nodes down cleanly, one after the other, so that their files can be inspected. */
   public void stopAll() throws Exception {
     for (NodeUnderTest node : nodes) {
       node.stop();

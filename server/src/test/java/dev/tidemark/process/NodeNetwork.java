@@ -6,18 +6,18 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** Where the nodes of a cluster listen, and what each knows of the others. */
+/** The addresses on which a cluster's nodes listen and reach each other. */
 interface NodeNetwork extends AutoCloseable {
-  /** The lines of a node's server.properties that say so. */
+  /** The lines of a node's server.properties that set these addresses. */
   String properties(int id);
 
-  /** More environment of a node's process. */
+  /** Additional environment variables for a node's process. */
   Map<String, String> environment(int id);
 
-  /** The host and port at which controllers and brokers call the node's controller. */
+  /** The host and port at which other nodes reach this node's controller. */
   String controller(int id);
 
-  /** Those of nodes 1 to {@code count}, as controller.quorum.bootstrap.servers. */
+  /** The controller addresses of nodes 1 to {@code count}, as controller.quorum.bootstrap.servers. */
   default String controllers(int count) {
     return IntStream.rangeClosed(1, count).mapToObj(this::controller).collect(joining(","));
   }
@@ -28,7 +28,7 @@ interface NodeNetwork extends AutoCloseable {
   /** The node's process is about to start. */
   void starting(int id) throws IOException;
 
-  /** The node's process is gone. */
+  /** The node's process has exited. */
   void ended(int id);
 
   @Override

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A {@code tidemark server} of the release as one node of a cluster, broker and controller. */
+/** A {@code tidemark server} process of the release: one combined node of a cluster. */
 public final class NodeUnderTest {
   private static final int TIMEOUT_SECONDS = 120;
   private static final int KILLED_BY_SIGTERM = 143;
@@ -37,9 +37,10 @@ public final class NodeUnderTest {
   private @Nullable Process process;
 
   /**
-   * @param more lines for its server.properties, in which {@code {id}} stands for its id and {@code
-   *     {data}} for its {@link #dataFolder}
-   */
+ * Creates a node.
+ *
+ * @param more lines for its server.properties, in which {@code {id}} stands for its id and {@code {data}} for its {@link #dataFolder}
+ */
   NodeUnderTest(int id, Path folder, NodeNetwork network, String more) throws IOException {
     this.id = id;
     this.network = network;
@@ -63,7 +64,7 @@ public final class NodeUnderTest {
                 more.replace("{id}", "" + id).replace("{data}", dataFolder().toString())));
   }
 
-  /** A node that is a whole cluster; later lines of a properties file override earlier ones. */
+  /** Creates a standalone node. Later lines of a properties file override earlier ones. */
   static NodeUnderTest standalone(Installation installation, NodeNetwork network, String more)
       throws Exception {
     String config =
@@ -145,12 +146,12 @@ public final class NodeUnderTest {
     return config;
   }
 
-  /** Starts the process, which needs a while until it serves. */
+  /** Starts the process without waiting until it serves. */
   public void start() throws IOException {
     start(command -> {});
   }
 
-  /** The same with a changed command or environment. */
+  /** Starts the process with a changed command or environment. */
   void start(Consumer<ProcessBuilder> change) throws IOException {
     assertThat(isRunning()).as("node %d runs", id).isFalse();
     logBefore = log().length();
@@ -166,7 +167,7 @@ public final class NodeUnderTest {
     process = command.start();
   }
 
-  /** Waits for the line that says so. */
+  /** Waits for the ready line. */
   public void awaitReady() throws Exception {
     long giveUpNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
     while (!saysReady()) {
@@ -181,7 +182,7 @@ public final class NodeUnderTest {
     return log().substring(logBefore).contains(READY);
   }
 
-  /** What it has printed in all its runs. */
+  /** The output of all of this node's runs. */
   String log() throws IOException {
     return Files.readString(log);
   }
@@ -202,7 +203,7 @@ public final class NodeUnderTest {
     return started;
   }
 
-  /** As kill -9 does; without effect on a node that does not run. */
+  /** Kills the process, as kill -9 does. Does nothing if it is not running. */
   public void kill() throws InterruptedException {
     if (process != null) {
       assertThat(process.destroyForcibly().waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
@@ -210,7 +211,7 @@ public final class NodeUnderTest {
     }
   }
 
-  /** SIGTERM, which it is to follow with exit code 0 unless it comes before it serves. */
+  /** Sends SIGTERM. The exit code must be 0, unless the node was not serving yet. */
   public void stop() throws Exception {
     boolean serves = saysReady();
     running().destroy();
@@ -223,7 +224,7 @@ public final class NodeUnderTest {
     }
   }
 
-  /** It does nothing until {@link #thaw}. */
+  /** Suspends the process until {@link #thaw}. */
   public void freeze() throws Exception {
     frozen = true;
     signal("STOP");

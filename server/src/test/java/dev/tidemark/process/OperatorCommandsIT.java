@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** The commands that look after groups, settings and folders, as an operator types them. */
+/** The commands for groups, configs and log directories, as an operator types them. */
 @Tag("slow")
 class OperatorCommandsIT {
   private final Installation installation = Installation.get();

@@ -28,7 +28,7 @@ class OutageIT {
     try (NodeCluster cluster = NodeCluster.start(3)) {
       fill(cluster);
       String clusterId = cluster.admin().describeCluster().clusterId().get();
-      // Frozen first, so that no node sees another one die.
+      // Freezes all nodes first, so that none sees another die.
       for (NodeUnderTest node : cluster.nodes()) {
         node.freeze();
       }

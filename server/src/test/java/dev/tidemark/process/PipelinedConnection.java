@@ -18,7 +18,7 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.requests.ResponseHeader;
 
-/** A client that is light enough to have thousands of: a socket that sends ahead of responses. */
+/** A client that is light enough to run thousands of: a socket that pipelines requests. */
 @SuppressWarnings("TypeParameterUnusedInFormals") // the request decides the response's type
 final class PipelinedConnection implements AutoCloseable {
   private static final int TIMEOUT_MS = 120_000;

@@ -7,11 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/**
- * A release that the current code must upgrade from. Both call themselves 0.1.0. Its distribution
- * is the tarball that the property {@code tidemark.upgrade.from.COMMIT} names, or one built from
- * git history.
- */
+/** A release that the current code must upgrade from. Both report version 0.1.0. Its distribution is the tarball that the property {@code tidemark.upgrade.from.COMMIT} names, or one built from git history. */
 public enum PreviousRelease {
   FIRST("57ce7a5"),
   SECOND("b2ce1a1");

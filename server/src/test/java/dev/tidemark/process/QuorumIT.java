@@ -59,7 +59,7 @@ class QuorumIT {
     }
   }
 
-  /** Waits until each of these was heard, in any order. */
+  /** Waits until each of these events has been reported, in any order. */
   private void await(List<String> wanted) throws InterruptedException {
     while (!seen.containsAll(wanted)) {
       assertThat(next()).as("waiting for %s, heard %s", wanted, all).isNotNull();
@@ -79,14 +79,14 @@ class QuorumIT {
     return said;
   }
 
-  /** Waits until another voter than {@code id} is active. */
+  /** Waits until a voter other than {@code id} is active. */
   private void awaitActiveOtherThan(int id) throws InterruptedException {
     while (active == 0 || active == id) {
       assertThat(next()).as("an active voter; heard %s", all).isNotNull();
     }
   }
 
-  /** On a slow machine another may lead meanwhile, which is then asked. */
+  /** On a slow machine the leader may change, so this retries on the new one. */
   private void append(int from, int to) throws Exception {
     for (int i = from; i < to; i++) {
       String topic = "t" + i;

@@ -43,7 +43,7 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.jspecify.annotations.Nullable;
 
-/** A voter with a real thread, sockets and files; it says what it hears. */
+/** A voter with a real thread, sockets and files, which reports its listener's events. */
 final class QuorumVoterProcess implements MetadataLog.Listener {
   static final String LISTENER = "CONTROLLER";
 
@@ -60,10 +60,10 @@ final class QuorumVoterProcess implements MetadataLog.Listener {
   private @Nullable RaftMetadataLog log;
 
   /**
-   * A voter that listens and does not take part yet.
-   *
-   * @param port 0 for any
-   */
+ * Creates a voter that listens but has not joined the quorum yet.
+ *
+ * @param port 0 for any
+ */
   QuorumVoterProcess(int id, Path folder, int port, BlockingQueue<String> heard)
       throws IOException, InterruptedException {
     this.id = id;

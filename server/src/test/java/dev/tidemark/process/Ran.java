@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A program that ran to its end.
+ * The result of a program that has exited.
  *
- * @param exitCode what it returned
+ * @param exitCode its exit code
  * @param out its standard output
  * @param err its standard error
  */
@@ -26,7 +26,7 @@ public record Ran(int exitCode, String out, String err) {
       try (OutputStream in = process.getOutputStream()) {
         in.write(input.getBytes(StandardCharsets.UTF_8));
       } catch (IOException e) {
-        // It ended without reading all; its exit code says why.
+        // The program exited without reading all input; its exit code gives the reason.
         if (process.isAlive()) {
           throw e;
         }
@@ -48,7 +48,7 @@ public record Ran(int exitCode, String out, String err) {
     }
   }
 
-  /** Fails the test with all that was printed unless the program returned 0. */
+  /** Fails the test with the program's output unless the exit code is 0. */
   public Ran requireSuccess() {
     if (exitCode != 0) {
       throw new AssertionError("exit code " + exitCode + "\n" + out + err);

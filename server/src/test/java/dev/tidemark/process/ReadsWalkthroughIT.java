@@ -26,7 +26,7 @@ class ReadsWalkthroughIT {
           Files.readString(Path.of("../docs/reads.md"))
               .replace("http://localhost:9404", urls[0])
               .replace("http://localhost:9406", urls[2])
-              // The first leader is random; the repetition always meets broker 1 as the leader.
+              // The first leader is random, but broker 1 always leads in the repetition.
               .replace("control elect 1\n", "control elect 1\ncontrol elect 1\n")
               .replace("localhost:9092", dev.bootstrap())
               .replace("'server/target/dist/lib/*'", "\"$release/lib/*\"")

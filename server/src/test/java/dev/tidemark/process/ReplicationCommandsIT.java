@@ -35,7 +35,7 @@ class ReplicationCommandsIT {
 
   @BeforeAll
   static void start() throws Exception {
-    // The long session keeps a frozen broker in the ISR while the test looks at it.
+    // The long session keeps a frozen broker in the ISR while the test inspects it.
     cluster = NodeCluster.start(3, "broker.session.timeout.ms=30000");
     cluster.awaitBrokers();
   }

@@ -69,7 +69,7 @@ class ResourceLimitsIT {
       producer.send(new ProducerRecord<>(TOPIC, 0, null, "v")).get();
       limitDescriptors(3);
       Future<?> retried = producer.send(new ProducerRecord<>(TOPIC, 1, null, "v"));
-      // Longer than the three failed probes after which a node gives up its disk.
+      // Longer than the three failed probes after which a node marks its disk as failed.
       assertThatThrownBy(() -> retried.get(5, TimeUnit.SECONDS))
           .isInstanceOf(TimeoutException.class);
       limitDescriptors(1024);

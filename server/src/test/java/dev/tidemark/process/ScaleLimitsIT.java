@@ -153,9 +153,7 @@ class ScaleLimitsIT {
     return response.topics().get(0).partitions().get(0).committedOffset();
   }
 
-  /**
-   * Each has a member and an offset. Returns where it stopped, which is early after a rejection.
-   */
+  /** Adds groups with one member and one offset each. Returns the index reached, which is lower after a rejection. */
   private int addGroups(int from, int to) throws IOException {
     for (int next = from; next < to; next += WINDOW) {
       int first = next;
@@ -249,7 +247,7 @@ class ScaleLimitsIT {
     return ids.subList(0, count);
   }
 
-  /** Each writes one record, to the partitions in turn. */
+  /** Writes one record per producer id, round-robin over the partitions. */
   private Set<Errors> writeAs(List<Long> ids) throws IOException {
     Set<Errors> errors = EnumSet.noneOf(Errors.class);
     for (int next = 0; next < ids.size(); next += PARTITIONS) {

@@ -31,10 +31,7 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/**
- * What release b2ce1a1 can store and 57ce7a5 cannot: transactions, a majority topic, ACLs, SCRAM
- * users and quotas, on several data shards.
- */
+/** The state that release b2ce1a1 can store and 57ce7a5 cannot: transactions, a majority topic, ACLs, SCRAM users and quotas, on several data shards. */
 final class SecondReleaseState {
   /** The open transaction is never timed out, however old a fixture becomes. */
   static final String CONFIG =
@@ -98,7 +95,7 @@ transaction.remove.expired.transaction.cleanup.interval.ms=2000000000
     try (var producer = begin(bootstrap, "aborted")) {
       producer.abortTransaction();
     }
-    begin(bootstrap, "open").close(Duration.ZERO); // an orderly close would abort
+    begin(bootstrap, "open").close(Duration.ZERO); // a clean close would abort the transaction
     Await.until(
         "the markers",
         () ->
@@ -188,10 +185,7 @@ transaction.remove.expired.transaction.cleanup.interval.ms=2000000000
     return values;
   }
 
-  /**
-   * The user logs in and sees only what the ACL allows, and a successor aborts the open
-   * transaction. Each partition of "ledger" must have got the record "new" since the upgrade.
-   */
+  /** Checks that the user logs in and sees only what the ACL allows, and that a successor aborts the open transaction. Each partition of "ledger" must have received the record "new" since the upgrade. */
   static void assertInEffect(String bootstrap, String saslAddress) throws Exception {
     String login =
         "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"%s\" password=\"%s\";"

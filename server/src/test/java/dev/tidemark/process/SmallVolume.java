@@ -7,10 +7,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/**
- * A volume of a few MiB that can be filled and freed: a tmpfs, for which the tests must run as root
- * as they do in CI; otherwise they are skipped with a line that says so.
- */
+/** A tmpfs volume of a few MiB that a test can fill and free. Mounting it needs root, as in CI; otherwise the test is skipped with a message. */
 final class SmallVolume implements AutoCloseable {
   private static final String FILLER = "filler";
 
@@ -48,13 +45,13 @@ final class SmallVolume implements AutoCloseable {
     return root;
   }
 
-  /** Takes all but {@code leftBytes}. */
+  /** Fills the volume except for {@code leftBytes}. */
   void fill(long leftBytes) throws IOException {
     long bytes = Files.getFileStore(root).getUsableSpace() - leftBytes;
     Files.write(root.resolve(FILLER), new byte[Math.toIntExact(bytes)]);
   }
 
-  /** Takes all there is, to the last page. */
+  /** Fills the volume to the last page. */
   void fillUp() throws IOException {
     try (OutputStream filler = Files.newOutputStream(root.resolve(FILLER))) {
       byte[] page = new byte[4096];

@@ -64,7 +64,7 @@ class TextFileIT {
     }
   }
 
-  /** One producer writes the text twice; the leader dies while it is at the first. */
+  /** One producer writes the text twice, and the leader is killed during the first copy. */
   private void produceAcrossAKill(NodeCluster cluster, String text) throws Exception {
     Path errors = directory.resolve("errors");
     // -E: it would otherwise exit when it has lost the only broker that it is connected to.

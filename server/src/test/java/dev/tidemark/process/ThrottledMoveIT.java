@@ -39,7 +39,7 @@ class ThrottledMoveIT {
     cluster.close();
   }
 
-  /** Of 6 MB a fetch brings one; at 1,000 B/s there is one in 11 s, so this takes a minute. */
+  /** Each fetch brings 1 MB of the 6 MB. At 1,000 B/s there is one fetch every 11 s, so the move would take a minute. */
   @Test
   void aMoveIsThrottledUntilTheThrottleIsRaised() throws Exception {
     write();

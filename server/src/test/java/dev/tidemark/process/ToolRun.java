@@ -13,10 +13,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.utils.internals.Exit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Runs Apache Kafka's command line tools in this JVM, from their main method to their exit. A JVM
- * for each, as {@link KafkaTool} has, would take most of the time of a test that needs many.
- */
+/** Runs Apache Kafka's command line tools in this JVM, from their main method to their exit. Starting a JVM for each, as {@link KafkaTool} does, would dominate a test that runs many. */
 public final class ToolRun {
   private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
   private final ByteArrayOutputStream errors = new ByteArrayOutputStream();
@@ -24,7 +21,7 @@ public final class ToolRun {
 
   private ToolRun() {}
 
-  /** A tool has called for the end of the process. */
+  /** Thrown when a tool tries to exit the process. */
   private static final class Ended extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -33,7 +30,7 @@ public final class ToolRun {
     }
   }
 
-  /** What is printed meanwhile by anything in this JVM counts as the tool's. */
+  /** Runs a tool. Anything that this JVM prints meanwhile counts as the tool's output. */
   public static synchronized Ran of(String tool, String... args)
       throws ReflectiveOperationException {
     PrintStream out = System.out;
@@ -41,7 +38,8 @@ public final class ToolRun {
     Set<String> before = adminThreads();
     try {
       Ran ran = new ToolRun().run(tool, args);
-      // Five minutes after its cluster has gone, an open admin client spins and takes a whole core.
+      // Five minutes after its cluster has stopped, an open admin client spins and uses a whole
+      // core.
       assertThat(adminThreads())
           .as("%s leaves its admin client open; run it with KafkaTool", tool)
           .allMatch(before::contains);
@@ -91,7 +89,7 @@ public final class ToolRun {
     throw new Ended(code);
   }
 
-  /** The first end counts: a tool may take it for a failure, and say so, which no user sees. */
+  /** Records the first exit code and discards later output. A tool may catch the exit exception and print an error that no real user would see. */
   private void note(int code) {
     if (exitCode == null) {
       exitCode = code;

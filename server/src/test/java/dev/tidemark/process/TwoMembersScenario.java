@@ -19,11 +19,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/**
- * Two members of one group share a topic, and the one that stays takes over. In the part of Kafka's
- * API that old and new versions share, like {@link ClientScenario}. Takes {@code bootstrap topic
- * group.protocol}, of which the last may be empty.
- */
+/** Two members of one group share a topic, and the remaining one takes over. Like {@link ClientScenario}, it uses only the API that old and new clients share. Arguments: {@code bootstrap topic group.protocol}, of which the last may be empty. */
 public final class TwoMembersScenario implements Consumer<String[]> {
   private static final int RECORDS = 400;
   private static final int PARTITIONS = 4;
@@ -125,7 +121,7 @@ public final class TwoMembersScenario implements Consumer<String[]> {
     return written;
   }
 
-  /** Each record once, whoever read it. */
+  /** Requires that each record was read exactly once, by either member. */
   private void requireSame(List<String> written) {
     if (read.size() != RECORDS || !new HashSet<>(read).equals(new HashSet<>(written))) {
       throw new AssertionError("written and read differ for " + topic);

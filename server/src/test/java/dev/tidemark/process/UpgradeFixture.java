@@ -10,10 +10,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 
-/**
- * A zip file with the log directories of a released version's nodes, and what that version served
- * from them.
- */
+/** A zip file with the log directories of a released version's nodes, and the contents that this version served from them. */
 enum UpgradeFixture {
   FIRST_ONE_NODE_STOPPED(PreviousRelease.FIRST, 1, false),
   FIRST_ONE_NODE_KILLED(PreviousRelease.FIRST, 1, true),
@@ -22,7 +19,7 @@ enum UpgradeFixture {
   SECOND_THREE_NODES_STOPPED(PreviousRelease.SECOND, 3, false),
   SECOND_THREE_NODES_KILLED(PreviousRelease.SECOND, 3, true);
 
-  /** The ports in the stored metadata: three of brokers, then three of controllers. */
+  /** The ports in the stored metadata: three for brokers, then three for controllers. */
   static final List<Integer> PORTS = List.of(19_191, 19_192, 19_193, 19_291, 19_292, 19_293);
 
   /** Nothing expires, however old a fixture becomes. */
@@ -45,7 +42,7 @@ offsets.topic.num.partitions=2
     this.killed = killed;
   }
 
-  /** Whether it has what {@link SecondReleaseState} adds. */
+  /** Whether the fixture includes {@link SecondReleaseState}. */
   boolean hasSecondReleaseState() {
     return release != PreviousRelease.FIRST;
   }

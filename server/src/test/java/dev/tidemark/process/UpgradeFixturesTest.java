@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The current code serves all that the release stored, and takes writes on top of it. */
+/** The current code serves everything that a release stored, and accepts further writes. */
 class UpgradeFixturesTest {
   @TempDir Path root;
   private final List<BrokerProcess> nodes = new CopyOnWriteArrayList<>();
@@ -154,7 +154,7 @@ class UpgradeFixturesTest {
     }
   }
 
-  /** At the same time, since no voter starts without a majority. */
+  /** Starts the nodes in parallel, since no voter starts without a majority. */
   private void startAll(UpgradeFixture fixture) throws Exception {
     List<Callable<Boolean>> starts = new ArrayList<>();
     for (int id = 1; id <= fixture.nodes; id++) {

@@ -20,7 +20,7 @@ import org.jose4j.jws.JsonWebSignature;
 import org.jose4j.jwt.JwtClaims;
 import org.jose4j.lang.JoseException;
 
-/** An OAuth provider on loopback: its JWKS, and tokens for whatever client id asks. */
+/** An OAuth provider on loopback that serves its JWKS and issues a token for any client id. */
 public final class IdentityProvider implements AutoCloseable {
   private static final String ALLOWED_URLS = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
 
@@ -51,7 +51,7 @@ public final class IdentityProvider implements AutoCloseable {
     return jwksFile.toUri().toString();
   }
 
-  /** What a broker needs to accept the tokens. */
+  /** The configs that a broker needs to accept the tokens. */
   public Map<String, String> brokerConfigs() {
     return Map.of(
         "sasl.oauthbearer.jwks.endpoint.url", url("jwks"),
@@ -98,7 +98,7 @@ public final class IdentityProvider implements AutoCloseable {
     call.close();
   }
 
-  /** Keeps its port, so that no other server is asked in its place. */
+  /** Keeps the port bound, so that no other server receives the requests. */
   void stopServing() {
     server.removeContext("/jwks");
   }

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An operator's mistakes stop the start with the remedy, and without quoting a password. */
+/** Invalid SASL configs fail startup with the remedy, and without quoting a password. */
 class SaslConfigTest {
   @TempDir Path directory;
 
@@ -126,7 +126,7 @@ class SaslConfigTest {
   void aLineEndFromASecretsFileIsNamed() {
     assertThatThrownBy(
             () -> ScramArguments.parse(List.of("SCRAM-SHA-256=[name=a,password=s3cret\n]")))
-        .hasMessageContaining("line end")
+        .hasMessageContaining("line break")
         .hasMessageNotContaining("s3cret");
   }
 

@@ -171,7 +171,7 @@ class SaslMechanismsTest {
     return LOG.toString(UTF_8).contains(text);
   }
 
-  /** Accepting one would let an operator believe that a user is gone. */
+  /** Accepting the change would let an operator believe that a user was removed. */
   @ParameterizedTest
   @ValueSource(
       strings = {

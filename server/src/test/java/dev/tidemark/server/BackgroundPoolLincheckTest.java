@@ -16,7 +16,7 @@ class BackgroundPoolLincheckTest {
     Interleavings.stress(Shards.class, Model.class);
   }
 
-  /** Two shards submit to a queue of their own and to a shared one. */
+  /** Two shards each submit to their own queue and to a shared one. */
   public static final class Shards {
     private final BackgroundPool pool = new BackgroundPool(3);
     private final int[] submitted = new int[2];

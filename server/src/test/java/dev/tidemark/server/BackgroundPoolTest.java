@@ -13,7 +13,7 @@ class BackgroundPoolTest {
   private final BackgroundPool pool = new BackgroundPool(2, SHORT_MS);
   private final CountDownLatch diskAnswers = new CountDownLatch(1);
 
-  /** What a thread does that waits for a disk. */
+  /** Blocks like a thread that waits for a disk. */
   private void hang() {
     try {
       boolean unused = diskAnswers.await(LONG_S, TimeUnit.SECONDS);

@@ -251,9 +251,7 @@ class BrokerMetricsTest {
     }
   }
 
-  /**
-   * Voters are written down with their ports, so a controller takes none that the system chooses.
-   */
+  /** Voters are stored with their ports, so a controller cannot use an ephemeral one. */
   private static int unusedPort() throws IOException {
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       return free.getLocalPort();
@@ -283,7 +281,7 @@ class BrokerMetricsTest {
     CountDownLatch release = new CountDownLatch(1);
     ProcessProbe probe = new ProcessProbe(List.of(shard), Duration.ofMillis(50));
     assertThat(new ProcessProbe(List.of(shard), Duration.ofMinutes(1)).whyDead().get()).isEmpty();
-    assertThat(probe.whyNotReady().get()).contains("the broker starts");
+    assertThat(probe.whyNotReady().get()).contains("the broker is starting");
     shard.execute(
         () -> {
           try {
@@ -295,7 +293,7 @@ class BrokerMetricsTest {
     Optional<String> why = probe.whyDead().get();
     release.countDown();
     shard.stop();
-    assertThat(why.orElseThrow()).contains("shard-0 has not answered");
+    assertThat(why.orElseThrow()).contains("shard-0 has not responded");
   }
 
   @Test
@@ -316,7 +314,7 @@ class BrokerMetricsTest {
       }
       for (var response : threads.invokeAll(requests)) {
         assertThat(response.get().statusCode()).isEqualTo(503);
-        assertThat(response.get().body()).containsAnyOf("it hangs", "see /livez");
+        assertThat(response.get().body()).containsAnyOf("it may be hung", "see /livez");
       }
     } finally {
       release.complete(true);

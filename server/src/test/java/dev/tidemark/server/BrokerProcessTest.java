@@ -29,7 +29,7 @@ class BrokerProcessTest {
     BrokerProcess broker = start(Map.of());
     Thread.currentThread().interrupt();
     assertThatThrownBy(broker::stop).isInstanceOf(InterruptedException.class);
-    // A pool has ended a moment before its threads are gone; bounded by the test's time-out.
+    // A pool terminates a moment before its threads exit. Bounded by the test's timeout.
     while (brokerThreads() > threadsBefore) {
       Thread.onSpinWait();
     }

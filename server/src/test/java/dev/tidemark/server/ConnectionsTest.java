@@ -15,10 +15,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/**
- * Which connections there may be, and for how long. Every test runs on each transport that works
- * here.
- */
+/** Connection limits and idle timeouts. Every test runs on each available transport. */
 class ConnectionsTest {
   @Nested
   class OnEpoll extends Cases {
@@ -84,7 +81,7 @@ class ConnectionsTest {
       }
     }
 
-    /** Returns once the change holds: a peer that connects afterwards meets it. */
+    /** Returns once the change applies to new connections. */
     private void change(Runnable change) throws Exception {
       long unused =
           onShard(
@@ -138,7 +135,7 @@ class ConnectionsTest {
               -1, -1, 50, 1000, 1 << 20, -1, 10, 1, Map.of(InetAddress.getLoopbackAddress(), 2)),
           new Echo());
       try (Socket first = connect()) {
-        assertThat(echoOf(first)).hasSize(10); // accepted, before the next one comes
+        assertThat(echoOf(first)).hasSize(10); // accepted before the next one connects
         try (Socket second = connect()) {
           assertThat(echoOf(second)).hasSize(10);
           try (Socket third = connect()) {
@@ -162,7 +159,7 @@ class ConnectionsTest {
           close(flood);
         }
         long left = 1000;
-        while (left > 1) { // bounded by the test's time-out
+        while (left > 1) { // bounded by the test's timeout
           left = onShard(() -> network().connections().all());
         }
         assertThat(echoOf(healthy)).hasSize(10);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the log file says of a partition whose files somebody changed under the broker. */
+/** The broker's log output for a partition whose files were changed while it ran. */
 @Tag("slow")
 class DamagedLogTest {
   private static final TopicPartition TIDES = new TopicPartition("tides", 0);
@@ -126,15 +126,15 @@ class DamagedLogTest {
     }
     start();
     assertThatThrownBy(() -> produce(1)).isInstanceOf(ExecutionException.class);
-    assertThat(lines.with("tides-0 takes no more writes"))
+    assertThat(lines.with("tides-0 rejects writes:"))
         .singleElement()
         .asString()
-        .contains("00000000000000000000.log has ", "restore it from a copy")
+        .contains("00000000000000000000.log has ", "restore it from a backup")
         .doesNotContain("Free some space");
     awaitLine("tides-0 stays offline: ");
   }
 
-  /** Bounded by the test's time-out. */
+  /** Bounded by the test's timeout. */
   private void awaitLine(String text) {
     while (lines.with(text).isEmpty()) {
       assertThat(Thread.interrupted()).as("timed out waiting for: %s", text).isFalse();

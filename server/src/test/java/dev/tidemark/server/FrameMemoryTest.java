@@ -22,10 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/**
- * Frames in memory are bounded, and no peer keeps the memory from others. Every test runs on each
- * transport that works here.
- */
+/** Frame memory is bounded, and no peer can starve the others of it. Every test runs on each available transport. */
 class FrameMemoryTest {
   @Nested
   class OnEpoll extends Cases {
@@ -152,7 +149,7 @@ class FrameMemoryTest {
       close(sockets);
     }
 
-    /** On which nobody is ever too slow. */
+    /** A clock on which no peer is ever too slow. */
     private static final class StoppedClock implements Clock {
       @Override
       public long wallMs() {
@@ -226,10 +223,10 @@ class FrameMemoryTest {
       try (Socket healthy = connect()) {
         assertThat(echoOf(healthy, frameBytes)).hasSize(frameBytes);
       }
-      // Four frames fit the memory, so the healthy one began when at least eight others had ended;
-      // which ones is not said, for connections may be accepted in another order.
+      // Four frames fit in memory, so the healthy one started after at least eight others were
+      // closed. Which ones is unspecified, since connections may be accepted in another order.
       long ended = 0;
-      while (ended < 8) { // bounded by the test's time-out
+      while (ended < 8) { // bounded by the test's timeout
         ended = 0;
         for (Socket socket : stalled) {
           ended += isEnded(socket) ? 1 : 0;
@@ -245,7 +242,7 @@ class FrameMemoryTest {
       } catch (SocketTimeoutException e) {
         return false;
       } catch (SocketException e) {
-        return true; // reset, for what it sent was not read
+        return true; // reset, because its bytes were not read
       }
     }
 
@@ -267,7 +264,7 @@ class FrameMemoryTest {
       close(slow);
     }
 
-    /** The bound is the node's: with one of its own each listener would add to it. */
+    /** The limit is per node. A limit per listener would multiply it. */
     @Test
     void allListenersShareTheMemory() throws Exception {
       int frameBytes = 64 * KIB;
@@ -278,7 +275,7 @@ class FrameMemoryTest {
       listen(shared, c -> new Echo());
       sockets.addAll(unfinished(1, frameBytes));
       try (Socket small = connect()) {
-        assertThat(echoOf(small)).hasSize(10); // the second listener has read what came
+        assertThat(echoOf(small)).hasSize(10); // the second listener has read its pending bytes
       }
       assertThat(usedBytes()).isEqualTo(frameBytes);
       close(sockets);

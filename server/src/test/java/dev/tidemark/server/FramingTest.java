@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** Frames arrive and leave whole. Every test runs on each transport that works here. */
+/** Frames are received and sent intact. Every test runs on each available transport. */
 class FramingTest {
   @Nested
   class OnEpoll extends Cases {

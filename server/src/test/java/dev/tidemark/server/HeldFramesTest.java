@@ -7,7 +7,7 @@ import dev.tidemark.env.Timers;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** On a clock that stands still between looks. */
+/** Runs on a clock that advances only between checks. */
 class HeldFramesTest {
   private static final int MIB = 1 << 20;
 

@@ -26,7 +26,7 @@ public final class Http {
     return send(CLIENT, method, url, body, headers);
   }
 
-  /** The same with a client of the test's own, such as one with a trust store. */
+  /** Sends with the test's own client, such as one with a trust store. */
   public static HttpResponse<String> send(
       HttpClient client, String method, String url, byte[] body, String... headers)
       throws Exception {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a partition costs that nobody uses: its log, its part of the metadata, everything. */
+/** The total heap cost of an idle partition, including its log and its metadata. */
 @Tag("slow")
 class IdlePartitionHeapTest {
   private static final int FIRST = 1000;
@@ -35,7 +35,7 @@ class IdlePartitionHeapTest {
       long before = usedBytes();
       create(broker, "more", MORE);
       long bytes = bytesEach(before);
-      // What the broker still does for the new topic takes memory for a while only.
+      // The broker's pending work for the new topic uses memory only temporarily.
       long giveUpNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
       while (bytes > MAX_BYTES && System.nanoTime() < giveUpNs) {
         bytes = bytesEach(before);
@@ -69,7 +69,7 @@ class IdlePartitionHeapTest {
     }
   }
 
-  /** The least of several: garbage that a collection leaves for the next one is not counted. */
+  /** The minimum of several measurements, since one collection may leave garbage for the next. */
   private static long usedBytes() {
     long least = Long.MAX_VALUE;
     for (int i = 0; i < COLLECTIONS; i++) {

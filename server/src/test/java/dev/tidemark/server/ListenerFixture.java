@@ -78,7 +78,7 @@ abstract class ListenerFixture {
     listen(new ShardNetwork(shard, settings), connection -> handler);
   }
 
-  /** The port of {@link #connect} is that of the last listener. */
+  /** {@link #connect} uses the port of the last listener. */
   void listen(ShardNetwork shared, Connection.Acceptor acceptor)
       throws IOException, InterruptedException {
     listen(shared, "PLAINTEXT", null, acceptor);
@@ -109,7 +109,7 @@ abstract class ListenerFixture {
     return socket;
   }
 
-  /** What {@code question} answers on the shard. */
+  /** Evaluates the supplier on the shard. */
   long onShard(LongSupplier question)
       throws InterruptedException, ExecutionException, TimeoutException {
     CompletableFuture<Long> answer = new CompletableFuture<>();
@@ -121,7 +121,7 @@ abstract class ListenerFixture {
     return onShard(() -> network().memory().usedBytes());
   }
 
-  /** Bounded by the test's time-out. */
+  /** Bounded by the test's timeout. */
   void awaitUsed(long bytes) throws InterruptedException, ExecutionException, TimeoutException {
     long used = -1;
     while (used != bytes) {
@@ -134,7 +134,7 @@ abstract class ListenerFixture {
   }
 
   static byte[] echoOf(Socket socket, int bytes) throws IOException {
-    // In one write: a small frame then comes as a whole, which is served even without free memory.
+    // One write, so that a small frame arrives whole and is served even without free memory.
     socket.getOutputStream().write(ByteBuffer.allocate(4 + bytes).putInt(bytes).array());
     return readFrame(new DataInputStream(socket.getInputStream()));
   }

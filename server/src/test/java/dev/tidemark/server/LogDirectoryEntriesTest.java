@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Names in a log directory on a real file system: the longest ones, and those of others. */
+/** Names in a log directory on a real file system: the longest ones, and foreign ones. */
 class LogDirectoryEntriesTest {
   @TempDir Path root;
   private BrokerProcess broker;

@@ -7,7 +7,7 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
-/** The lines that our own classes log while this is open, without time and level. */
+/** Captures the lines that Tidemark's classes log until it is closed, without time and level. */
 public final class LogLines extends Handler implements AutoCloseable {
   private final Logger logger = Logger.getLogger("dev.tidemark");
   private final List<String> written = new CopyOnWriteArrayList<>();
@@ -21,7 +21,7 @@ public final class LogLines extends Handler implements AutoCloseable {
     return written;
   }
 
-  /** Those that hold this text. */
+  /** The lines that contain this text. */
   public List<String> with(String text) {
     return written.stream().filter(line -> line.contains(text)).toList();
   }

@@ -15,7 +15,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One line for each change of state, in the words that people know from Kafka. */
+/** Each state change logs one line, in the words that Kafka uses. */
 class LogLinesTest {
   @TempDir Path folder;
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** Calls to other nodes. Every test runs on each transport that works here. */
+/** Connections to other nodes. Every test runs on each available transport. */
 class NettyDialerTest {
   @Test
   void aRefusalIsRecognizedInAnyLanguage() {
@@ -72,7 +72,7 @@ class NettyDialerTest {
       super(io);
     }
 
-    /** Says what it hears. */
+    /** Records its callbacks. */
     private final class Caller implements Dialer.Attempt, Connection.Listener {
       @Override
       public Connection.Listener onConnected(Connection opened) {
@@ -318,7 +318,7 @@ class NettyDialerTest {
 
     @Test
     void anUnknownNameIsUnreachableAndNotRefused() throws Exception {
-      dial("[no address]", 9093); // refused by the resolver without a question to anybody
+      dial("[no address]", 9093); // the resolver rejects this without a DNS query
       assertThat(next()).isEqualTo("unreachable");
     }
 

@@ -122,7 +122,7 @@ class NodeConfigsTest {
     assertThatThrownBy(() -> load("", "KAFKA_CLIENT_USERS=ann"))
         .hasMessageContaining("KAFKA_CLIENT_PASSWORDS");
     assertThatThrownBy(() -> load("", "KAFKA_CLIENT_USERS=ann", "KAFKA_CLIENT_PASSWORDS=x"))
-        .hasMessageContaining("no listener for clients uses SASL");
+        .hasMessageContaining("no client listener uses SASL");
   }
 
   @Test
@@ -175,7 +175,7 @@ class NodeConfigsTest {
   @Test
   void securityVariablesThatReachNoListenerAreReported() throws IOException {
     assertThatThrownBy(() -> load("", "KAFKA_CLIENT_USER=ann", "KAFKA_CLIENT_PASSWORD=x"))
-        .hasMessageContainingAll("KAFKA_CLIENT_USER ", "no listener for clients uses SASL");
+        .hasMessageContainingAll("KAFKA_CLIENT_USER ", "no client listener uses SASL");
     assertThat(
             load(
                     "",

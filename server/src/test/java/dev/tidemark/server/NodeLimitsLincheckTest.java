@@ -19,7 +19,8 @@ class NodeLimitsLincheckTest {
   @Test
   void onlyOneOfTwoShardsGetsTheLastConnection() {
     InetAddress client = InetAddress.getLoopbackAddress();
-    // Outside, because it reads the descriptor limit from a file. Each run gives back what it took.
+    // Created outside the test, because it reads the descriptor limit from a file. Each run
+    // releases its connections.
     ConnectionLimits limits = new ConnectionLimits(9, 1, Map.of());
     explore(
         () -> {

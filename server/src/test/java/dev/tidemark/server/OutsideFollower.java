@@ -29,10 +29,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/**
- * The shipped follower of one partition, with all that fetches for it, of a broker that is in no
- * cluster of ours: its id is -1, so that it fetches as a consumer does and gets what is committed.
- */
+/** Tidemark's follower and fetcher for one partition of a foreign broker. Its replica id is -1, so it fetches as a consumer does and gets only committed records. */
 public final class OutsideFollower implements AutoCloseable {
   private static final int OUTSIDER = -1;
   private static final String LISTENER = "PLAINTEXT";
@@ -56,10 +53,10 @@ public final class OutsideFollower implements AutoCloseable {
   private final PartitionLog log;
 
   /**
-   * Opens a log in {@code folder}, which is to be empty.
-   *
-   * @param fetchBytes so much is asked for at a time
-   */
+ * Opens a log in an empty directory.
+ *
+ * @param fetchBytes the byte limit of each fetch
+ */
   public OutsideFollower(Path folder, LogId id, int fetchBytes) throws Exception {
     Directory directory = new FileDirectory(folder);
     log =
@@ -95,7 +92,7 @@ public final class OutsideFollower implements AutoCloseable {
             replication.followers());
   }
 
-  /** Follows broker {@code leader}, which leads in {@code epoch} and is at that port. */
+  /** Follows broker {@code leader}, which leads in {@code epoch} and listens on this port. */
   public void follow(int leader, int port, int epoch) throws Exception {
     var unused =
         onShard(
@@ -106,7 +103,7 @@ public final class OutsideFollower implements AutoCloseable {
             });
   }
 
-  /** Appends what no leader ever sent, as a former one may have done that is gone since. */
+  /** Appends a batch that the leader does not have, as a former leader may have sent. */
   public void appendOwn(ByteBuffer batch) throws Exception {
     var unused = onShard(() -> log.appendReplicated(batch));
   }
@@ -115,7 +112,7 @@ public final class OutsideFollower implements AutoCloseable {
     return onShard(log::logEndOffset);
   }
 
-  /** Waits until its log ends there and all of it is committed. */
+  /** Waits until the log ends at this offset and is fully committed. */
   public void awaitEnd(long endOffset) throws Exception {
     CompletableFuture<Void> reached = new CompletableFuture<>();
     shard.execute(() -> look(endOffset, reached));
@@ -148,7 +145,7 @@ public final class OutsideFollower implements AutoCloseable {
     return done.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
-  /** Closes the log in order; its files stay. */
+  /** Closes the log cleanly and keeps its files. */
   @Override
   public void close() throws IOException {
     try {

@@ -195,11 +195,11 @@ class TlsFramingTest extends ListenerFixture {
                 echoOf(socket);
               })
           .isInstanceOf(IOException.class);
-      assertThat(log.with("renegotiates")).hasSize(1);
+      assertThat(log.with("attempted renegotiation")).hasSize(1);
     }
   }
 
-  /** Responds with itself, a slice of which only a part may exist, and closes. */
+  /** Responds with itself as a file slice, which may be partly missing, and then closes. */
   private static final class Served extends Quiet implements FileSlice {
     final int length;
     final int existing;

@@ -22,7 +22,7 @@ class UnreachablePeersTest {
   private static final FormatOptions FORMAT =
       new FormatOptions(Uuid.randomUuid().toString(), FormatOptions.Voters.DEFAULT, "");
 
-  /** Far below the 10 s and 30 s for which the JVM caches names, with room for a busy machine. */
+  /** Far below the 10 s and 30 s for which the JVM caches names, with a margin for a busy machine. */
   private static final int RECONNECT_MS = 6_000;
 
   @TempDir Path directory;
@@ -47,7 +47,7 @@ class UnreachablePeersTest {
     configs.put("initial.broker.registration.timeout.ms", "1500");
 
     assertThatThrownBy(() -> BrokerProcess.start(configs, FORMAT))
-        .hasMessageContaining("127.0.0.1:" + ports.get(0) + " (the connection is refused");
+        .hasMessageContaining("127.0.0.1:" + ports.get(0) + " (connection refused");
   }
 
   @Test
@@ -74,7 +74,7 @@ class UnreachablePeersTest {
             .redirectOutput(log.toFile())
             .start();
     try {
-      String unknown = "pod-1.test:" + ports.get(0) + " (its name is unknown";
+      String unknown = "pod-1.test:" + ports.get(0) + " (its name cannot be resolved";
       Await.until("a warning", () -> Files.readString(log).contains(unknown));
       assertThat(Http.get("http://127.0.0.1:" + ports.get(1) + "/readyz").body()).contains(unknown);
 

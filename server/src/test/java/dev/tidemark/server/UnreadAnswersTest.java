@@ -28,10 +28,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/**
- * Answers that a peer does not take hold up that peer only. Every test runs on each transport that
- * works here.
- */
+/** Responses that a peer does not read delay only that peer. Every test runs on each available transport. */
 class UnreadAnswersTest {
   @Nested
   class OnEpoll extends Cases {
@@ -79,7 +76,7 @@ class UnreadAnswersTest {
         assertThat(first.await(10, TimeUnit.SECONDS)).isTrue();
         out.writeInt(1);
         out.write(1);
-        // What has come by now is there for the broker to read, and stays there.
+        // The second frame has arrived by now, and stays unread.
         assertThat(events.poll(200, TimeUnit.MILLISECONDS)).isNull();
         shard().execute(() -> java.util.Objects.requireNonNull(paused.get()).pauseReading(false));
         assertThat(events.poll(10, TimeUnit.SECONDS)).isEqualTo("frame");
@@ -173,7 +170,7 @@ class UnreadAnswersTest {
         assertThatThrownBy(() -> writing.get(1, TimeUnit.SECONDS))
             .as("the peer is held back")
             .isInstanceOf(java.util.concurrent.TimeoutException.class);
-        // The kernel's buffers hold some answers, and one burst of reads may pass the bound.
+        // The kernel's buffers hold some responses, and one burst of reads may exceed the limit.
         assertThat(frames.get()).isLessThan(requests / 10);
         DataInputStream in = new DataInputStream(socket.getInputStream());
         for (int i = 0; i < requests; i++) {
@@ -183,7 +180,7 @@ class UnreadAnswersTest {
       }
     }
 
-    /** They all come with one read: the bound has to hold between frames, not between reads. */
+    /** All requests arrive in one read, so the limit must apply between frames, not between reads. */
     @Test
     void ofManySmallRequestsOnlyThoseAreServedWhoseAnswersAreTaken() throws Exception {
       AtomicInteger frames = new AtomicInteger();
@@ -209,7 +206,7 @@ class UnreadAnswersTest {
           Socket other = connect()) {
         socket.setReceiveBufferSize(64 * KIB);
         socket.getOutputStream().write(all.array());
-        for (int i = 0; i < 3; i++) { // the shard has been through the other peer's frames
+        for (int i = 0; i < 3; i++) { // until the shard has processed the other peer's frames
           other.getOutputStream().write(all.array(), 0, 8);
           readFrame(new DataInputStream(other.getInputStream()));
         }
@@ -254,7 +251,7 @@ class UnreadAnswersTest {
         assertThat(onShard(unsent::bytes)).isLessThanOrEqualTo(limit);
       }
       long answered = 0;
-      while (answered < deaf.size()) { // bounded by the test's time-out
+      while (answered < deaf.size()) { // bounded by the test's timeout
         answered = onShard(asked::get);
       }
       try (Socket reader = connect()) {
@@ -267,7 +264,7 @@ class UnreadAnswersTest {
       assertThat(onShard(unsent::bytes)).isLessThanOrEqualTo(limit).isPositive();
       close(deaf);
       long left = limit;
-      while (left > 0) { // bounded by the test's time-out
+      while (left > 0) { // bounded by the test's timeout
         left = onShard(unsent::bytes);
       }
     }
@@ -277,7 +274,7 @@ class UnreadAnswersTest {
       int answerBytes = 16 << 20;
       byte[] answer = new byte[answerBytes];
       ByteBuffer.wrap(answer).putInt(answer.length - 4);
-      NetworkSettings settings = // a small buffer of the kernel: every bit of reading shows
+      NetworkSettings settings = // a small kernel buffer, so that every read shows
           new NetworkSettings(100 * KIB, -1, 50, 1000, 1 << 20, -1, 1000, 1000, Map.of());
       UnsentAnswers unsent = new UnsentAnswers(3L * answerBytes);
       AtomicReference<NettyConnection> first = new AtomicReference<>();
@@ -309,7 +306,7 @@ class UnreadAnswersTest {
         int read = 0;
         for (int i = 2; i < 10; i++) {
           long before = onShard(server::unsentBytesInMemory);
-          while (onShard(server::unsentBytesInMemory) >= before) { // the test's time-out bounds it
+          while (onShard(server::unsentBytesInMemory) >= before) { // bounded by the test's timeout
             in.readFully(new byte[64 * KIB]);
             read += 64 * KIB;
           }
@@ -328,7 +325,7 @@ class UnreadAnswersTest {
     }
 
     private void awaitAsked(AtomicInteger asked, int count) throws Exception {
-      while (onShard(asked::get) < count) { // the test's time-out bounds it
+      while (onShard(asked::get) < count) { // bounded by the test's timeout
         Thread.onSpinWait();
       }
     }

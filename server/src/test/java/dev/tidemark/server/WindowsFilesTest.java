@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** With the drives and separators of Windows. The testkit's tests add its rules for open files. */
+/** Uses Windows drives and separators. The testkit's tests add the Windows rules for open files. */
 class WindowsFilesTest {
   private final FileSystem windows = Jimfs.newFileSystem(Configuration.windows());
   private final Directory root = new FileDirectory(windows.getPath("C:\\data"));

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What readers and operators see of open, aborted and hanging transactions. */
+/** How open, aborted and hanging transactions appear to consumers and operators. */
 @Tag("slow")
 class TransactionToolsIT {
   private static NodeCluster cluster;
@@ -67,7 +67,7 @@ class TransactionToolsIT {
 
   private static String kafkaTransactions(String line) throws Exception {
     String words = "--bootstrap-server " + cluster.bootstrap() + " " + line;
-    // It never closes its admin client, so it needs a JVM of its own.
+    // The tool never closes its admin client, so it needs its own JVM.
     return KafkaTool.run("", "TransactionsCommand", words.split(" ")).out();
   }
 
@@ -109,7 +109,7 @@ class TransactionToolsIT {
           .contains("--isolation-level");
 
       assertThat(tidemark("transaction list").out()).containsPattern("reads +\\d+ +Ongoing");
-      assertThat(tidemark("transaction abort-hanging").out()).contains("No transaction hangs");
+      assertThat(tidemark("transaction abort-hanging").out()).contains("There are no hanging transactions");
       producer.commitTransaction();
     }
   }

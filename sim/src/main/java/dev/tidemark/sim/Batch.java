@@ -11,11 +11,7 @@ import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Simulations of one plan, one after the other, and what they come to together. A sample of them
- * runs twice: a seed that gives two runs is a violation like any other. Probes are counted for the
- * whole process, so only one batch may be under way.
- */
+/** Runs a series of seeds and aggregates their results. A sample of the seeds runs twice, and a nondeterministic seed counts as a violation. Probes are counted per process, so only one batch may run at a time. */
 public final class Batch {
   private static final int REPEATS_ONE_IN = 50;
   private static final double MS_PER_S = 1e3;
@@ -31,13 +27,11 @@ public final class Batch {
   private long virtualMs;
   private long acknowledged;
 
-  /** {@code runner} runs a seed. */
   public Batch(LongFunction<Simulation.Outcome> runner) {
     this.runner = runner;
     Probe.forgetAll();
   }
 
-  /** Runs one more seed. */
   public Simulation.Outcome run(long seed) {
     Simulation.Outcome outcome = runner.apply(seed);
     if (runs++ % REPEATS_ONE_IN == 1) {
@@ -57,12 +51,12 @@ public final class Batch {
     return outcome;
   }
 
-  /** Whether all held so far. */
+  /** Whether every run so far has passed. */
   public boolean held() {
     return broken.isEmpty() && unrepeatable.isEmpty();
   }
 
-  /** Rare branches that no run came through: nothing is proven of them. */
+  /** The rare branches that no run has reached. */
   public List<Probe> missedProbes() {
     return Stream.of(Probe.values()).filter(probe -> probe.count() == 0).toList();
   }
@@ -71,24 +65,24 @@ public final class Batch {
     return report;
   }
 
-  /** The kinds of faults that came. */
+  /** The kinds of faults that were injected. */
   public Set<FaultKind> faultKinds() {
     return faults.keySet();
   }
 
-  /** A few lines for a person; {@code realMs} is how long all of it took. */
+  /** Returns a human-readable summary; {@code realMs} is the batch's elapsed real time. */
   public String summary(long realMs) {
     List<Probe> missed = missedProbes();
     int probes = Probe.values().length;
     return String.join(
         System.lineSeparator(),
-        "runs: %,d, %s".formatted(runs, broken.isEmpty() ? "all held" : "BROKEN: seeds " + broken),
+        "runs: %,d, %s".formatted(runs, broken.isEmpty() ? "all passed" : "BROKEN: seeds " + broken),
         "run twice: %d%s"
             .formatted(
                 repeated,
                 unrepeatable.isEmpty()
                     ? ""
-                    : ", BROKEN: another run came of seeds " + unrepeatable),
+                    : ", BROKEN: nondeterministic seeds " + unrepeatable),
         "%,d events, %,d records acknowledged, %,.0f virtual s in %,.1f s (%,d times real time)"
             .formatted(
                 events,

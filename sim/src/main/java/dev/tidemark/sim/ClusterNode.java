@@ -30,12 +30,12 @@ import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** A node of a cluster, the one that is shipped, as the process of a simulated machine. */
+/** Runs the production {@link Broker} as the process of a simulated machine. */
 public final class ClusterNode {
-  /** Of the listener for clients and other brokers. */
+  /** The port of the listener for clients and other brokers. */
   public static final int PORT = 9092;
 
-  /** Of the listener of a controller. */
+  /** The port of the controller listener. */
   public static final int CONTROLLER_PORT = 9093;
 
   private static final long NS_PER_MS = 1_000_000;
@@ -46,7 +46,7 @@ public final class ClusterNode {
 
   private static final String UNSET = "(unset)";
 
-  /** Configs that give a node the shipped session and heartbeat interval. */
+  /** Configs that give a node the default session timeout and heartbeat interval. */
   static final Map<String, String> SHIPPED_TIMEOUTS =
       Map.of("broker.session.timeout.ms", UNSET, "broker.heartbeat.interval.ms", UNSET);
 
@@ -113,7 +113,7 @@ public final class ClusterNode {
           String.join(
               ",", controllers.stream().map(one -> "n" + one + ":" + CONTROLLER_PORT).toList()));
     }
-    // Scenario files count on these, which were the defaults when the first ones were written.
+    // The scenario files depend on these values, which differ from the defaults.
     properties.put("broker.session.timeout.ms", "9000");
     properties.put("broker.heartbeat.interval.ms", "2000");
     properties.putAll(more);
@@ -139,16 +139,13 @@ public final class ClusterNode {
         machine.clock());
   }
 
-  /** Restores its disk from the last backup, without a reboot. To be called while it is down. */
+  /** Restores the disk from the last backup, without a reboot. Call while the node is down. */
   public void restoreBackup() {
     watch.beforeEmptied(this);
     machine.disk().restore();
   }
 
-  /**
-   * Replaces and formats its disk. A voter keeps its directory id; another node gets a new one. To
-   * be called while it is down.
-   */
+  /** Replaces and formats the disk. A voter keeps its directory id; any other node gets a new one. Call while the node is down. */
   public void beginAnew() {
     watch.beforeEmptied(this);
     machine.disk().replace();
@@ -160,7 +157,7 @@ public final class ClusterNode {
     }
   }
 
-  /** Tells who watches that the files in a replica's folder are about to be damaged. */
+  /** Notifies the observer that files in a partition directory are about to be damaged. */
   public void noteDamage(String folderName) {
     watch.beforeDamage(this, folderName);
   }
@@ -177,7 +174,7 @@ public final class ClusterNode {
     return roles.contains("controller");
   }
 
-  /** How often its machine has lost its power or its disk. */
+  /** How often the machine has lost power or its disk. */
   public int powerLosses() {
     return powerLosses;
   }
@@ -186,7 +183,7 @@ public final class ClusterNode {
     return machine.host();
   }
 
-  /** Its first log directory, which holds the metadata log. */
+  /** The first log directory, which holds the metadata log. */
   public Directory folder() {
     return machine.disk().root().directory("data");
   }
@@ -199,7 +196,7 @@ public final class ClusterNode {
           return logDir;
         }
       } catch (IOException e) {
-        return logDir; // the failure concerns this partition, so it is here
+        return logDir; // only the directory that holds the partition fails
       }
     }
     return folder();
@@ -220,7 +217,7 @@ public final class ClusterNode {
     onlineLogDirs = names.stream().filter(name -> !failed.contains(name)).toList();
   }
 
-  /** Starts the process; it is ready some virtual time later. */
+  /** Starts the process, which becomes ready some virtual time later. */
   public void start() {
     life++;
     ready = false;
@@ -298,12 +295,12 @@ public final class ClusterNode {
         });
   }
 
-  /** Whether the shard of the metadata log stands still while the other one goes on. */
+  /** Stalls or resumes the control shard, while the data shards keep running. */
   public void stallMetadata(boolean stalls) {
     requireNonNull(shards).control.stall(stalls);
   }
 
-  /** From now on what this process learns of metadata reaches its partitions so much later. */
+  /** Delays metadata updates from the control shard to the partitions by {@code ms}. */
   public void delayMetadata(long ms) {
     Shards both = requireNonNull(shards);
     both.data.get(0).delayFrom(both.control, ms * NS_PER_MS);
@@ -314,27 +311,27 @@ public final class ClusterNode {
     dataShards().get(0).execute(event);
   }
 
-  /** Those of its current or last process. */
+  /** The data shards of the current or last process. */
   public List<SimShard> dataShards() {
     return requireNonNull(shards).data;
   }
 
-  /** From now on each start takes its number of data shards from {@code counts}. */
+  /** Makes each later start take its number of data shards from {@code counts}. */
   public void drawShards(IntSupplier counts) {
     shardCounts = counts;
   }
 
-  /** From its next start on, the node budgets its state for a heap of this size. */
+  /** Sets the heap budget for later starts. */
   void limitHeap(HeapBudget budget) {
     heap = budget;
   }
 
-  /** What the HTTP API calls on the data shard of a ready broker. */
+  /** The operations that the HTTP API calls on the data shard of a ready broker. */
   public RecordAccess records() {
     return requireNonNull(broker).records();
   }
 
-  /** Its disk has failed: the process ends, and whoever looks after it starts it again. */
+  /** Handles a fatal error. If the node is supervised, its process is killed and restarted. */
   private void onGivingUp(String why) {
     if (!supervised) {
       failures.add(why);
@@ -358,18 +355,18 @@ public final class ClusterNode {
                 });
   }
 
-  /** From now on a process that gives up is started again, until it is stopped by others. */
+  /** Restarts the process after each fatal error, unless it was killed or started in the meantime. */
   public void supervise() {
     supervised = true;
   }
 
-  /** Why it is not ready, if it has given up under supervision. */
+  /** The last fatal error, if the node is supervised and not ready. */
   public Optional<String> whyDown() {
     return Optional.ofNullable(ready ? null : lastReasonToGiveUp)
-        .map(why -> "node %d gave up: %s".formatted(id, why));
+        .map(why -> "node %d had a fatal error: %s".formatted(id, why));
   }
 
-  /** How often it gave up, other than after an injected exception. */
+  /** The number of fatal errors, excluding those after an injected exception. */
   public int timesGivenUp() {
     return gaveUp;
   }
@@ -378,13 +375,13 @@ public final class ClusterNode {
     return new BrokerIncarnation.Listener(name, machine.host(), port, (short) 0);
   }
 
-  /** As by kill -9. */
+  /** Kills the process, like kill -9. */
   public void kill() {
     ended(false);
     machine.kill();
   }
 
-  /** The machine loses power, and has it again with the next start. */
+  /** Cuts the machine's power until the next start. */
   public void powerLoss() {
     ended(true);
     powerLosses++;
@@ -402,7 +399,7 @@ public final class ClusterNode {
     insight = null;
   }
 
-  /** In order, as a process does it. */
+  /** Starts a controlled shutdown. */
   public void stop() {
     Broker stopping = broker;
     if (stopping == null) {
@@ -422,7 +419,7 @@ public final class ClusterNode {
         });
   }
 
-  /** Notes the end. */
+  /** Records the end of the shutdown. */
   private final class Stopped implements Broker.Outcome {
     @Override
     public void onDone() {
@@ -440,37 +437,36 @@ public final class ClusterNode {
     }
   }
 
-  /** Whether it has started and serves clients. */
+  /** Whether the node has started and serves clients. */
   public boolean isReady() {
     return ready;
   }
 
-  /** Whether it has a process. */
+  /** Whether the process is running. */
   public boolean isRunning() {
     return running;
   }
 
-  /** Whether its last stop has ended. */
+  /** Whether the last shutdown has completed. */
   public boolean isStopped() {
     return stopped;
   }
 
-  /** What its process knows; null while there is none. */
+  /** The state of the running process; null if there is none. */
   public @Nullable NodeInsight insight() {
     return insight;
   }
 
-  /** From now on {@code newWatch} looks at it. */
   public void watch(NodeWatch newWatch) {
     watch = newWatch;
   }
 
-  /** From now on {@code action} runs after each event of its process, in the place of another. */
+  /** Runs {@code action} after each event of the process, replacing any earlier action. */
   public void afterEvents(Runnable action) {
     afterEvents = action;
   }
 
-  /** What ended a process that should have gone on. */
+  /** The failures of an unsupervised process or of a shutdown. */
   public List<String> failures() {
     return failures;
   }

@@ -78,7 +78,7 @@ final class ComparisonSetup {
             });
   }
 
-  /** Only a synced batch, so that the write changes nothing else about the file. */
+  /** Forges only a synced batch, so that the write changes nothing else about the file. */
   private boolean forge(String topic) {
     ClusterNode node =
         cluster.node(checks.assigned(topic, 0).get(randomness.nextInt(DrawnTopics.REPLICAS)));
@@ -93,7 +93,7 @@ final class ComparisonSetup {
     try {
       return Forgery.forge(node, replica.log().id().folderName(), offset);
     } catch (IOException e) {
-      return true; // a part of it may be written, which is damage for the scrubber
+      return true; // a partial write is damage for the scrubber
     }
   }
 
@@ -101,7 +101,7 @@ final class ComparisonSetup {
     isCalm = true;
   }
 
-  /** The replicas must come to agree on the forged record. */
+  /** Waits for the replicas to agree on the forged record. */
   void verify(Convergence end) {
     String topic = forgedTopic;
     if (topic != null) {

@@ -30,15 +30,12 @@ import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/**
- * The end of a simulation, after the last fault has begun: all has to come back, each step within a
- * bounded virtual time, and then the replicas have to hold what clients were told.
- */
+/** The final phase of a simulation, after the last fault has started. The cluster must recover, each step within a bounded virtual time, and the replicas must then match the clients' histories. */
 final class Convergence {
   private static final long WITHIN_MS = 90_000;
   private static final long LOOK_MS = 50;
 
-  /** Longer than a session timeout, so that nothing from before a fault counts as service. */
+  /** Longer than a session timeout, so that state from before a fault does not count as availability. */
   private static final long TAKES_EFFECT_MS = 10_000;
 
   private final SimulatedCluster cluster;
@@ -56,27 +53,27 @@ final class Convergence {
     this.violations = violations;
   }
 
-  /** False if something did not come back. */
+  /** Waits for the cluster to recover; returns false if a step timed out. */
   boolean heals(FaultMix faults, GroupHistory group) {
     load.calmDown();
-    if (!reached(() -> "the end of the last fault: " + checks.notInSync(), faults::isOver)) {
+    if (!reached(() -> "the last fault to end: " + checks.notInSync(), faults::isOver)) {
       return false;
     }
     electAmongDivergedLogs();
     boolean isWhole =
-        reached(() -> "answers: " + load.waiting(), () -> load.waiting().isEmpty())
+        reached(() -> "responses: " + load.waiting(), () -> load.waiting().isEmpty())
             && reached(() -> "all nodes and full ISRs: " + checks.notInSync(), checks::isWhole)
             && survives(faults);
     int commits = group.commits();
-    if (!isWhole || !reached(() -> "a commit of the group", () -> group.commits() > commits)) {
+    if (!isWhole || !reached(() -> "an offset commit of the group", () -> group.commits() > commits)) {
       return false;
     }
     load.finish();
     load.reader().readOn();
-    return reached(() -> "the end of what was written", load::isWritten)
+    return reached(() -> "pending writes to be acknowledged", load::isWritten)
         && reached(() -> "linearizable reads", load.sessions()::isServed)
         && reached(
-            () -> "all replicas to know what is committed",
+            () -> "all high watermarks to reach the LEO",
             () -> checks.isWhole() && replicas.isKnownToBeCommitted());
   }
 
@@ -134,7 +131,7 @@ final class Convergence {
             cluster.all().stream()
                 .flatMap(node -> node.whyDown().stream())
                 .collect(Collectors.joining("; "));
-        violations.add("waited in vain for " + what.get() + (down.isEmpty() ? "" : "; " + down));
+        violations.add("timed out waiting for " + what.get() + (down.isEmpty() ? "" : "; " + down));
         return false;
       }
       cluster.scheduler.runForMs(LOOK_MS);
@@ -142,7 +139,7 @@ final class Convergence {
     return true;
   }
 
-  /** Every request that a server holds now must be released in the end. */
+  /** Checks that every request frame that a node currently holds is eventually released. */
   void verifyFramesAreReleased() {
     long nowNs = cluster.scheduler.nowNs();
     HeldFrames held = cluster.network.heldFrames();
@@ -152,11 +149,11 @@ final class Convergence {
             () -> held.since(nowNs).isEmpty());
   }
 
-  /** Compares a partition with its history, which notes what does not hold. */
+  /** Compares a partition with its history, which records any violations. */
   void verify(String topic, int partition, PartitionHistory history) throws IOException {
     String name = topic + "-" + partition;
     boolean isLoose = topic.equals(ClusterChecks.LOOSE_TOPIC);
-    // Both at one instant: an election under quorum commit appends a marker at any time.
+    // Check both at one instant: an election under quorum commit can append a marker at any time.
     if (!reached(
         () -> "equal logs of %s, read to their end".formatted(name),
         () ->
@@ -168,7 +165,7 @@ final class Convergence {
     history.sawLogStart(replicas.lowestStartOffset(topic, partition));
     history.beginsAt(start);
     ByteBuffer log = log(topic, partition, checks.assigned(topic, partition).get(0));
-    // A replica copied after a deletion cannot know the producers of the deleted batches.
+    // A replica copied after a deletion has no state for the producers of the deleted batches.
     Set<Long> remaining = new HashSet<>();
     MemoryRecords.readableRecords(log.duplicate())
         .batches()
@@ -184,7 +181,7 @@ final class Convergence {
     }
   }
 
-  /** Every transaction ends, and then the logs hold exactly what was committed. */
+  /** Checks that every transaction ends, and that the logs then hold exactly the committed records. */
   void verify(TransactionWorkload clients, TransactionHistory history) {
     Supplier<String> hanging =
         () -> Invariant.HANGING_TRANSACTION.word() + " " + replicas.unstable();
@@ -197,7 +194,7 @@ final class Convergence {
     }
   }
 
-  /** A reassignment may end only now. */
+  /** Looks up the assignment each time, because a reassignment may still complete. */
   private boolean isEqual(String topic, int partition) {
     return checks.assigned(topic, partition).stream()
             .map(id -> log(topic, partition, id))

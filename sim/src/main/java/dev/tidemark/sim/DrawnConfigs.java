@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Configs that must not change what is promised. Each node and each topic draws its own subset. */
+/** Configs that must not affect the guarantees. Each node and each topic draws its own subset. */
 final class DrawnConfigs {
   private static final int PERCENT_SET = 30;
 
@@ -52,7 +52,7 @@ final class DrawnConfigs {
     return draw(OF_TOPICS, randomness);
   }
 
-  /** Each key has its own randomness, so a new one changes no other. */
+  /** Each key has its own randomness, so that adding a key does not change the others. */
   private static Map<String, String> draw(List<String> table, SeededRandomness randomness) {
     Map<String, String> configs = new TreeMap<>();
     for (String entry : table) {

@@ -16,10 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;
 
-/**
- * Topics whose policies a seed draws, with limits small enough to be reached within a run. Only the
- * model judges them, so any combination can be drawn.
- */
+/** Topics whose policies a seed draws, with limits small enough to be reached within a run. They are checked only against the model, so any combination can be drawn. */
 final class DrawnTopics {
   static final int REPLICAS = 3;
 
@@ -96,7 +93,7 @@ final class DrawnTopics {
         : Map.of("log.cleaner.backoff.ms", "1000", "log.retention.check.interval.ms", "1000");
   }
 
-  /** A topic that keeps each key's last record, uncompressed. */
+  /** Returns a topic that is compacted, without retention or compression. */
   Optional<String> plainlyCompacted() {
     return topics.stream()
         .filter(one -> !one.isCompressed && "compact".equals(one.configs.get("cleanup.policy")))
@@ -108,7 +105,7 @@ final class DrawnTopics {
   void start(Violations violations, ReadChecks reads, boolean hasShortLivedProducers) {
     for (Topic topic : topics) {
       if (hasShortLivedProducers) {
-        topic.configs.put("message.timestamp.type", "CreateTime"); // so that they count as idle
+        topic.configs.put("message.timestamp.type", "CreateTime"); // so that producers count as idle
       }
       Errors created = cluster.create(1, topic.name, topic.partitions, REPLICAS, topic.configs);
       if (created != Errors.NONE) {

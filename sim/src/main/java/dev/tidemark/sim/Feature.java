@@ -2,20 +2,20 @@ package dev.tidemark.sim;
 
 import java.util.Locale;
 
-/** What a seed may turn on for a whole run. */
+/** A feature that a seed may enable for a whole run. */
 public enum Feature {
-  /** The shipped timeouts, sizes and intervals, instead of drawn ones. */
+  /** The default timeouts, sizes and intervals, instead of drawn ones. */
   DEFAULTS,
-  /** Each node and topic draws further configs of its own. */
+  /** Each node and topic draws additional configs. */
   DRAWN_CONFIGS,
   SYNCS,
   QUORUM_COMMIT,
   BOUNDED_READS,
-  /** A topic that suffers more than it promises to survive. */
+  /** A topic whose configs do not protect it from the injected faults. */
   UNCLEAN_TOPIC,
   TRANSACTIONS,
   COMPACTED_TRANSACTIONS,
-  /** Partitions forget transactional producers between their transactions. */
+  /** Partitions expire transactional producers between their transactions. */
   EXPIRING_PRODUCERS,
   /** A compacted topic whose tombstones expire. */
   TOMBSTONES,
@@ -33,16 +33,14 @@ public enum Feature {
   RACKS,
   /** A client sends admin requests of all kinds. */
   OPERATOR,
-  /** Coordinators forget idle transactional ids. */
+  /** Coordinators expire idle transactional ids. */
   EXPIRING_TRANSACTIONAL_IDS,
   THROTTLED_REPLICATION,
 
   /** Topics limit their batches, and their producers send invalid ones too. */
   INVALID_BATCHES,
 
-  /**
-   * Brokers have room for few producers and for small cleaner buffers; some producers write once.
-   */
+  /** Brokers have memory for few producers and small cleaner buffers; some producers write once. */
   SMALL_HEAP,
 
   /** A peer sends the controllers invalid requests. */

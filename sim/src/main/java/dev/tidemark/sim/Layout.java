@@ -5,15 +5,14 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The cluster and the load of a simulation.
+ * The size of a simulation's cluster and workload.
  *
- * @param nodes brokers, 3 or more
- * @param votersApart three more nodes vote; else the seed decides, mostly for the brokers
- * @param partitions of the topic that clients use, 3 or more, each with three replicas at first
- * @param recordsPerSecond what idempotent writers offer, 1 or more
+ * @param nodes the number of brokers, 3 or more
+ * @param votersApart whether three additional nodes are the controllers; if false, the seed decides, mostly for combined nodes
+ * @param partitions of the main topic, 3 or more, initially with three replicas each
+ * @param recordsPerSecond the rate of the idempotent writers, 1 or more
  */
 public record Layout(int nodes, boolean votersApart, int partitions, int recordsPerSecond) {
-  /** What runs unless something else is asked for. */
   public static final Layout USUAL = new Layout(3, false, 3, 200);
 
   private static final int VOTERS = 3;

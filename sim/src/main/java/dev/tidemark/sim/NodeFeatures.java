@@ -24,7 +24,7 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Draws the features of nodes, and turns them on. */
+/** Draws and enables the node-level features of a run. */
 final class NodeFeatures {
   private static final String DENIED_TOPIC = "vault";
   private static final int MIN_HEAP_BYTES = 300 << 10;
@@ -88,7 +88,7 @@ final class NodeFeatures {
     return configs;
   }
 
-  /** To be called before the nodes start. */
+  /** Call before the nodes start. */
   void limitHeaps() {
     if (has(Feature.SMALL_HEAP)) {
       SeededRandomness sizes = randomness.fork("heap");
@@ -100,7 +100,7 @@ final class NodeFeatures {
     }
   }
 
-  /** What a topic gets beside the configs that its workload needs. */
+  /** A topic's configs in addition to those that its workload needs. */
   Map<String, String> ofTopic(String name) {
     SeededRandomness own = randomness.fork("topic " + name);
     Map<String, String> configs = new TreeMap<>();
@@ -147,7 +147,7 @@ final class NodeFeatures {
     new DeniedClient(cluster, DENIED_TOPIC, violations);
   }
 
-  /** Sets the rates, on a running cluster. They delay bursts, and stay above the steady load. */
+  /** Sets quotas and replication throttles on the running cluster. They delay bursts, but stay above the steady load. */
   void setRates() {
     int bytesPerSecond = Math.max(200, recordsPerSecond) * (100 + randomness.nextInt(400));
     if (has(Feature.CLIENT_QUOTAS)) {

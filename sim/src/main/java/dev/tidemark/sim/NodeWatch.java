@@ -1,28 +1,27 @@
 package dev.tidemark.sim;
 
-/** Looks at the nodes of a cluster from outside, between their events, and changes nothing. */
+/** Observes the nodes of a cluster between their events, without changing them. */
 public interface NodeWatch {
-  /** An event of the shard of connections and partitions has ended. */
+  /** Called after each event of a data shard. */
   default void afterData(ClusterNode node) {}
 
-  /** An event of the shard of the metadata log has ended. */
+  /** Called after each event of the control shard. */
   default void afterControl(ClusterNode node) {}
 
-  /** The process is about to end without a word; its files are still as it sees them. */
+  /** Called before an unclean shutdown, while the files are still as the process sees them. */
   default void beforeEnd(ClusterNode node, boolean losesPower) {}
 
-  /** The machine of a process that has ended has lost its power, and what it had not synced. */
+  /** Called after a power loss, which may have dropped unsynced data. */
   default void afterPowerLoss(ClusterNode node) {}
 
-  /** A node without a process is about to lose its disk, and gets an empty one. */
+  /** Called before the disk of a node that is down is replaced or restored. */
   default void beforeEmptied(ClusterNode node) {}
 
-  /** The process has ended in order. */
+  /** Called after a clean shutdown. */
   default void afterStop(ClusterNode node) {}
 
-  /** The files of a replica are about to be damaged or removed, while its node has no process. */
+  /** Called when the files of a replica are damaged or removed, before the node reopens it. */
   default void beforeDamage(ClusterNode node, String folderName) {}
 
-  /** Looks at nothing. */
   NodeWatch NONE = new NodeWatch() {};
 }

@@ -13,15 +13,13 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/**
- * What runs have used. APIs and configs are taken from the wire, so they cannot be claimed falsely.
- */
+/** The features, APIs and configs that runs have used. APIs and topic configs are taken from the wire, so they cannot be claimed falsely. */
 public final class Reach implements Consumer<SentFrame> {
   private final Set<Feature> features = EnumSet.noneOf(Feature.class);
   private final Set<ApiKeys> apis = EnumSet.noneOf(ApiKeys.class);
   private final SortedSet<String> configs = new TreeSet<>();
 
-  /** Notes the feature if it is on, and returns {@code isOn}. */
+  /** Records the feature if it is enabled, and returns {@code isOn}. */
   boolean note(Feature feature, boolean isOn) {
     if (isOn) {
       features.add(feature);
@@ -62,7 +60,7 @@ public final class Reach implements Consumer<SentFrame> {
     return features;
   }
 
-  /** The APIs of which a request was sent, by a client or a node. */
+  /** The APIs for which a client or a node sent a request. */
   public Set<ApiKeys> apis() {
     return apis;
   }

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Counts the runs in which each feature has met each kind of fault and each other feature. */
+/** Counts the runs that combined each feature with each kind of fault and with each other feature. */
 public final class ReachReport {
   private static final String NAME_COLUMN = "%-26s";
   private static final String COUNT_COLUMN = "%5s";
@@ -41,7 +41,7 @@ public final class ReachReport {
     return List.of(Feature.values()).indexOf(feature);
   }
 
-  /** What all runs together have used. */
+  /** The coverage of all runs together. */
   public Reach total() {
     return total;
   }

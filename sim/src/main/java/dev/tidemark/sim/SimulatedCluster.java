@@ -38,7 +38,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** Several nodes of a cluster in virtual time, and a client that talks to any of them. */
+/** A cluster in virtual time, with a client that can send requests to any node. */
 public final class SimulatedCluster {
   private static final long WALL_MS = 1_700_000_000_000L;
   private static final long LIMIT_MS = 60_000;
@@ -53,10 +53,10 @@ public final class SimulatedCluster {
   private final Map<String, PeerConnection> connections = new TreeMap<>();
 
   /**
-   * A cluster without nodes.
-   *
-   * @param lines gets a line for each event; null for none
-   */
+ * Creates a cluster without nodes.
+ *
+ * @param lines receives a trace line for each event; null for no trace
+ */
   public SimulatedCluster(long seed, @Nullable Consumer<String> lines) {
     this.seed = seed;
     this.scheduler = new Scheduler(new Trace(lines));
@@ -64,13 +64,13 @@ public final class SimulatedCluster {
     this.client = new SimNode("client", network, seed, WALL_MS, 0).newShard("client");
   }
 
-  /** Formats nodes 1 to {@code roles.size()}; those with the controller role vote. */
+  /** Formats nodes 1 to {@code roles.size()}; those with the controller role are the voters. */
   public SimulatedCluster formatted(List<String> roles, Map<String, String> more)
       throws IOException {
     return formatted(roles, Collections.nCopies(roles.size(), more));
   }
 
-  /** The same with settings for each node. */
+  /** Formats the nodes, each with its own configs. */
   public SimulatedCluster formatted(List<String> roles, List<Map<String, String>> more)
       throws IOException {
     List<Integer> controllers = new ArrayList<>();
@@ -99,7 +99,7 @@ public final class SimulatedCluster {
     return this;
   }
 
-  /** Formats node 1 as the whole cluster. */
+  /** Formats node 1 as a standalone node. */
   SimulatedCluster standalone(Map<String, String> more) throws IOException {
     nodes.put(
         1,
@@ -114,12 +114,12 @@ public final class SimulatedCluster {
     return this;
   }
 
-  /** Values that the seed gives for one purpose. */
+  /** Returns the seed's randomness for one purpose. */
   public SeededRandomness randomness(String purpose) {
     return new SeededRandomness(seed).fork(purpose);
   }
 
-  /** A machine for a client. */
+  /** Creates a machine for a client. */
   public SimNode newMachine(String host) {
     return new SimNode(host, network, seed, WALL_MS, 0);
   }
@@ -132,12 +132,12 @@ public final class SimulatedCluster {
     return node;
   }
 
-  /** All nodes, in the order of their ids. */
+  /** All nodes, ordered by id. */
   public List<ClusterNode> all() {
     return List.copyOf(nodes.values());
   }
 
-  /** Those that clients talk to, in the order of their ids. */
+  /** The brokers, ordered by id. */
   public List<ClusterNode> brokers() {
     return nodes.values().stream().filter(ClusterNode::isBroker).toList();
   }
@@ -149,14 +149,14 @@ public final class SimulatedCluster {
     return this;
   }
 
-  /** Waits until all nodes that run are ready. */
+  /** Waits until all running nodes are ready. */
   public void awaitReady() {
     await(
         "all nodes to be ready",
         () -> nodes.values().stream().allMatch(node -> node.isReady() || !node.isRunning()));
   }
 
-  /** Lets time pass until a condition holds, at most a minute. */
+  /** Advances virtual time until a condition holds, for at most a minute. */
   public void await(String what, BooleanSupplier condition) {
     if (!scheduler.runUntil(condition, LIMIT_MS)) {
       throw new AssertionError(
@@ -167,7 +167,7 @@ public final class SimulatedCluster {
     }
   }
 
-  /** The answer of a node; null if none came. */
+  /** Sends a request and waits for the response; returns null if none arrived. */
   public @Nullable ApiMessage tryCall(int nodeId, ApiKeys api, int version, ApiMessage request) {
     PeerConnection peer =
         connections.computeIfAbsent(
@@ -180,23 +180,23 @@ public final class SimulatedCluster {
     return sent.answer();
   }
 
-  /** A call, and what has become of it so far. */
+  /** A request that was sent, and its outcome so far. */
   public static final class Sent {
     private @Nullable ApiMessage answer;
     private boolean ended;
 
-    /** Whether it has neither an answer nor failed. */
+    /** Whether the call has neither completed nor failed. */
     public boolean isPending() {
       return !ended;
     }
 
-    /** Null as long as none has come. */
+    /** Null until a response has arrived. */
     public @Nullable ApiMessage answer() {
       return answer;
     }
   }
 
-  /** Sends a request to a port of a node over a connection of its own, and waits for nothing. */
+  /** Sends a request to a node's port over a new connection, without waiting. */
   public Sent send(int nodeId, int port, ApiKeys api, int version, ApiMessage request) {
     PeerConnection peer =
         new PeerConnection(
@@ -231,7 +231,7 @@ public final class SimulatedCluster {
     return sent;
   }
 
-  /** The answer of a node, which has to come. */
+  /** Sends a request and waits for the response, which must arrive. */
   public <T extends ApiMessage> T call(
       int nodeId, ApiKeys api, int version, ApiMessage request, Class<T> type) {
     ApiMessage answer = tryCall(nodeId, api, version, request);
@@ -241,17 +241,17 @@ public final class SimulatedCluster {
     return type.cast(answer);
   }
 
-  /** From now on {@link #create} adds these configs, by topic name, where it is given no others. */
+  /** Sets default configs, by topic name, for the topics that {@link #create} creates. */
   void addTopicConfigs(Function<String, Map<String, String>> configs) {
     addedTopicConfigs = configs;
   }
 
-  /** Creates a topic; the error that was answered. */
+  /** Creates a topic, and returns the response's error. */
   public Errors create(int nodeId, String topic, int partitions, int replicas) {
     return create(nodeId, topic, partitions, replicas, Map.of());
   }
 
-  /** The same with configs of the topic. */
+  /** Creates a topic with configs, and returns the response's error. */
   Errors create(
       int nodeId, String topic, int partitions, int replicas, Map<String, String> configs) {
     CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(10_000);
@@ -275,7 +275,7 @@ public final class SimulatedCluster {
     return Errors.forCode(response.topics().iterator().next().errorCode());
   }
 
-  /** Has partition 0 of a topic moved; the error that was answered. */
+  /** Reassigns partition 0 of a topic, and returns the response's error. */
   Errors reassign(int nodeId, String topic, List<Integer> replicas) {
     var partition = new AlterPartitionReassignmentsRequestData.ReassignablePartition();
     AlterPartitionReassignmentsRequestData request =
@@ -308,7 +308,7 @@ public final class SimulatedCluster {
     }
   }
 
-  /** What a node tells of topics. */
+  /** Sends a Metadata request, which may auto-create the topics. */
   public MetadataResponseData metadata(int nodeId, String... topics) {
     MetadataRequestData request = new MetadataRequestData().setAllowAutoTopicCreation(true);
     for (String topic : topics) {
@@ -317,12 +317,12 @@ public final class SimulatedCluster {
     return call(nodeId, ApiKeys.METADATA, 12, request, MetadataResponseData.class);
   }
 
-  /** The active controller as a node tells it. */
+  /** The active controller, as a node reports it. */
   int controller(int nodeId) {
     return quorum(nodeId).leaderId();
   }
 
-  /** Up to where the metadata log is committed, exclusive. */
+  /** The high watermark of the metadata log. */
   long metadataEnd(int nodeId) {
     return quorum(nodeId).highWatermark();
   }
@@ -341,7 +341,7 @@ public final class SimulatedCluster {
     return response.topics().get(0).partitions().get(0);
   }
 
-  /** What ended processes that should have gone on. */
+  /** The unexpected failures of all nodes. */
   public List<String> failures() {
     return nodes.values().stream().flatMap(node -> node.failures().stream()).toList();
   }

@@ -34,13 +34,9 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A whole cluster under clients and faults, from a seed. In the end all is healed; then every
- * partition must have its full ISR, equal logs, and what its clients were told, within a bounded
- * virtual time.
- */
+/** One seeded run of a cluster with clients and faults. At the end all faults are healed. Within a bounded virtual time, every partition must then have a full ISR and equal logs that match the clients' histories. */
 public final class Simulation {
-  /** Begins the line of a trace that tells of a violation. */
+  /** The prefix of a trace line that reports a violation. */
   public static final String BROKEN = "BROKEN: ";
 
   private static final String TOPIC = "tides";
@@ -75,33 +71,33 @@ public final class Simulation {
   private boolean comparesReplicas = true;
 
   /**
-   * How a run is to be.
-   *
-   * @param seconds of virtual time with faults, 1 or more
-   * @param faults which may come, how often and for how long
-   * @param without numbers of faults that are left out; the others stay when and what they are
-   */
+ * The parameters of a run.
+ *
+ * @param seconds the virtual time with faults, 1 or more
+ * @param faults the kinds that may be injected, with their rates and durations
+ * @param without the numbers of faults to skip; the others keep their times and kinds
+ */
   public record Plan(
       Layout layout, int seconds, Map<FaultKind, FaultShape> faults, Set<Integer> without) {
-    /** A run with all kinds of faults, as its seed draws them. */
+    /** A plan with all kinds of faults, as the seed draws them. */
     public Plan(Layout layout, int seconds) {
       this(layout, seconds, FaultShape.all(), Set.of());
     }
   }
 
   /**
-   * What came of a run.
-   *
-   * @param violations what must not have been; empty if all held
-   * @param story a line for each fault
-   * @param faultNumbers of all faults, also of those that were left out
-   * @param virtualMs how long it took in virtual time
-   * @param commits how often members of a group could commit their offsets
-   * @param transactions how many committed; 0 in a run without them
-   * @param anomalies what clients saw that they must not see, in Jepsen's terms; empty if all held
-   * @param hash of all that happened
-   * @param reach what it has used
-   */
+ * The result of a run.
+ *
+ * @param violations empty if the run passed
+ * @param story a line for each fault
+ * @param faultNumbers of all faults, including skipped ones
+ * @param virtualMs the run's duration in virtual time
+ * @param commits the number of successful offset commits
+ * @param transactions the number of committed transactions
+ * @param anomalies the anomalies that clients observed, in Jepsen's terms
+ * @param hash the hash of the run's trace
+ * @param reach the features, APIs and configs that the run used
+ */
   public record Outcome(
       long seed,
       List<String> violations,
@@ -119,10 +115,10 @@ public final class Simulation {
       Reach reach) {}
 
   /**
-   * A run that has not begun.
-   *
-   * @param lines gets a line for each event; null for none, which is much faster
-   */
+ * Creates a run without starting it.
+ *
+ * @param lines receives a trace line for each event; null for no trace, which is much faster
+ */
   public Simulation(long seed, Plan plan, @Nullable Consumer<String> lines) {
     this.seed = seed;
     this.plan = plan;
@@ -147,18 +143,17 @@ public final class Simulation {
     }
   }
 
-  /** Whether its seed has drawn transactional clients. */
+  /** Whether the seed has drawn transactional clients. */
   public boolean hasTransactions() {
     return transactionSetup != null;
   }
 
-  /** Brokers do not compare their replicas, so that only the checkers can find a difference. */
+  /** Disables the brokers' replica comparison, so that only the checkers can find a difference. */
   public Simulation withoutComparison() {
     comparesReplicas = false;
     return this;
   }
 
-  /** Runs it to its end. */
   public Outcome run() {
     try {
       runAll();
@@ -194,7 +189,7 @@ public final class Simulation {
         counts.containsKey(FaultKind.DISK_ERRORS) || counts.containsKey(FaultKind.FULL_DISK);
     for (ClusterNode node : cluster.all()) {
       if (node.timesGivenUp() > 0 && !disksFailed) {
-        violations.add("node %d gave up, and no disk had failed".formatted(node.id()));
+        violations.add("node %d had a fatal error, although no disk had failed".formatted(node.id()));
       }
     }
   }
@@ -341,10 +336,7 @@ public final class Simulation {
     end.verifyFramesAreReleased();
   }
 
-  /**
-   * Of a topic that promises less than the faults demand. It never syncs, and where the others do
-   * all machines lose their power at once; with {@code anyLeads} a single fault is enough.
-   */
+  /** The configs of the unsafe topic, which may lose records. It never syncs, although all machines may lose power at once in runs where the other topics do. With {@code uncleanElection}, a single fault can lose records. */
   private static Map<String, String> looseConfigs(boolean anyLeads) {
     return Map.of(
         "unclean.leader.election.enable",
@@ -355,7 +347,7 @@ public final class Simulation {
         String.valueOf(Long.MAX_VALUE));
   }
 
-  /** Until the time is over, or an invariant is broken. */
+  /** Injects faults until the time is up or an invariant is violated. */
   private FaultMix runFaults(Workload load) {
     FaultMix faults =
         new FaultMix(
@@ -385,7 +377,7 @@ public final class Simulation {
     return !violations.all().isEmpty();
   }
 
-  /** With quorum commit it has any replication factor and slack that the brokers allow. */
+  /** With quorum commit, the topic gets any replication factor and slack that the brokers allow. */
   private void createMainTopic() {
     SeededRandomness commit = cluster.randomness("commit");
     Map<String, String> configs = new TreeMap<>(surroundings.topicConfigs());

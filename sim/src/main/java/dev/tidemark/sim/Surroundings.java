@@ -6,17 +6,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What a seed draws for a whole run: how far the nodes are from each other, and the sizes and times
- * that the cluster is set to. What is rare in one of them is common in another.
+ * The parameters that a seed draws for a whole run: network latencies, sizes and timeouts. Varying them makes cases common that are rare with other values.
  *
  * @param syncs whether topics sync before they acknowledge
- * @param segmentBytes of the topic that clients use
- * @param fetchBytes of a partition in one answer to a follower
- * @param sessionMs after so long without a heartbeat a broker is fenced
- * @param lagMs after so long a follower that is behind leaves the ISR
- * @param maxDistanceMs no link takes longer
- * @param prefersDefaults a short session is left unset, which gives the shipped mix of 3 s and 9 s
- * @param hasDefaults the sizes and times above are not applied at all
+ * @param segmentBytes the segment size of the main topic
+ * @param fetchBytes {@code replica.fetch.max.bytes}
+ * @param sessionMs {@code broker.session.timeout.ms}
+ * @param lagMs {@code replica.lag.time.max.ms}
+ * @param maxDistanceMs the maximum latency of a link
+ * @param prefersDefaults whether a short session timeout is left unset, which gives the default mix of 3 s and 9 s
+ * @param hasDefaults whether the defaults replace the sizes and timeouts above
  */
 record Surroundings(
     boolean syncs,
@@ -51,7 +50,7 @@ record Surroundings(
   private static final long TOPIC_DELAY_LASTS_NS = 1_000_000_000;
 
   static Surroundings draw(SeededRandomness randomness, boolean hasDefaults, boolean mustSync) {
-    // With little in each answer a follower that is far away would never catch up.
+    // With small Fetch responses, a distant follower would never catch up.
     boolean isFar = randomness.chance(50);
     return new Surroundings(
         randomness.chance(PERCENT_SYNCS) || mustSync,
@@ -97,12 +96,12 @@ record Surroundings(
         syncs ? "1" : String.valueOf(Long.MAX_VALUE));
   }
 
-  /** The configs of the topic that clients use. */
+  /** The configs of the main topic. */
   Map<String, String> topicConfigs() {
     return hasDefaults ? Map.of() : Map.of("internal.segment.bytes", String.valueOf(segmentBytes));
   }
 
-  /** In some runs, clients know of a new topic before one of its leaders does. */
+  /** In some runs, clients learn of a new topic before one of its leaders does. */
   static void delayNewTopics(SimulatedCluster cluster) {
     SeededRandomness randomness = cluster.randomness("new topics");
     if (randomness.chance(PERCENT_LATE_TOPICS)) {
@@ -117,7 +116,7 @@ record Surroundings(
     }
   }
 
-  /** Gives each link a length, each clock an error, and some disks a page cache that misses. */
+  /** Draws a latency for each link, an error for each clock, and page cache misses for some disks. */
   void place(SimulatedCluster cluster) {
     SeededRandomness randomness = cluster.randomness("distances");
     SeededRandomness caches = cluster.randomness("page caches");

@@ -35,10 +35,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The requests of one transactional producer, with the identity and the sequences that the
- * responses have given it. The caller sends them.
- */
+/** Builds the requests of one transactional producer, and tracks its producer id, epoch and sequences. The caller sends the requests. */
 public final class TransactionRequests {
   private static final int PRODUCE_TIMEOUT_MS = 2_000;
 
@@ -79,7 +76,7 @@ public final class TransactionRequests {
     return new Call(3, new FindCoordinatorRequestData().setKeyType(type.id()).setKey(key));
   }
 
-  /** The first one starts a new producer; later ones bump its epoch (KIP-360). */
+  /** The first InitProducerId starts a new producer; later ones bump its epoch (KIP-360). */
   public Call init(int timeoutMs) {
     return new Call(
         4,
@@ -164,7 +161,7 @@ public final class TransactionRequests {
             .setCommitted(commit));
   }
 
-  /** Adopts the identity in a successful response, if it has one. */
+  /** Adopts the producer id and epoch of a successful response, if it has them. */
   public void onSuccess(ApiMessage response) {
     if (response instanceof InitProducerIdResponseData init) {
       adopt(init.producerId(), init.producerEpoch());

@@ -18,7 +18,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
-/** Somebody sets the wall clock of a node while it leads: only time stamps go by that clock. */
+/** A node's wall clock jumps while it leads. Only record timestamps depend on that clock. */
 class ClockJumpTest {
   private static final long HOUR_MS = 3_600_000;
   private static final long STEP_MS = 500;
@@ -53,7 +53,7 @@ class ClockJumpTest {
     assertThat(stage.cluster.failures()).isEmpty();
   }
 
-  /** Writes go on, stamped with the leader's clock; nobody is fenced or elected. */
+  /** Checks that writes continue with the leader's timestamps, and that no fencing or election occurs. */
   private static void writeAndWatch(ReplicaStage stage) {
     NodeClock leaders = stage.cluster.node(LEADER).machine().clock();
     for (int i = 0; i < WATCHED_MS / STEP_MS; i++) {

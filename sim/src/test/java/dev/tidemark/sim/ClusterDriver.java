@@ -123,7 +123,7 @@ final class ClusterDriver {
     cluster.await("the condition", condition);
   }
 
-  /** Waits until a broker has applied what the controller has committed by now. */
+  /** Waits until a broker has applied the controller's committed metadata. */
   void awaitMetadata(int id) {
     long offset = controller.insight().committed().offset();
     await(() -> broker(id).insight().applied().offset() >= offset);
@@ -159,14 +159,12 @@ final class ClusterDriver {
     }
   }
 
-  /**
-   * Makes a broker's next access to a partition's directory slow; the result tells if it has begun.
-   */
+  /** Delays a broker's next access to a partition's directory. The result reports whether that access has started. */
   BooleanSupplier delayNextAccess(int id, String topic, long delayMs) {
     return delayNextAccess(id, topic, delayMs, false);
   }
 
-  /** The same, and that access and all later ones fail. */
+  /** Delays the next access, and fails it and all later ones. */
   void failAfterDelay(int id, String topic, long delayMs) {
     var unused = delayNextAccess(id, topic, delayMs, true);
   }
@@ -185,7 +183,7 @@ final class ClusterDriver {
     return begun::get;
   }
 
-  /** From now on a broker's disk takes so long for each byte that a sync of a file writes. */
+  /** Makes each sync on a broker's disk take this long per byte written. */
   void slowDown(int id, long nsPerByte) {
     faults(id).syncCost(bytes -> cluster.scheduler.spend(bytes * nsPerByte));
   }
@@ -194,7 +192,7 @@ final class ClusterDriver {
     return cluster.scheduler.nowNs() / 1_000_000;
   }
 
-  /** Nothing gets from one broker to another any more, and nothing back, until it is healed. */
+  /** Blocks all traffic between two brokers until {@link #heal}. */
   void cut(int one, int other) {
     cluster.network.cut(broker(one).host(), broker(other).host());
   }
@@ -210,12 +208,12 @@ final class ClusterDriver {
 
   // --- topics ---
 
-  /** Creates a topic of one partition with these replicas; {@code configs} are keys and values. */
+  /** Creates a topic with one partition on these replicas; {@code configs} are alternating keys and values. */
   void create(String topic, List<Integer> replicas, String... configs) {
     create(topic, 1, replicas, configs);
   }
 
-  /** The same with several partitions, which all have these replicas. */
+  /** Creates a topic whose partitions all have these replicas. */
   void create(String topic, int partitions, List<Integer> replicas, String... configs) {
     CreatableTopic creatable = new CreatableTopic().setName(topic);
     creatable.setNumPartitions(-1).setReplicationFactor((short) -1);
@@ -236,7 +234,7 @@ final class ClusterDriver {
     await(() -> replicas.stream().allMatch(id -> role(id, topic) != null));
   }
 
-  /** Has partition 0 move to these replicas. */
+  /** Reassigns partition 0 to these replicas. */
   void reassign(String topic, List<Integer> replicas) {
     AlterPartitionReassignmentsRequestData request = new AlterPartitionReassignmentsRequestData();
     request
@@ -252,7 +250,7 @@ final class ClusterDriver {
         .isEqualTo(Errors.NONE);
   }
 
-  /** Gives partition 0 back to its preferred leader. */
+  /** Elects the preferred leader of partition 0. */
   void elect(String topic) {
     TopicPartitionsCollection topics = new TopicPartitionsCollection();
     topics.add(new TopicPartitions().setTopic(topic).setPartitions(List.of(0)));
@@ -261,7 +259,7 @@ final class ClusterDriver {
     assertThat(((ElectLeadersResponseData) callController(request)).errorCode()).isZero();
   }
 
-  /** Deletes a topic; what is on the disks goes later. */
+  /** Deletes a topic. Its files are deleted later. */
   void delete(String topic) {
     DeleteTopicsRequestData request =
         new DeleteTopicsRequestData()
@@ -271,10 +269,10 @@ final class ClusterDriver {
   }
 
   /**
-   * Sets a config of a topic, or of all brokers together (the name is empty); null removes it.
-   *
-   * @return the error
-   */
+ * Sets a topic config, or a cluster-wide broker config if the name is empty. A null value deletes it.
+ *
+ * @return the error
+ */
   Errors configure(ConfigResource.Type type, String name, String key, @Nullable String value) {
     AlterConfigsResource resource =
         new AlterConfigsResource().setResourceType(type.id()).setResourceName(name);
@@ -314,7 +312,7 @@ final class ClusterDriver {
     return Objects.requireNonNull(sent.answer(), "no response to " + api);
   }
 
-  /** What the controller says of partition 0. */
+  /** The controller's state of partition 0. */
   PartitionRegistration state(String topic) {
     return Objects.requireNonNull(controller.insight().committed().topics().getTopic(topic))
         .partitions()
@@ -355,7 +353,7 @@ final class ClusterDriver {
 
   // --- a client ---
 
-  /** An answer, once it is there. */
+  /** A request and its eventual result. */
   static final class Exchange implements PeerConnection.Answer {
     private final List<Object> answers = new ArrayList<>();
     private final Function<ApiMessage, Object> take;
@@ -383,7 +381,7 @@ final class ClusterDriver {
     }
   }
 
-  /** Sends a request; {@code take} reads its answer while its memory is there. */
+  /** Sends a request; {@code take} reads the response while its buffer is valid. */
   Exchange send(
       int broker,
       ApiKeys api,
@@ -407,7 +405,7 @@ final class ClusterDriver {
     return exchange;
   }
 
-  /** The client closes its connection to a broker, whatever it still waits for. */
+  /** Closes the client's connection to a broker, even with requests in flight. */
   void hangUp(int broker) {
     client.execute(() -> Objects.requireNonNull(connections.remove(broker)).close());
   }
@@ -417,7 +415,7 @@ final class ClusterDriver {
     return exchange.answer();
   }
 
-  /** For partition 0, by the topic's name. */
+  /** Builds a request for partition 0, by the topic's name. */
   static ProduceRequestData produceRequest(
       String topic, int acks, int timeoutMs, String... values) {
     SimpleRecord[] records = new SimpleRecord[values.length];
@@ -444,7 +442,7 @@ final class ClusterDriver {
     return data;
   }
 
-  /** Writes values to partition 0 at a broker; the answer is the error. */
+  /** Writes values to partition 0 at a broker. The result is the error code. */
   Exchange produce(int broker, String topic, int acks, int timeoutMs, String... values) {
     return produce(broker, produceRequest(topic, acks, timeoutMs, values));
   }
@@ -467,12 +465,12 @@ final class ClusterDriver {
         });
   }
 
-  /** Writes with acks=all and waits for the answer. */
+  /** Writes with acks=all and waits for the response. */
   @Nullable Object produceAll(int broker, String topic, String... values) {
     return answer(produce(broker, topic, -1, 5_000, values));
   }
 
-  /** Writes a value as an idempotent producer's next one, with acks=all; waits for the answer. */
+  /** Writes an idempotent producer's next value with acks=all and waits for the response. */
   @Nullable Object produceNext(int broker, String topic, int sequence, String value) {
     SimpleRecord record = new SimpleRecord(WALL_MS, value.getBytes(StandardCharsets.UTF_8));
     MemoryRecords records =
@@ -480,7 +478,7 @@ final class ClusterDriver {
     return answer(produce(broker, produceRequest(topic, -1, 5_000, records)));
   }
 
-  /** What a fetch of partition 0 was answered. */
+  /** The result of a fetch of partition 0. */
   record Fetched(Errors error, long highWatermark, int preferredReplica, List<String> values) {}
 
   Exchange fetch(int broker, String topic, long offset, int maxWaitMs, String rack) {
@@ -536,7 +534,7 @@ final class ClusterDriver {
     }
   }
 
-  /** The answer to ListOffsets; its error or its offset. */
+  /** Sends ListOffsets and returns the offset or the error. */
   @Nullable Object offset(int broker, String topic, long timestamp) {
     ListOffsetsRequestData data = new ListOffsetsRequestData().setReplicaId(-1);
     data.topics()

@@ -11,7 +11,7 @@ import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** A seed is a whole history of a cluster, whichever process it runs in. */
+/** A seed determines a cluster's whole history, in any process. */
 class ClusterReplayTest {
   private static final int PROCESSES = 2;
   private static final String BOTH = "broker,controller";
@@ -19,10 +19,7 @@ class ClusterReplayTest {
   private static final int WRITING_MS = 300;
   private static final String SHORTER_LAG_MS = "5000";
 
-  /**
-   * Writes to a replicated topic whose leader is killed and comes back; the trace of every frame
-   * goes into the hash.
-   */
+  /** Writes to a replicated topic whose leader is killed and restarted, and hashes the trace of every frame. */
   private static long hash(long seed, List<String> lines) throws IOException {
     SimulatedCluster cluster =
         new SimulatedCluster(seed, lines::add)
@@ -48,7 +45,7 @@ class ClusterReplayTest {
     SimNode machine = new SimNode("writer-" + leader, cluster.network, seed, 0, 0);
     SimulatedProducer producer =
         new SimulatedProducer(machine, cluster.network, cluster.node(leader).host(), TOPIC);
-    // A follower that asks before its leader knows of the partition pauses for a second.
+    // A follower that fetches before its leader has the partition backs off for a second.
     cluster.await("an acknowledgement", () -> !producer.offsets().isEmpty());
     cluster.scheduler.runForMs(WRITING_MS);
     machine.kill();
@@ -81,7 +78,7 @@ class ClusterReplayTest {
     assertThat(hash(4, new ArrayList<>())).isNotEqualTo(hash);
   }
 
-  /** Prints the trace hash of the history of a seed, and with a second argument every event. */
+  /** Prints the trace hash of a seed's history and, with a second argument, every event. */
   public static void main(String[] args) throws IOException {
     List<String> lines = new ArrayList<>();
     long hash = hash(Long.parseLong(args[0]), lines);

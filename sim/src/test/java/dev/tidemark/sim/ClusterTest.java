@@ -15,7 +15,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** Whole nodes form a cluster in virtual time. */
+/** Complete nodes form a cluster in virtual time. */
 class ClusterTest {
   private static final String BOTH = "broker,controller";
   private static final List<String> THREE = List.of(BOTH, BOTH, BOTH);
@@ -128,7 +128,7 @@ class ClusterTest {
         .containsExactlyInAnyOrder(1, 3);
     cluster.node(2).start();
     cluster.awaitReady();
-    cluster.await( // node 3 hears of it a moment later than node 2
+    cluster.await( // node 3 applies it a moment later than node 2
         "node 2 to lead again",
         () ->
             cluster.metadata(3, "t").topics().find("t").partitions().stream()
@@ -194,7 +194,7 @@ class ClusterTest {
     int leader = cluster.metadata(2, "t").topics().find("t").partitions().get(0).leaderId();
     int target = leader == 2 ? 3 : 2;
     int behind = 9 - leader - target;
-    cluster.node(target).kill(); // so that the move does not end
+    cluster.node(target).kill(); // so that the move does not complete
     cluster.network.cut("n1", "n" + behind);
     assertThat(cluster.reassign(leader, "t", List.of(leader, target))).isEqualTo(Errors.NONE);
 

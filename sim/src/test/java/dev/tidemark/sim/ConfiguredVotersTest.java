@@ -15,7 +15,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** What server.properties says about the voters, against what the metadata log says. */
+/** The voters in server.properties compared with those in the metadata log. */
 class ConfiguredVotersTest {
   private final SimulatedCluster cluster = new SimulatedCluster(1, null);
 

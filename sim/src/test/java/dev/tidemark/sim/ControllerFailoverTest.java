@@ -17,10 +17,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.TopicImage;
 import org.junit.jupiter.api.Test;
 
-/**
- * Three brokers and three controllers with the shipped timeouts lose the active controller. No
- * write is retried, so every error counts.
- */
+/** Three brokers and three controllers with the default timeouts lose the active controller. No write is retried, so every error counts. */
 class ControllerFailoverTest {
   private static final int SEEDS = Integer.getInteger("tidemark.failover.seeds", 20);
   private static final int WRITE_INTERVAL_MS = 50;
@@ -41,7 +38,7 @@ class ControllerFailoverTest {
     assertThat(troubles(ClusterNode::powerLoss)).isEmpty();
   }
 
-  /** The partitions of the dead node get new leaders before the others have their leases back. */
+  /** The dead node's partitions get new leaders before the other brokers have their leases back. */
   @Test
   void killingACombinedNodeFailsNoWriteToTheOtherBrokers() throws IOException {
     assertThat(troubles(false, ClusterNode::kill)).isEmpty();
@@ -70,7 +67,7 @@ class ControllerFailoverTest {
             .formatted(new Layout(3, votersApart, 3, 1).roles(), ClusterNode.SHIPPED_TIMEOUTS)
             .startAll();
     assertThat(cluster.create(1, "t", 3, 3)).isEqualTo(Errors.NONE);
-    // The fault meets each phase of the heartbeats and of the metadata fetches.
+    // The fault hits each phase of the heartbeats and of the metadata fetches.
     cluster.scheduler.runForMs(1_000 + cluster.randomness("phase").nextInt(1_000));
     TopicImage topic = requireNonNull(cluster.node(1).insight()).applied().topics().getTopic("t");
     int active = cluster.controller(1);

@@ -13,12 +13,12 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Clients that ask the wrong broker are told the right one (KIP-951). */
+/** A client at the wrong broker gets the current leader in the response (KIP-951). */
 class CurrentLeadersTest {
   private static final List<Integer> ALL = List.of(1, 2, 3);
   private static final int NONE = -1;
 
-  /** What an answer says of partition 0's leader, and where the brokers are that it names. */
+  /** A response's current leader of partition 0, and the hosts of the brokers that it names. */
   private record Told(Errors error, int leader, int epoch, List<String> hosts) {}
 
   private static Told produce(ClusterDriver cluster, int broker, String topic, int version) {

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What is left of a replica that was copied anew. How it comes to that stands in the scenarios. */
+/** The state that remains after a damaged replica is copied again. The scenarios cover the repair itself. */
 class DamageOnBrokersTest {
   @Test
   void damagedFilesStayThroughRestarts() throws IOException {

@@ -103,7 +103,7 @@ class DamagedLastBatchTest {
     assertAllHaveTheAcknowledgedRecords();
   }
 
-  /** Epoch 1 is the partition's own once its leader is gone. */
+  /** Epoch 1 is the partition's current epoch once its leader is gone. */
   @ParameterizedTest
   @ValueSource(ints = {1, 64})
   void aRaisedLeaderEpochWinsNoElection(int epoch) throws IOException {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class DataShardsTest {
-  /** Their partitions are on different shards of a broker with two or more. */
+  /** On a broker with two or more shards, these topics' partitions are on different shards. */
   private static final List<String> TOPICS = List.of("a", "b", "c", "d");
 
   private ClusterDriver cluster;

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Replicas whose files hold valid but different batches, on whole clusters. */
+/** Replicas whose files hold valid but different batches, in complete clusters. */
 class DivergedReplicasTest {
   private static final String TOPIC = "t";
   private static final String FIRST = "00000000000000000000.log";
@@ -179,7 +179,7 @@ class DivergedReplicasTest {
     write(1);
   }
 
-  /** With it gone, too few members are left to elect one, so all logs are compared. */
+  /** Without the leader too few members remain for an election, so all logs are compared. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void anOutvotedLeaderIsNotElectedAgainForHavingTheLongestLog(boolean isWritten)

@@ -21,10 +21,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.FetchMetadata;
 import org.junit.jupiter.api.Test;
 
-/**
- * Whole brokers refuse fetches of followers that are stamped with an epoch that is not theirs, and
- * change nothing. What clients are told then stands in the scenarios.
- */
+/** Brokers reject a follower's fetch with the wrong leader epoch and change no state. The scenarios cover the errors that clients get. */
 class FencingOnBrokersTest {
   private static final int OLD = 0;
   private static final int CURRENT = 1;
@@ -68,10 +65,10 @@ class FencingOnBrokersTest {
     }
     var leader = stage.replica(2);
     assertThat(leader).isNotNull();
-    assertThat(leader.highWatermark()).isEqualTo(1); // nobody has told in epoch 1 that it has 3
+    assertThat(leader.highWatermark()).isEqualTo(1); // no follower has reported offset 3 in epoch 1
   }
 
-  /** KAFKA-14078: who asks the wrong broker is told so, and not that its epoch is unknown. */
+  /** KAFKA-14078: a broker that does not lead checks the epoch first, and returns NOT_LEADER_OR_FOLLOWER only for the current one. */
   @Test
   void aFollowersFetchAtABrokerThatDoesNotLeadIsRefusedByItsEpochFirst() throws IOException {
     ReplicaStage stage = afterAPromotion();

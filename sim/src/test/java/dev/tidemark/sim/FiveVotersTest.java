@@ -16,7 +16,7 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePart
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** Five nodes that are brokers and voters, of which any two may be away. */
+/** Five combined nodes, of which any two may be down. */
 class FiveVotersTest {
   private static final String TOPIC = "tides";
   private static final int NODES = 5;
@@ -47,9 +47,7 @@ class FiveVotersTest {
     }
   }
 
-  /**
-   * The active controller and another node die at once; then the next active one, as one is back.
-   */
+  /** Kills the active controller and another node together, then the next active one once a node is back. */
   @Test
   void withTwoOfThemDeadTheOthersElectAndServe() throws IOException {
     SimulatedCluster cluster =

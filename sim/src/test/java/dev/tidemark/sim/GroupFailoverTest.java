@@ -54,7 +54,7 @@ class GroupFailoverTest {
                     .errorCode()));
   }
 
-  /** The offset, or the error. */
+  /** Returns the committed offset, or the error. */
   private static Object committed(ClusterDriver cluster, int broker) {
     OffsetFetchRequestData request =
         new OffsetFetchRequestData()

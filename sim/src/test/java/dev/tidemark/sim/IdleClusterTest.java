@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What a cluster in which nothing happens writes to its metadata log, in virtual time. */
+/** The metadata records that an idle cluster writes, in virtual time. */
 class IdleClusterTest {
   private static final String BOTH = "broker,controller";
   private static final long MINUTE_MS = 60_000;
 
-  /** Starts the nodes at odd times, so that nothing makes their heartbeats meet. */
+  /** Starts the nodes at staggered times, so that their heartbeats are not aligned by accident. */
   private static SimulatedCluster started(long seed, List<String> roles) throws IOException {
     SimulatedCluster cluster = new SimulatedCluster(seed, line -> {}).formatted(roles, Map.of());
     for (int id = 1; id <= roles.size(); id++) {

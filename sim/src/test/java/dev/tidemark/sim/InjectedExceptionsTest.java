@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Exceptions that a request catches, after they have passed through what other requests use. */
+/** Exceptions that a request catches after they have passed through state that other requests share. */
 class InjectedExceptionsTest {
   private final List<RuntimeException> uncaught = new ArrayList<>();
 

@@ -12,13 +12,11 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/**
- * What a broker has cut off and listed stays until it is dropped, whatever becomes of the replica.
- */
+/** A listed lost tail stays until it is dropped, whatever happens to the replica. */
 class KeptLostTailsTest {
   private static final long FILES_DELETED_MS = 70_000;
 
-  /** Broker 1 has cut off two records. */
+  /** Returns a cluster in which broker 1 has truncated two records. */
   private static ClusterDriver withALostTailAtBrokerOne(long seed) throws IOException {
     ClusterDriver cluster = afterAFailover(seed);
     cluster.broker(1).start();

@@ -11,7 +11,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.TopicImage;
 import org.junit.jupiter.api.Test;
 
-/** What a killed process had written is in the kernel's memory, however short its life was. */
+/** A killed process's writes survive in the page cache, however briefly it ran. */
 class KilledSoonAfterStartTest {
   private static final String BOTH = "broker,controller";
   private static final long SOON_MS = 300;
@@ -37,7 +37,7 @@ class KilledSoonAfterStartTest {
     assertThat(lostIsr).isFalse();
   }
 
-  /** Notes whether a partition ever has no replica that is known to have all. */
+  /** Records whether a partition ever has no replica that is known to be complete. */
   private record IsrWatch(AtomicBoolean lost) implements NodeWatch {
     @Override
     public void afterControl(ClusterNode node) {

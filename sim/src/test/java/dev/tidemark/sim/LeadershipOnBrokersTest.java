@@ -17,13 +17,13 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.junit.jupiter.api.Test;
 
-/** At most one whole broker behaves as leader at a time. */
+/** At most one broker acts as a partition's leader at a time. */
 class LeadershipOnBrokersTest {
   private static final long SESSION_MS = 9_000;
   private static final long STEP_MS = 100;
   private static final short ALL = -1;
 
-  /** KAFKA-15489: clients still reach it, and so they would be told what is not so. */
+  /** KAFKA-15489: clients still reach the old leader and would get stale responses. */
   @Test
   void aLeaderThatIsCutOffFromAllOthersGivesUpBeforeAnotherOneLeads() throws IOException {
     ReplicaStage stage = new ReplicaStage(StagePlan.of(3, 2));

@@ -18,11 +18,11 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** A lost tail from the election on, as the brokers of a cluster list it. */
+/** A lost tail from the election on, as the brokers list it. */
 class LostTailLifeTest {
   private static final long WRITTEN_MS = 1_000;
 
-  /** Broker 1 acknowledged two records with acks=1 that broker 2, which leads now, never got. */
+  /** Broker 1 acknowledged two records with acks=1 that broker 2, the new leader, never got. */
   static ClusterDriver afterAFailover(long seed) throws IOException {
     ClusterDriver cluster = new ClusterDriver(seed, 3);
     cluster.create("t", List.of(1, 2), "min.insync.replicas", "1");
@@ -217,7 +217,7 @@ class LostTailLifeTest {
     assertThat(cluster.endOffset(1, "t")).isEqualTo(5);
   }
 
-  /** KAFKA-20554: who is no replica any more deletes its log and has nothing to compare. */
+  /** KAFKA-20554: a removed replica deletes its log and has nothing to compare. */
   @Test
   void itStaysUnconfirmedWhenAReassignmentTakesTheOldLeaderAway() throws IOException {
     ClusterDriver cluster = new ClusterDriver(8, 3);
@@ -251,7 +251,7 @@ class LostTailLifeTest {
     cluster.await(() -> cluster.isr("t").size() == 2);
     cluster.elect("t");
     cluster.await(() -> cluster.leads(3, "t"));
-    cluster.broker(1).start(); // what it had is set aside
+    cluster.broker(1).start(); // its old log is set aside
     cluster.await(() -> cluster.broker(1).isReady());
     cluster.reassign("t", List.of(3, 1));
     cluster.await(() -> cluster.isr("t").equals(List.of(3, 1)));
@@ -273,7 +273,7 @@ class LostTailLifeTest {
     ClusterDriver cluster = afterAFailover(6);
     String place = "t 0 " + list(cluster, 2).get(0).name();
     assertThat(read(cluster, 2, "drop " + place).done()).as("in a call that reads").isFalse();
-    assertThat(change(cluster, 2, "list").text()).contains("does not understand 'list'");
+    assertThat(change(cluster, 2, "list").text()).contains("does not support the command 'list'");
     assertThat(read(cluster, 2, "read none 0 1-1 0").text())
         .isEqualTo("broker 2 lists no lost tail none-0:1-1");
     assertThat(list(cluster, 2)).hasSize(1);

@@ -48,7 +48,7 @@ class MisformattedVoterTest {
     return new QuorumAddress("n" + id, ClusterNode.CONTROLLER_PORT);
   }
 
-  /** Each restart begins a new epoch, so that these nodes end up ahead of the real quorum. */
+  /** Each restart bumps the epoch, so that these nodes end up ahead of the real quorum. */
   private void restartRepeatedly(int... ids) {
     for (int round = 0; round < 8; round++) {
       for (int id : ids) {

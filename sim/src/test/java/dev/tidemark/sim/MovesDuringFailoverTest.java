@@ -44,7 +44,7 @@ public class MovesDuringFailoverTest {
     run(seed, Map.of());
   }
 
-  /** Also played with a planted bug. */
+  /** Also run with a planted bug. */
   public void run(long seed, Map<String, String> settings) throws IOException {
     randomness = new SeededRandomness(seed);
     driver = new ClusterDriver(seed, BROKERS.size(), settings);

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** What nodes tell those who watch them is what clients find. */
+/** Nodes' health reports match what clients experience. */
 class NodeHealthTest {
   private static final String ACTIVE = "kafka_controller_kafkacontroller_activecontrollercount";
   private static final long SESSION_MS = 9_000;
@@ -30,7 +30,7 @@ class NodeHealthTest {
     return gauges.get(ACTIVE);
   }
 
-  /** Notes gauges and counters without labels. */
+  /** Collects gauges and counters without labels. */
   record Gauges(Map<String, Long> values) implements MetricVisitor {
     @Override
     public void gauge(String name, List<String> labels, long value) {

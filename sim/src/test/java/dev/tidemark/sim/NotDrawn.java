@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** What no seed uses, and why. Anything else that the product has must be drawn. */
+/** The features that no seed uses, with the reasons. Every other feature must be drawn by some seed. */
 final class NotDrawn {
   private static final Map<String, String> REASONS =
       Map.ofEntries(
@@ -37,7 +37,7 @@ final class NotDrawn {
 
   private NotDrawn() {}
 
-  /** The APIs, topic configs and {@code tidemark.*} keys that are neither used nor excused. */
+  /** The APIs, topic configs and {@code tidemark.*} keys that are unused and have no reason listed. */
   static List<String> withoutReason(Reach reach) {
     Stream<String> apis =
         Stream.of(ApiKeys.values()).filter(api -> !reach.apis().contains(api)).map(api -> api.name);

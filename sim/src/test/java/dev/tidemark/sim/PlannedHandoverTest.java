@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Planned leader changes on whole brokers, in virtual time. */
+/** Planned leader changes on complete brokers, in virtual time. */
 class PlannedHandoverTest {
   private final ReplicaStage stage = new ReplicaStage(StagePlan.of(3, 2));
 

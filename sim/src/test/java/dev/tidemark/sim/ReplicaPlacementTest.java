@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** Replicas come to brokers, leave them, and fail on them. */
+/** Replicas are added to brokers, removed from them, and fail on them. */
 class ReplicaPlacementTest {
   private static final List<Integer> ALL = List.of(1, 2, 3);
 
@@ -94,9 +94,7 @@ class ReplicaPlacementTest {
     assertThat(cluster.produceAll(1, "t", "b")).isEqualTo(Errors.NONE);
   }
 
-  /**
-   * What is set aside is nobody's replica any more, and yet the only copy if something is wrong.
-   */
+  /** The directory belongs to no replica, but could be the only copy if something went wrong. */
   @Test
   void aReplicaThatMovedAwayWhileItsBrokerWasDownIsSetAside() throws IOException {
     ClusterDriver cluster = new ClusterDriver(8, 3);
@@ -154,7 +152,7 @@ class ReplicaPlacementTest {
     assertThat(cluster.endOffset(1, "t")).isEqualTo(1);
   }
 
-  /** The metadata go on while a starting broker opens its logs. */
+  /** Metadata keeps changing while a starting broker opens its logs. */
   @Test
   void aBrokerThatOpensItsLogsMissesNothingOfTheMetadata() throws IOException {
     ClusterDriver cluster = new ClusterDriver(7, 2);

@@ -10,7 +10,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.junit.jupiter.api.Test;
 
-/** Several brokers replicate over the network, elected by the real controller. */
+/** Several brokers replicate over the network, with leaders elected by the real controller. */
 class ReplicatedBrokersTest {
   private static final List<Integer> ALL = List.of(1, 2, 3);
 
@@ -71,7 +71,7 @@ class ReplicatedBrokersTest {
     ClusterDriver cluster = new ClusterDriver(17, 3);
     cluster.create("t", ALL, "min.insync.replicas", "3");
     cluster.broker(3).machine().freeze();
-    var waiting = cluster.produce(1, "t", -1, 50_000, "a"); // the ISR shrinks for it
+    var waiting = cluster.produce(1, "t", -1, 50_000, "a"); // the ISR shrinks meanwhile
     assertThat(cluster.answer(waiting)).isEqualTo(Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
     assertThat(cluster.produceNext(1, "t", 0, "b")).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
     cluster.broker(3).machine().wake();
@@ -99,7 +99,7 @@ class ReplicatedBrokersTest {
     assertThat(cluster.read(1, "t")).containsExactly("a", "b");
   }
 
-  /** As the balancer does: the preferred replica is in sync until it has lagged for a while. */
+  /** Elects as the leader balancer does: the preferred replica stays in sync until it has lagged for a while. */
   @Test
   void aReplicaWhoseDiskIsFullWithdrawsAsLeaderAndAsFollower() throws IOException {
     ClusterDriver cluster = new ClusterDriver(12, 3);

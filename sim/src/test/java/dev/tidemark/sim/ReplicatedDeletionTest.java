@@ -14,7 +14,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** DeleteRecords is answered when no living replica has what was deleted (KIP-107). */
+/** DeleteRecords completes when no live replica has the deleted records (KIP-107). */
 class ReplicatedDeletionTest {
   private static final List<Integer> ALL = List.of(1, 2, 3);
   private static final int LONG_MS = 50_000;

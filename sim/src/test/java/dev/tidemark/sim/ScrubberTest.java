@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The scrubber on whole clusters, with logs of several small segments. */
+/** The scrubber in complete clusters, with logs of several small segments. */
 class ScrubberTest {
   private static final String TOPIC = "t";
   private static final String FIRST = "00000000000000000000.log";
@@ -130,7 +130,7 @@ class ScrubberTest {
     assertThat(damage(1)).isEmpty();
   }
 
-  /** The CRC covers neither the offset, the length, the epoch nor the magic byte. */
+  /** The CRC does not cover the base offset, the length, the leader epoch or the magic byte. */
   @Test
   void aFlippedBitInAnyHeaderByteIsRepaired() throws IOException {
     start(2, List.of(1, 2));
@@ -289,7 +289,7 @@ class ScrubberTest {
     assertThat(segments(2)).isEqualTo(intact);
   }
 
-  /** Damage stops a replica's cleaner, so the others soon lack the batches that would fit. */
+  /** Damage stops a replica's cleaner, so its peers soon lack the batches that could repair it. */
   @Test
   void aReplicaWhosePeersHaveCompactedTheDamagedBatchIsCopiedAgain() throws IOException {
     start(11, List.of(1, 2, 3), "min.insync.replicas", "2");

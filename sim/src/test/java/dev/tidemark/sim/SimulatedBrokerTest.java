@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A whole broker and its clients in virtual time, over a virtual network. */
+/** A complete broker and its clients in virtual time, over a virtual network. */
 class SimulatedBrokerTest {
   private static final long WALL_MS = 1_700_000_000_000L;
 
   private final List<String> lines = new ArrayList<>();
 
-  /** Two producers, a kill and a cut; what was acknowledged, in the order of the producers. */
+  /** Runs two producers through a kill and a network cut, and collects each producer's acknowledged offsets. */
   private long run(long seed, List<List<Long>> acknowledged) throws IOException {
     SimulatedCluster cluster =
         new SimulatedCluster(seed, lines::add).standalone(Map.of()).startAll();

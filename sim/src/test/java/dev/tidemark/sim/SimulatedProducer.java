@@ -23,7 +23,7 @@ import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.ProduceResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 
-/** A client that writes numbers, each once the one before is acknowledged; it connects again. */
+/** A client that writes numbers one at a time, waiting for each acknowledgment, and reconnects after a failure. */
 final class SimulatedProducer implements VirtualNetwork.Attempt, Connection.Listener {
   private static final int RETRY_MS = 20;
   private static final short METADATA_VERSION = 9;
@@ -58,7 +58,7 @@ final class SimulatedProducer implements VirtualNetwork.Attempt, Connection.List
     connect();
   }
 
-  /** The offset of each acknowledged number, from 0 on. */
+  /** The offset of each acknowledged number, starting with number 0. */
   List<Long> offsets() {
     return offsets;
   }

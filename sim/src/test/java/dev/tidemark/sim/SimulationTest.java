@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs of {@link Simulation}: for other seeds {@code -Dtidemark.sim.seed=N}. */
+/** Runs of {@link Simulation}. For other seeds, pass {@code -Dtidemark.sim.seed=N}. */
 class SimulationTest {
   private static final long SEED = Long.getLong("tidemark.sim.seed", 1);
   private static final boolean IS_LONG = Long.getLong("tidemark.rounds", 1) > 1;
@@ -93,14 +93,14 @@ class SimulationTest {
     assertThat(batch.run(1).violations()).isEmpty();
     assertThat(batch.run(2).violations()).isEmpty();
     assertThat(batch.held()).isFalse();
-    assertThat(batch.summary(1)).contains("another run came of seeds [2]");
+    assertThat(batch.summary(1)).contains("nondeterministic seeds [2]");
   }
 
   private static long hashOf(long seed) {
     return new Simulation(seed, new Simulation.Plan(Layout.USUAL, 20), null).run().hash();
   }
 
-  /** Prints the hash of the run of a seed. */
+  /** Prints the trace hash of a seed's run. */
   public static void main(String[] args) {
     System.out.println(hashOf(Long.parseLong(args[0])));
   }

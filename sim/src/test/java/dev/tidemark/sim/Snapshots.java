@@ -8,7 +8,7 @@ import java.util.List;
 final class Snapshots {
   private Snapshots() {}
 
-  /** Takes a snapshot on the broker's shards, which lets some virtual microseconds pass. */
+  /** Takes a snapshot on the broker's shards, which advances virtual time by a few microseconds. */
   static ReplicationSnapshot of(SimulatedCluster cluster, int broker) {
     ClusterNode node = cluster.node(broker);
     List<ReplicationSnapshot> taken = new ArrayList<>();

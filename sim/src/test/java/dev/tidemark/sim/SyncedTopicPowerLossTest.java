@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** {@code flush.messages=1} in a whole broker: what was acknowledged survives a loss of power. */
+/** {@code flush.messages=1} on a complete broker: acknowledged records survive a power loss. */
 class SyncedTopicPowerLossTest {
   private static final long WALL_MS = 1_700_000_000_000L;
   private static final Map<String, String> SYNCING = Map.of("log.flush.interval.messages", "1");
@@ -41,7 +41,7 @@ class SyncedTopicPowerLossTest {
     ClusterNode broker = cluster.node(1);
     List<Long> before = new SimulatedProducer(client(network, "c1", seed), network, acks).offsets();
     assertThat(scheduler.runUntil(() -> before.size() == 5 + seed, LONG_MS)).isTrue();
-    long last = before.get(before.size() - 1); // both producers go on after it
+    long last = before.get(before.size() - 1); // both producers continue after this offset
     broker.powerLoss();
     broker.start();
 

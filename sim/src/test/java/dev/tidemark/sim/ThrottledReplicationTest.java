@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A new replica catches up at the pace that the configs allow (KIP-73). */
+/** A new replica catches up at the configured rate (KIP-73). */
 class ThrottledReplicationTest {
   /** 2.4 MB, of which a fetch brings about 1 MB. */
   private static final int RECORDS = 30;
@@ -43,7 +43,7 @@ class ThrottledReplicationTest {
     assertThat(cluster.endOffset(2, "t")).isEqualTo(RECORDS);
   }
 
-  /** Of 2.4 MB the last one leaves when those before it have had their time. */
+  /** The last fetch of the 2.4 MB is sent once the earlier ones have been paid for at the rate. */
   @ParameterizedTest
   @CsvSource({"leader, *", "leader, 0:1", "follower, *", "follower, 0:2"})
   void aMoveTakesAsLongAsTheRateMakesIt(String side, String list) throws IOException {

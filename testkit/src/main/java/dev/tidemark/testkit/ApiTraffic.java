@@ -1,12 +1,12 @@
 package dev.tidemark.testkit;
 
 /**
- * How much a broker was asked.
+ * The request counts of one API and client on one broker.
  *
  * @param brokerId the broker
- * @param api its name in Kafka's {@code ApiKeys}, e.g. {@code PRODUCE}
- * @param clientId as the client calls itself; other brokers are {@code broker-N-...}
- * @param requests how many came
- * @param answers how many were answered; with acks=0 none is
+ * @param api the name in Kafka's {@code ApiKeys}, e.g. {@code PRODUCE}
+ * @param clientId the {@code client.id}; other brokers use {@code broker-N-...}
+ * @param requests the number of requests received
+ * @param answers the number of responses sent; a Produce with acks=0 has none
  */
 public record ApiTraffic(int brokerId, String api, String clientId, long requests, long answers) {}

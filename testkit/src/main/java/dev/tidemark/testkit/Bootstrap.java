@@ -6,7 +6,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** The {@code String} parameter that gets the address for clients; see {@link Tidemark}. */
+/** Marks a {@code String} parameter that receives the bootstrap servers; see {@link Tidemark}. */
 @Documented
 @Target(ElementType.PARAMETER)
 @Retention(RetentionPolicy.RUNTIME)

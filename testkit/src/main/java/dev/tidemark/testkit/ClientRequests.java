@@ -8,14 +8,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests of one API that clients send to any broker; what can become of them. Brokers' own
- * requests are not among them. Answers leave in the order of the requests, so on the same
- * connection all behind one that waits are late as well.
+ * Injects faults into the client requests of one API, on all brokers. Requests between brokers are not affected. Responses are sent in request order, so a delayed response also delays the later ones on its connection.
  *
  * <pre>{@code
  * try (Fault held = cluster.requests("PRODUCE").holdAnswers()) {
  *   producer.send(order);
- *   held.await(1); // it is in the log, and the producer does not know
+ *   held.await(1); // appended to the log, but not yet acknowledged
  * }
  * }</pre>
  */
@@ -42,24 +40,21 @@ public final class ClientRequests {
     this.filter = filter;
   }
 
-  /**
-   * Only those that are about this partition, among others perhaps. An error in a fetch is for this
-   * partition alone; in other requests it is for all that they name.
-   */
+  /** Selects only the requests that include this partition. In a Fetch, an injected error applies to this partition alone; in other requests, to all of their partitions. */
   public ClientRequests about(String topic, int partition) {
     if (!WITH_PARTITIONS.contains(filter.api())) {
       throw new IllegalArgumentException(
-          "requests of %s cannot be told by partition, only those of %s; leave about(...) out"
+          "%s requests cannot be selected by partition, only %s can; remove about(...)"
               .formatted(filter.api(), String.join(", ", WITH_PARTITIONS)));
     }
-    PartitionState unused = cluster.state(topic, partition); // refuses one that there is not
+    PartitionState unused = cluster.state(topic, partition); // rejects an unknown partition
     return new ClientRequests(
         cluster,
         disruptions,
         new RequestFault.Filter(filter.api(), topic, partition, filter.clientId()));
   }
 
-  /** Only those of the client that has this {@code client.id}. */
+  /** Selects only the requests with this {@code client.id}. */
   public ClientRequests of(String clientId) {
     return new ClientRequests(
         cluster,
@@ -67,31 +62,31 @@ public final class ClientRequests {
         new RequestFault.Filter(filter.api(), filter.topic(), filter.partition(), clientId));
   }
 
-  /** They are carried out, and their answers wait until the fault is closed. */
+  /** Handles the requests, but holds their responses until the fault is closed. */
   public Fault holdAnswers() {
     return begin(Kind.HOLD, Integer.MAX_VALUE, null, 0);
   }
 
   /**
-   * The next ones are not carried out but answered with an error.
-   *
-   * @param error its name in Kafka's {@code Errors}, e.g. {@code NOT_ENOUGH_REPLICAS}
-   */
+ * Rejects the next {@code count} requests with an error, without handling them.
+ *
+ * @param error the name in Kafka's {@code Errors}, e.g. {@code NOT_ENOUGH_REPLICAS}
+ */
   public Fault refuseNext(int count, String error) {
     return begin(Kind.REFUSE, count, error, 0);
   }
 
-  /** The next ones are carried out, and answered with an error all the same. */
+  /** Handles the next {@code count} requests, but responds with an error. */
   public Fault answerNext(int count, String error) {
     return begin(Kind.ANSWER, count, error, 0);
   }
 
-  /** The next ones are carried out, and the connection ends before the client has the answer. */
+  /** Handles the next {@code count} requests, but closes the connection instead of responding. */
   public Fault dropNextAnswers(int count) {
     return begin(Kind.DROP, count, null, 0);
   }
 
-  /** The next ones are carried out, and answered late. */
+  /** Handles the next {@code count} requests, but delays their responses. */
   public Fault delayNextAnswers(int count, Duration by) {
     return begin(Kind.DELAY, count, null, Math.max(1, by.toMillis()));
   }
@@ -99,7 +94,7 @@ public final class ClientRequests {
   private Fault begin(Kind kind, int count, @Nullable String error, long delayMs) {
     if (count < 1) {
       throw new IllegalArgumentException(
-          "a fault for %d requests is none; give at least 1".formatted(count));
+          "the request count must be at least 1, not %d".formatted(count));
     }
     String known = error == null ? "" : cluster.errorName(error);
     RequestFault fault =
@@ -117,17 +112,17 @@ public final class ClientRequests {
     RequestFault.Filter of = fault.filter();
     String what =
         switch (fault.kind()) {
-          case HOLD -> "is answered only later";
-          case REFUSE -> "is refused with " + fault.error();
-          case ANSWER -> "is carried out and answered with " + fault.error();
-          case DROP -> "is carried out and its answer lost";
-          case DELAY -> "is answered " + fault.delayMs() + " ms late";
+          case HOLD -> "has its response held";
+          case REFUSE -> "is rejected with " + fault.error();
+          case ANSWER -> "is handled, but fails with " + fault.error();
+          case DROP -> "is handled, but its response is dropped";
+          case DELAY -> "has its response delayed by " + fault.delayMs() + " ms";
         };
     return "a %s request%s%s %s"
         .formatted(
             of.api(),
-            of.topic() == null ? "" : " about " + of.topic() + "-" + of.partition(),
-            of.clientId() == null ? "" : " of " + of.clientId(),
+            of.topic() == null ? "" : " for " + of.topic() + "-" + of.partition(),
+            of.clientId() == null ? "" : " from " + of.clientId(),
             what);
   }
 }

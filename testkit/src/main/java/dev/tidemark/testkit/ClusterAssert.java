@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Says what the records of a cluster are to be like. */
+/** Assertions about the records in a cluster. */
 public final class ClusterAssert {
   private final TidemarkCluster cluster;
 
@@ -14,12 +14,7 @@ public final class ClusterAssert {
     this.cluster = cluster;
   }
 
-  /**
-   * Each of these values can be read from the topic exactly once by a {@code read_committed}
-   * consumer, whatever else is in it. With the values of all records that were acknowledged:
-   * nothing was lost, and nothing written twice. An empty collection asserts that the topic has no
-   * records.
-   */
+  /** Asserts that a {@code read_committed} consumer reads each of these values from the topic exactly once. Other records are ignored. Pass the values of all acknowledged records to check that none was lost or duplicated. An empty collection asserts that the topic has no records. */
   public ClusterAssert hasEachOnce(String topic, Collection<String> values) {
 
     Map<String, List<String>> places = new LinkedHashMap<>();

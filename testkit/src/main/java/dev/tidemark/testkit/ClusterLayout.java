@@ -12,18 +12,18 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Gives each node of a cluster its id, roles, ports and settings. */
+/** Assigns each node of a cluster its id, roles, ports and configs. */
 final class ClusterLayout {
   private static final int FIRST_CONTROLLER = 101;
   private static final String SECURITY = "security";
 
   /**
-   * What the builder was told.
-   *
-   * @param combined whether the first brokers are the voters
-   * @param port of broker 1; 0 for free ports
-   * @param users besides the super user; null for a cluster without security
-   */
+ * The builder's options.
+ *
+ * @param combined whether the first brokers are the voters
+ * @param port broker 1's port; 0 for free ports
+ * @param users the users besides the super user; null for a cluster without security
+ */
   record Plan(
       int brokers,
       int voters,
@@ -33,7 +33,7 @@ final class ClusterLayout {
       List<String> listeners,
       Map<String, String> settings,
       @Nullable List<String> users) {
-    /** One node that is the whole cluster, without a controller listener. */
+    /** Whether the cluster is a single node, which has no controller listener. */
     boolean isAlone() {
       return brokers == 1 && voters == 1;
     }
@@ -44,7 +44,7 @@ final class ClusterLayout {
   private final Path root;
   private final String clusterId;
 
-  /** Voters know each other by their ports, so these are drawn before any node starts. */
+  /** Chosen before any node starts, because each voter needs the addresses of the others. */
   private final List<Integer> voterPorts;
 
   private final String initialVoters;
@@ -75,7 +75,7 @@ final class ClusterLayout {
     return plan.users != null;
   }
 
-  /** What a client needs besides the addresses. */
+  /** Returns a user's security configs. */
   Map<String, String> clientConfigs(String user) {
     return engine.clientConfigs(root.resolve(SECURITY), user);
   }
@@ -84,7 +84,7 @@ final class ClusterLayout {
     return root.resolve("node-" + id);
   }
 
-  /** The nodes that are only controllers. */
+  /** Returns the dedicated controller nodes. */
   List<Member> controllers() throws IOException {
     List<Member> controllers = new ArrayList<>();
     for (int i = 0; !plan.combined && i < voterPorts.size(); i++) {
@@ -136,9 +136,10 @@ final class ClusterLayout {
     Map<String, String> all = new LinkedHashMap<>();
     all.put("offsets.topic.num.partitions", "5");
     all.put("group.initial.rebalance.delay.ms", "0");
-    // A follower may hear of a new partition before its leader does, and would then wait a second.
+    // A follower may see a new partition before its leader does, and would then back off for a
+    // second.
     all.put("replica.fetch.backoff.ms", "10");
-    // Tests advance time by these, and their JVM pauses for longer than a server's.
+    // Tests advance time by these values, and a test JVM has longer pauses than a server.
     all.put("broker.session.timeout.ms", "9000");
     all.put("broker.heartbeat.interval.ms", "2000");
     all.put("transaction.state.log.num.partitions", "3");
@@ -166,7 +167,7 @@ final class ClusterLayout {
     return all;
   }
 
-  /** All are held until the last one is found, so that no two are the same. */
+  /** Keeps all sockets open until the last port is chosen, so that the ports are distinct. */
   private static List<Integer> freePorts(int count) throws IOException {
     List<ServerSocket> sockets = new ArrayList<>();
     try {

@@ -17,14 +17,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The nodes of a cluster. One broker alone is its own controller; beside several, controllers are
- * nodes of their own unless the roles are combined.
- */
+/** The nodes of a cluster. With one broker and one voter, a single node has both roles. Otherwise the controllers are separate nodes unless the roles are combined. */
 final class ClusterNodes {
   private static final int GIVE_UP_SECONDS = 60;
 
-  /** Far less than any time-out between nodes, so that those who can answer do so in time. */
+  /** Far below any timeout between nodes, so that healthy nodes respond in time. */
   private static final long CONTROL_STEP_MS = 10;
 
   static final String CONTROLLER = "CONTROLLER";
@@ -84,7 +81,7 @@ final class ClusterNodes {
     return transactionalClients;
   }
 
-  /** At the same time, for most of a start is waiting. */
+  /** Starts the nodes in parallel, since startup mostly waits. */
   private void startAll(List<Member> members) throws IOException, InterruptedException {
     if (members.size() <= 1) {
       for (Member member : members) {
@@ -109,7 +106,7 @@ final class ClusterNodes {
     } catch (ExecutionException e) {
       throw failure(e.getCause());
     } finally {
-      threads.shutdownNow(); // after a failure the others give up
+      threads.shutdownNow(); // after a failure, interrupts the other starts
       boolean unused = threads.awaitTermination(GIVE_UP_SECONDS, TimeUnit.SECONDS);
     }
   }
@@ -134,7 +131,7 @@ final class ClusterNodes {
     return found;
   }
 
-  /** A broker that runs. */
+  /** Returns any broker that is running and not frozen. */
   EngineNode any() {
     for (Member broker : brokers.values()) {
       EngineNode node = broker.awake();
@@ -142,10 +139,10 @@ final class ClusterNodes {
         return node;
       }
     }
-    throw new IllegalStateException("no broker runs; start or wake one first");
+    throw new IllegalStateException("no broker is running; start or wake one first");
   }
 
-  /** A broker or a controller. */
+  /** Returns a broker or a controller. */
   Member member(int id) {
     return all().stream()
         .filter(member -> member.id() == id)
@@ -161,7 +158,7 @@ final class ClusterNodes {
     return members.stream().map(Member::id).toList();
   }
 
-  /** Refuses a start that would wait for a quorum in vain. */
+  /** Starts these nodes. Rejects a start that would wait forever for a quorum. */
   void start(List<Member> members) throws IOException, InterruptedException {
     List<Member> missing =
         controllers().stream()
@@ -176,14 +173,14 @@ final class ClusterNodes {
     startAll(members);
   }
 
-  /** Starts the nodes that do not run, and returns them. */
+  /** Starts the nodes that are down, and returns them. */
   List<Member> startEnded() throws IOException, InterruptedException {
     List<Member> ended = all().stream().filter(member -> !member.runs()).toList();
     startAll(ended);
     return ended;
   }
 
-  /** The voters, whether they are brokers too or not. */
+  /** Returns the voters, whether or not they are also brokers. */
   List<Member> controllers() {
     return controllers.isEmpty()
         ? brokers().subList(0, layout.plan().voters())
@@ -196,10 +193,10 @@ final class ClusterNodes {
     return all;
   }
 
-  /** Lets time pass between all nodes, step by step and as fast as those that are awake follow. */
+  /** Advances the control clocks of all nodes in small steps. After each step, waits for the unfrozen nodes to catch up. */
   void advanceControlPlane(long ms) throws IOException, InterruptedException {
     for (long leftMs = ms; leftMs > 0; leftMs -= CONTROL_STEP_MS) {
-      for (Member member : all()) { // brokers first: a lease ends before its session does
+      for (Member member : all()) { // brokers first: a lease expires before its session does
         EngineNode node = member.node();
         if (node != null) {
           node.moveControlClock(Math.min(leftMs, CONTROL_STEP_MS));
@@ -214,16 +211,13 @@ final class ClusterNodes {
     }
   }
 
-  /** Ends a broker, and what it had not synced is gone. */
+  /** Kills a broker and discards its unsynced data. */
   void losePower(Member broker) throws IOException, InterruptedException {
     broker.kill();
     engine.losePower(folder(broker.id()));
   }
 
-  /**
-   * Ends a broker, and all it had written is gone but for the name of its folder: without it the
-   * broker would wait for the disk that has its replicas.
-   */
+  /** Kills a broker and deletes its log directory except for {@code meta.properties}. Without its old directory id, the broker would wait for the disk that has its replicas. */
   void loseDisk(Member broker) throws IOException, InterruptedException {
     if (broker.controllerPort() != 0) {
       throw new IllegalArgumentException(
@@ -242,17 +236,14 @@ final class ClusterNodes {
     return layout.folder(id);
   }
 
-  /**
-   * Ends all, brokers before the controllers, each whatever becomes of another. Data that go need
-   * no clean stop.
-   */
+  /** Stops all nodes, brokers before controllers. A failure does not skip the other nodes. If the data is deleted, the nodes are killed instead of shut down. */
   void close() throws IOException, InterruptedException {
-    if (deletesRoot) { // all at once, or those that are left would tell of those that have gone
+    if (deletesRoot) { // all at once, or the remaining nodes would log the loss of the others
       brokers.values().forEach(Member::crash);
       controllers.forEach(Member::crash);
     }
     List<Step> steps = new ArrayList<>();
-    if (!deletesRoot) { // a broker needs the quorum to leave, and the voters may be brokers
+    if (!deletesRoot) { // controlled shutdown needs the quorum, and the voters may be brokers
       all().forEach(Member::wake);
       brokers.values().forEach(broker -> steps.add(broker::leave));
     }
@@ -274,7 +265,7 @@ final class ClusterNodes {
     }
   }
 
-  /** A part of closing. */
+  /** One step of closing. */
   @FunctionalInterface
   private interface Step {
     void run() throws IOException, InterruptedException;

@@ -2,7 +2,7 @@ package dev.tidemark.testkit;
 
 import java.util.Set;
 
-/** Takes a cluster back to its nodes at the start, without topics. */
+/** Resets a cluster to its initial nodes, without topics. */
 record ClusterReset(
     TidemarkCluster cluster, ClusterNodes nodes, Disruptions disruptions, NodeLifecycle lifecycle) {
   void run() {
@@ -15,7 +15,7 @@ record ClusterReset(
     int unusedId = cluster.activeController();
     cluster.run(
         () -> {
-          Set<String> topics = nodes.any().topics(); // groups and transactions are in topics too
+          Set<String> topics = nodes.any().topics(); // groups and transactions are stored in topics too
           if (!topics.isEmpty()) {
             nodes.any().deleteTopics(topics);
           }

@@ -3,11 +3,7 @@ package dev.tidemark.testkit;
 import java.time.Duration;
 import java.time.Instant;
 
-/**
- * The time that applications live by: sessions of consumer groups, the age of records, transaction
- * timeouts, how long producers are remembered. The control plane and the lag of replicas move only
- * by their own methods, and the clients of the test always go by the real clock.
- */
+/** Advances a cluster's clocks. Application time drives consumer group sessions, record age, transaction timeouts and producer id expiration. The control plane and replica lag have separate clocks and methods. The test's clients always use the real clock. */
 public final class ClusterTime {
   private static final Duration MAX_CONTROL = Duration.ofMinutes(10);
 
@@ -17,42 +13,26 @@ public final class ClusterTime {
     this.cluster = cluster;
   }
 
-  /**
-   * The brokers' time. Segments roll by record timestamps, so give it to records that are to count
-   * as new after {@link #advance}.
-   */
+  /** Returns the brokers' application time. Segments roll by record timestamps, so use it as the timestamp of records that must count as new after {@link #advance}. */
   public Instant now() {
     return Instant.now().plusMillis(cluster.aheadMs());
   }
 
-  /**
-   * Puts it forward on all brokers, as if nobody had said anything meanwhile; returns when what has
-   * fallen due is done: members that were silent for longer than their session are out of their
-   * groups, segments past their retention are deleted. Compaction and the abort of timed-out
-   * transactions only begin; await them.
-   */
+  /** Advances application time on all brokers, as if no client had sent anything meanwhile. Returns when the work that became due is done: group members whose sessions expired are removed, and segments past their retention are deleted. Compaction and the abort of timed-out transactions are only started; await them. */
   public void advance(Duration by) {
     cluster.advanceTime(forward(by));
   }
 
-  /**
-   * Makes followers that lack records lag for that much longer: beyond {@code
-   * replica.lag.time.max.ms} (30 s) they leave the ISR. Those that have all records stay in it.
-   */
+  /** Adds this much lag to the followers that are behind. Beyond {@code replica.lag.time.max.ms} (30 s) they leave the ISR. Caught-up followers stay in it. */
   public void advanceReplicaLag(Duration by) {
     cluster.advanceReplicaLag(forward(by));
   }
 
-  /**
-   * Lets time pass quickly between brokers and controllers, up to ten minutes. Brokers that can
-   * send their heartbeats do; one that is frozen or cut off loses its lease and is fenced after
-   * {@code broker.session.timeout.ms} (9 s). Requests that wait at a broker run out by this time
-   * too.
-   */
+  /** Fast-forwards the clocks of brokers and controllers by up to ten minutes. Healthy brokers keep sending heartbeats. A frozen or isolated broker loses its lease and is fenced after {@code broker.session.timeout.ms} (9 s). Requests that wait on a broker also time out by this clock. */
   public void advanceControlPlane(Duration by) {
     if (by.compareTo(MAX_CONTROL) > 0) {
       throw new IllegalArgumentException(
-          "the control plane lives through each heartbeat, so "
+          "the control plane runs every heartbeat, so "
               + by
               + " is too long; advance it by a little more than broker.session.timeout.ms");
     }
@@ -61,7 +41,7 @@ public final class ClusterTime {
 
   private static long forward(Duration by) {
     if (by.isNegative()) {
-      throw new IllegalArgumentException("time does not go back by " + by.negated());
+      throw new IllegalArgumentException("time cannot go back by " + by.negated());
     }
     return by.toMillis();
   }

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** What the brokers that run know, put together. A frozen one tells nothing. */
+/** Combines the state of the running brokers. Frozen brokers are skipped. */
 final class ClusterView {
   private final ClusterNodes nodes;
 
@@ -18,7 +18,7 @@ final class ClusterView {
     this.nodes = nodes;
   }
 
-  /** Something that one broker is asked. */
+  /** A query of one broker. */
   @FunctionalInterface
   private interface Question<T> {
     T ask(EngineNode node) throws IOException, InterruptedException;
@@ -35,7 +35,7 @@ final class ClusterView {
     return List.copyOf(all);
   }
 
-  /** Empty when no running broker knows it. */
+  /** Returns the partition's state, or empty if no running broker has it in its metadata. */
   Optional<PartitionState> partition(String topic, int partition)
       throws IOException, InterruptedException {
     KnownPartition committed = null;
@@ -78,7 +78,7 @@ final class ClusterView {
             .allMatch(state.inSync()::contains);
   }
 
-  /** What a test that has timed out on a partition needs to know. */
+  /** Describes a partition for a timeout message. */
   String describe(String topic, int partition) throws IOException, InterruptedException {
     List<Integer> down =
         nodes.brokers().stream().filter(broker -> broker.awake() == null).map(Member::id).toList();
@@ -97,7 +97,7 @@ final class ClusterView {
         : "no such partition; the topic has 0 to " + (count - 1);
   }
 
-  /** Who was elected as far as a broker knows, whether it still runs or not. */
+  /** Returns the leader in a broker's metadata, whether or not that leader is running. */
   int electedLeader(String topic, int partition) throws IOException, InterruptedException {
     KnownPartition known = nodes.any().partition(topic, partition);
     return known == null ? PartitionState.NOBODY : known.electedLeader();
@@ -111,7 +111,7 @@ final class ClusterView {
     return count;
   }
 
-  /** The records of one replica below an offset. */
+  /** Returns the records of one replica below {@code endOffset}. */
   List<WithContent<StoredRecord>> records(
       EngineNode node, String topic, int partition, long endOffset)
       throws IOException, InterruptedException {
@@ -133,7 +133,7 @@ final class ClusterView {
     return ofEach(EngineNode::traffic);
   }
 
-  /** The running controller that leads in the highest epoch; -1 while none leads. */
+  /** Returns the running controller that leads the highest epoch, or -1 if none leads. */
   int activeController() throws IOException {
     List<Member> voters = nodes.controllers();
     int active = PartitionState.NOBODY;
@@ -151,7 +151,7 @@ final class ClusterView {
     return active;
   }
 
-  /** The broker that coordinates a group; null while none does. */
+  /** Returns the group's coordinator, or null if there is none. */
   @Nullable EngineNode coordinator(String groupId) throws IOException {
     int id = coordinatorId(groupId);
     return id == PartitionState.NOBODY ? null : nodes.broker(id).awake();

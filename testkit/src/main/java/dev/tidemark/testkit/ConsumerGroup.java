@@ -4,7 +4,7 @@ import dev.tidemark.testkit.spi.EngineNode;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** A consumer group, as its coordinator has it. */
+/** Inspects and manipulates a consumer group through its coordinator. */
 public final class ConsumerGroup {
   private final TidemarkCluster cluster;
   private final ClusterView view;
@@ -16,7 +16,7 @@ public final class ConsumerGroup {
     this.groupId = groupId;
   }
 
-  /** The group now; {@code Dead} and without members when there is none. */
+  /** Returns the current state; {@code Dead} and without members if the group does not exist. */
   public GroupState state() {
     return cluster.call(
         () -> {
@@ -27,10 +27,10 @@ public final class ConsumerGroup {
   }
 
   /**
-   * Waits for the group to be as the condition wants it.
-   *
-   * @throws AssertionError when it is not in time; it tells the last state
-   */
+ * Waits until the group's state meets the condition.
+ *
+ * @throws AssertionError on timeout, with the last state
+ */
   public GroupState await(Predicate<GroupState> condition) {
     return cluster.waitFor(this::state, condition, "group " + groupId);
   }
@@ -52,11 +52,10 @@ public final class ConsumerGroup {
   }
 
   /**
-   * Takes a member out, as the end of its session does: the others share its partitions, and it
-   * hears of it when it speaks again.
-   *
-   * @param member its member id or its {@code client.id}
-   */
+ * Removes a member as if its session had expired. Its partitions are reassigned, and its next request fails.
+ *
+ * @param member the member id or {@code client.id}
+ */
   public void expire(String member) {
     GroupState now = state();
     GroupState.Member found =
@@ -66,7 +65,7 @@ public final class ConsumerGroup {
             .orElseThrow(
                 () ->
                     new IllegalArgumentException(
-                        "%s is no member of group %s; its members are %s"
+                        "%s is not a member of group %s; its members are %s"
                             .formatted(member, groupId, now.members())));
     cluster.run(
         () -> {
@@ -78,15 +77,12 @@ public final class ConsumerGroup {
   }
 
   /**
-   * Makes the group rebalance while all its members stay, as an instance does that comes and goes
-   * at once. Members of the classic protocol hear of it with their next heartbeat and join again.
-   * With {@code group.protocol=consumer} (KIP-848) the group gets a new epoch, and members hear
-   * only of partitions that move, which as a rule none does.
-   *
-   * <p>Waits for the group to be stable before, and not for the rebalance to end.
-   *
-   * @throws IllegalStateException if it has no members
-   */
+ * Triggers a rebalance without changing the members, by adding and immediately removing a member. With the classic protocol, the members rejoin after their next heartbeat. With {@code group.protocol=consumer} (KIP-848), the group epoch is bumped, and members are notified only if partitions move, which is unusual.
+ *
+ * <p>Waits for the group to be stable first, but not for the rebalance to finish.
+ *
+ * @throws IllegalStateException if the group has no members
+ */
   public void rebalance() {
     if (await(now -> now.members().isEmpty() || now.state().equals("Stable")).members().isEmpty()) {
       throw new IllegalStateException(

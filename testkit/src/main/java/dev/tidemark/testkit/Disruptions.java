@@ -14,10 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/**
- * What a test has broken, put forward or records; each node is told, and told again when it starts
- * anew.
- */
+/** The faults, clock offset and histories that a test has set up. Applies them to each node, and again when a node restarts. */
 final class Disruptions {
   private final ClusterNodes nodes;
   private final List<RequestFault> faults = new ArrayList<>();
@@ -114,14 +111,14 @@ final class Disruptions {
         histories.stream().<Consumer<WithContent<Write>>>map(history -> history::add).toList());
   }
 
-  /** How well {@code one} and {@code other} hear each other, whoever calls. */
+  /** Sets the state of the link between two nodes, in both directions. */
   void link(Member one, Member other, LinkState state) throws IOException, InterruptedException {
     calls(one, other.port(), state);
     calls(other, one.port(), state);
     controllerLink(one, other, state);
   }
 
-  /** The same for their controller listeners only. */
+  /** Sets the state of the link for the controller listeners only. */
   void controllerLink(Member one, Member other, LinkState state)
       throws IOException, InterruptedException {
     if (other.controllerPort() != 0) {
@@ -177,7 +174,7 @@ final class Disruptions {
     }
   }
 
-  /** A node has started, and knows of nothing. */
+  /** Applies everything to a node that has just started. */
   void tellAnew(Member broker) throws IOException, InterruptedException {
     toldMs.remove(broker.id());
     // It may have sent markers while it started, so a renewed hold would be a race.
@@ -185,7 +182,7 @@ final class Disruptions {
     tell(broker);
   }
 
-  /** A node may have missed something. */
+  /** Applies the changes that a node may have missed while it was frozen. */
   void tell(Member broker) throws IOException, InterruptedException {
     EngineNode node = broker.awake();
     if (node == null) {
@@ -203,7 +200,7 @@ final class Disruptions {
     }
   }
 
-  /** Ends all but histories and the time that has passed. */
+  /** Ends all faults. Histories and the clock offset stay. */
   void heal() throws IOException, InterruptedException {
     nodes.all().forEach(Member::wake);
     for (RequestFault fault : faults) {
@@ -227,7 +224,7 @@ final class Disruptions {
     links.clear();
     clients.clear();
     for (Member broker : nodes.brokers()) {
-      tellTime(broker); // one that was frozen may have missed some
+      tellTime(broker); // a frozen broker may have missed an advance
     }
   }
 }

@@ -3,7 +3,7 @@ package dev.tidemark.testkit;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Has the leader of a partition elected that a test wants. */
+/** Elects a partition leader for a test. */
 final class Election {
   private final TidemarkCluster cluster;
   private final ClusterNodes nodes;
@@ -17,12 +17,12 @@ final class Election {
     this.partition = partition;
   }
 
-  /** In order. Only preferred leaders are elected on demand, so it becomes that first. */
+  /** Runs a clean election. Only a preferred leader can be elected on demand, so the broker is made preferred first. */
   void elect(int broker) {
     PartitionState state = cluster.state(topic, partition);
     if (!state.assigned().contains(broker)) {
       throw new IllegalArgumentException(
-          "broker %d has no replica of %s-%d; those that have are %s"
+          "broker %d has no replica of %s-%d; its replicas are on %s"
               .formatted(broker, topic, partition, state.assigned()));
     }
     List<Integer> order = new ArrayList<>(List.of(broker));
@@ -35,7 +35,7 @@ final class Election {
     PartitionState unused = cluster.await(topic, partition, now -> now.leader() == broker);
   }
 
-  /** Once the controller knows that the last leader is gone. */
+  /** Runs an unclean election, once the controller has removed the last leader. */
   int electUnclean(ClusterView view) {
     PartitionState state = cluster.state(topic, partition);
     if (state.hasLeader()) {

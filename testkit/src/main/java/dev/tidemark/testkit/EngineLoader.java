@@ -15,18 +15,14 @@ import java.util.jar.JarFile;
 import java.util.zip.ZipEntry;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Loads the engine and all it needs from under a prefix in the testkit's jar, so that a test may
- * have other versions of the same libraries. Of the test's classes it sees the testkit's own and
- * the SLF4J API, over which the engine logs as the test likes it.
- */
+/** Loads the engine and its dependencies from a prefix in the testkit's jar, so that a test can use other versions of the same libraries. Only the testkit's own classes and the SLF4J API are shared with the test, so the engine logs to the test's logging backend. */
 final class EngineLoader extends ClassLoader {
   private static final String PREFIX = "tidemark-engine/";
   private static final String TESTKIT = "dev.tidemark.testkit.";
   private static final String TESTKIT_ENGINE = TESTKIT + "engine.";
   private static final String LOGGING = "org.slf4j.";
 
-  /** Netty would register events with it, which takes a tenth of the first start. */
+  /** Hidden from the engine: Netty would register JFR events, which takes a tenth of the first startup. */
   private static final String FLIGHT_RECORDER = "jdk.jfr.";
 
   static {
@@ -35,10 +31,10 @@ final class EngineLoader extends ClassLoader {
 
   private final ClassLoader ofTest;
 
-  /** Null where the testkit is not a file by itself. Open as long as the JVM, as the test's own. */
+  /** Null if the testkit is not a jar file. Stays open until the JVM exits, like the class path's jars. */
   private final @Nullable JarFile jar;
 
-  /** Read when the first of them is needed. */
+  /** The {@link RareClasses}, read on first use. */
   private @Nullable Map<String, byte[]> rare;
 
   private EngineLoader(ClassLoader ofTest) throws IOException {
@@ -56,7 +52,7 @@ final class EngineLoader extends ClassLoader {
     return Files.isRegularFile(file) ? new JarFile(file.toFile()) : null;
   }
 
-  /** The one of this JVM: its classes stay when the last cluster has ended, ready for the next. */
+  /** Holds the JVM's single engine. Its classes stay loaded for the next cluster. */
   private static final class Loaded {
     static final Engine ENGINE = load();
   }
@@ -69,8 +65,7 @@ final class EngineLoader extends ClassLoader {
     ClassLoader ofTest = EngineLoader.class.getClassLoader();
     if (ofTest.getResource(PREFIX + "dev/tidemark/server/BrokerProcess.class") == null) {
       throw new IllegalStateException(
-          "this tidemark-testkit has no engine in it: it is not the packaged jar; run 'mvn package'"
-              + " and use that");
+          "this tidemark-testkit contains no engine, because it is not the packaged jar; run 'mvn package' and use that jar");
     }
     try {
       EngineLoader loader = new EngineLoader(ofTest);
@@ -88,7 +83,7 @@ final class EngineLoader extends ClassLoader {
       return ofTest.loadClass(name);
     }
     if (name.startsWith(FLIGHT_RECORDER)) {
-      throw new ClassNotFoundException(name + " is kept from the engine");
+      throw new ClassNotFoundException(name + " is hidden from the engine");
     }
     synchronized (getClassLoadingLock(name)) {
       Class<?> known = findLoadedClass(name);
@@ -99,14 +94,14 @@ final class EngineLoader extends ClassLoader {
     }
   }
 
-  /** Most classes; the parent has none of them, and says so with a costly exception. */
+  /** Covers most classes. The parent loader has none of them, and would throw a costly exception for each. */
   private static boolean isOfEngine(String name) {
     return name.startsWith("org.apache.kafka.")
         || name.startsWith("io.netty.")
         || name.startsWith("dev.tidemark.");
   }
 
-  /** Loads a class whose code is at hand, unless somebody has needed it before. */
+  /** Defines a class from preloaded bytecode, unless it is already loaded. */
   void offer(String name, byte[] code) {
     synchronized (getClassLoadingLock(name)) {
       if (findLoadedClass(name) == null) {
@@ -146,7 +141,7 @@ final class EngineLoader extends ClassLoader {
     return code == null ? null : new ByteArrayInputStream(code);
   }
 
-  /** Over the jar itself where that is possible: thousands of classes take half the time so. */
+  /** Reads directly from the jar if possible, which halves the time to load thousands of classes. */
   private @Nullable InputStream open(String file) throws IOException {
     if (jar == null) {
       return ofTest.getResourceAsStream(file);

@@ -2,10 +2,7 @@ package dev.tidemark.testkit;
 
 import java.util.function.IntSupplier;
 
-/**
- * Something that happens to requests of clients, or to replication, until it is ended. It tells how
- * often it has happened, so that a test can show that what it is about took place.
- */
+/** A fault in client requests or replication that lasts until it is closed. It counts its occurrences, so that a test can verify that the fault took effect. */
 public final class Fault implements AutoCloseable {
   private final TidemarkCluster cluster;
   private final String what;
@@ -19,23 +16,23 @@ public final class Fault implements AutoCloseable {
     this.end = end;
   }
 
-  /** How many requests it has happened to so far. */
+  /** Returns how many requests the fault has affected so far. */
   public int times() {
     return times.getAsInt();
   }
 
   /**
-   * Waits until it has happened to that many requests.
-   *
-   * @throws AssertionError when it has not in time
-   */
+ * Waits until the fault has affected this many requests.
+ *
+ * @throws AssertionError on timeout
+ */
   public Fault await(int times) {
     int unused =
-        cluster.waitFor(this::times, seen -> seen >= times, "how often it happened that " + this);
+        cluster.waitFor(this::times, seen -> seen >= times, "the fault in which " + this);
     return this;
   }
 
-  /** Ends it: requests fare as usual, and answers that were held are sent. */
+  /** Ends the fault: requests are handled normally again, and held responses are sent. */
   @Override
   public void close() {
     end.run();

@@ -3,22 +3,21 @@ package dev.tidemark.testkit;
 import java.util.List;
 
 /**
- * A consumer group at one moment.
+ * A snapshot of a consumer group.
  *
- * @param state as its coordinator names it: {@code Stable}, {@code PreparingRebalance}, {@code
- *     Empty}, {@code Dead} when there is no such group, and others
- * @param members in the order in which the coordinator tells them
+ * @param state the coordinator's name for it, such as {@code Stable}, {@code PreparingRebalance} or {@code Empty}; {@code Dead} if the group does not exist
+ * @param members in the order in which the coordinator lists them
  */
 public record GroupState(String groupId, String state, List<Member> members) {
   /**
-   * A member.
-   *
-   * @param memberId which the coordinator gave it
-   * @param partitions what it is to read, as {@code orders-0}
-   */
+ * A group member.
+ *
+ * @param memberId the id that the coordinator assigned
+ * @param partitions its assigned partitions, such as {@code orders-0}
+ */
   public record Member(String memberId, String clientId, List<String> partitions) {}
 
-  /** Whether that many members have their partitions. */
+  /** Whether the group is stable with exactly this many members. */
   public boolean isStable(int memberCount) {
     return state.equals("Stable") && members.size() == memberCount;
   }

@@ -1,13 +1,13 @@
 package dev.tidemark.testkit;
 
-/** The replica of one partition on a broker that follows, to be held by itself. */
+/** Holds replication of a single partition on one follower. */
 final class HeldReplica {
   private final TidemarkCluster cluster;
   private final int follower;
   private final String topic;
   private final int partition;
 
-  /** Refuses a broker that has none, or leads. */
+  /** Rejects a broker that has no replica of the partition, or leads it. */
   HeldReplica(TidemarkCluster cluster, int follower, String topic, int partition) {
     this.cluster = cluster;
     this.follower = follower;
@@ -16,7 +16,7 @@ final class HeldReplica {
     PartitionState state = cluster.state(topic, partition);
     if (state.leader() == follower) {
       throw new IllegalArgumentException(
-          "broker %d leads %s-%d, so it follows nobody; its followers are %s"
+          "broker %d is the leader of %s-%d, not a follower; its followers are %s"
               .formatted(follower, topic, partition, state.followers()));
     }
     ReplicaState unused = state.replica(follower);

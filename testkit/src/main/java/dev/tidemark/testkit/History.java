@@ -10,12 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/**
- * What brokers have answered producers, record by record, from {@link
- * TidemarkCluster#recordHistory} until it is closed or the cluster is reset. The application under
- * test need not help. A request that got no answer, as with {@code acks=0}, is not in it. Any
- * thread may use it, also after it is closed.
- */
+/** The Produce responses that brokers have sent, record by record, from {@link TidemarkCluster#recordHistory} until the history is closed or the cluster is reset. The application under test needs no changes. Requests without a response, as with {@code acks=0}, are not recorded. Thread-safe, and still readable after it is closed. */
 public final class History implements AutoCloseable {
   private static final int MAX_WRITES = 1_000_000;
 
@@ -44,11 +39,10 @@ public final class History implements AutoCloseable {
   }
 
   /**
-   * All of them in the order of their answers; a record that was tried again is there once for each
-   * answer.
-   *
-   * @throws IllegalStateException if there were more than a million
-   */
+ * Returns all writes in response order. A retried record appears once per response.
+ *
+ * @throws IllegalStateException if there were more than a million
+ */
   public synchronized List<Write> writes() {
     if (hasOverflowed) {
       throw new IllegalStateException(
@@ -58,17 +52,12 @@ public final class History implements AutoCloseable {
     return List.copyOf(writes);
   }
 
-  /** Those that were acknowledged. */
+  /** Returns the acknowledged writes. */
   public List<Write> acknowledged() {
     return writes().stream().filter(Write::isAcknowledged).toList();
   }
 
-  /**
-   * Those that were acknowledged and cannot be read at their offsets, whether an election,
-   * retention or compaction took them. Waits until their partitions have leaders that have
-   * committed what they hold. A write of an open or {@linkplain #aborted aborted} transaction is
-   * not gone.
-   */
+  /** Returns the acknowledged writes that cannot be read at their offsets, whether because of an election, retention or compaction. Waits until each partition has a leader that has committed its whole log. A write of an open or {@linkplain #aborted aborted} transaction is not gone. */
   public List<Write> gone() {
     List<Write> gone = new ArrayList<>();
     byPartition()
@@ -82,11 +71,7 @@ public final class History implements AutoCloseable {
     return List.copyOf(gone);
   }
 
-  /**
-   * Those that were acknowledged and whose key and value can also be read at an offset of their
-   * partition that no acknowledgement here names. Aborted records do not count. Waits as {@link
-   * #gone} does.
-   */
+  /** Returns the acknowledged writes whose key and value also appear in the same partition at an offset that this history has no acknowledgment for. Aborted records do not count. Waits as {@link #gone} does. */
   public List<Write> repeated() {
     List<Write> repeated = new ArrayList<>();
     byPartition()
@@ -110,10 +95,7 @@ public final class History implements AutoCloseable {
     return List.copyOf(repeated);
   }
 
-  /**
-   * Those that were acknowledged and whose transaction was aborted: they are in the log, but {@code
-   * read_committed} consumers skip them. Waits as {@link #gone} does.
-   */
+  /** Returns the acknowledged writes whose transaction was aborted: they are in the log, but {@code read_committed} consumers skip them. Waits as {@link #gone} does. */
   public List<Write> aborted() {
     List<Write> aborted = new ArrayList<>();
     byPartition()
@@ -136,7 +118,7 @@ public final class History implements AutoCloseable {
                 Collectors.toList()));
   }
 
-  /** A new leader has records that it does not yet know to be committed; they are not gone. */
+  /** Waits for the high watermark first: a new leader's records above it are not gone. */
   private LeaderLog log(Partition partition) {
     PartitionState unused =
         cluster.await(partition.topic, partition.index, PartitionState::isCommitted);
@@ -163,7 +145,7 @@ public final class History implements AutoCloseable {
     return content;
   }
 
-  /** Records no further requests. */
+  /** Stops recording. */
   @Override
   public void close() {
     cluster.run(() -> disruptions.end(this));

@@ -2,7 +2,7 @@ package dev.tidemark.testkit;
 
 import java.util.List;
 
-/** Says what is to have become of the writes of a {@link History}. */
+/** Assertions about the writes in a {@link History}. */
 public final class HistoryAssert {
   private final History history;
 
@@ -11,17 +11,14 @@ public final class HistoryAssert {
   }
 
   /**
-   * Every acknowledged record is readable exactly once: none is {@linkplain History#gone gone},
-   * none {@linkplain History#repeated repeated}. A history without an acknowledgement shows
-   * nothing, so it fails.
-   *
-   * <p>A record that the application sends twice, and that is acknowledged twice, is two writes and
-   * passes. {@link ClusterAssert#hasEachOnce} finds such duplicates.
-   */
+ * Asserts that every acknowledged record is readable exactly once: none is {@linkplain History#gone gone}, and none {@linkplain History#repeated repeated}. Fails if no write was acknowledged, since that proves nothing.
+ *
+ * <p>A record that the application sends twice, and that is acknowledged twice, is two writes and passes. {@link ClusterAssert#hasEachOnce} finds such duplicates.
+ */
   public HistoryAssert hasEachAcknowledgedOnce() {
     if (history.acknowledged().isEmpty()) {
       throw new AssertionError(
-          "no write was acknowledged; call recordHistory() before the producer sends, and wait for its answers");
+          "no write was acknowledged; call recordHistory() before the producer sends, and wait for the responses");
     }
     List<Write> gone = history.gone();
     List<Write> repeated = history.repeated();

@@ -20,22 +20,19 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionContext.Store;
 
-/**
- * The clients that a test got as parameters, closed when it ends. Only this class and {@link
- * TidemarkClients} need kafka-clients: those of the test, whatever their version.
- */
-@SuppressWarnings("deprecation") // what replaces it is not in the older JUnit 5
+/** The clients that were injected into a test, which are closed when it ends. Only this class and {@link TidemarkClients} need kafka-clients; they use the test's version. */
+@SuppressWarnings("deprecation") // older JUnit 5 versions lack the replacement
 final class InjectedClients implements Store.CloseableResource, AutoCloseable {
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
   private final Deque<Runnable> closes = new ArrayDeque<>();
 
-  /** Those of one test or class; a store also shows what is in the stores around it. */
+  /** Returns the clients of one test or class. Keyed by owner, because a store also returns its parents' values. */
   static InjectedClients of(Store store, String owner) {
     return store.getOrComputeIfAbsent(owner, key -> new InjectedClients(), InjectedClients.class);
   }
 
-  /** A client of the parameter's type. */
+  /** Creates a client of the parameter's type. */
   synchronized Object open(Parameter parameter, TidemarkCluster cluster) {
     if (Admin.class.isAssignableFrom(parameter.getType())) {
       Admin admin = AdminClient.create(cluster.clientProps());
@@ -59,7 +56,7 @@ final class InjectedClients implements Store.CloseableResource, AutoCloseable {
     return consumer;
   }
 
-  /** Strings, unless the type argument rules them out. */
+  /** Returns the String serde, unless the type argument requires another. */
   private static Serde<?> serde(Parameter parameter, int index) {
     Type type =
         parameter.getParameterizedType() instanceof ParameterizedType generic

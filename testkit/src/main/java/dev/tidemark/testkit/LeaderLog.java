@@ -42,7 +42,7 @@ record LeaderLog(List<WithContent<StoredRecord>> records, TransactionIndex trans
         });
   }
 
-  /** What a {@code read_committed} consumer gets. */
+  /** Returns the records that a {@code read_committed} consumer reads. */
   List<WithContent<StoredRecord>> readCommitted() {
     return records.stream()
         .filter(one -> one.record().offset() < transactions.lastStableOffset())

@@ -4,12 +4,9 @@ import dev.tidemark.testkit.spi.LinkState;
 import java.io.IOException;
 import java.time.Duration;
 
-/**
- * The network between two sides of a cluster. It stays as it is set until {@link #heal}; each call
- * replaces the one before.
- */
+/** A network link in the cluster. Its state lasts until {@link #heal}; each call replaces the previous state. */
 public final class Link {
-  /** Sets the state on the nodes that call over the link. */
+  /** Sets the state on the nodes at the ends of the link. */
   @FunctionalInterface
   interface Ends {
     void set(LinkState state) throws IOException, InterruptedException;
@@ -23,38 +20,32 @@ public final class Link {
     this.ends = ends;
   }
 
-  /**
-   * Nothing arrives any more, either way, and nobody is told. As with a real network, what was sent
-   * meanwhile arrives after {@link #heal} on connections that were not given up.
-   */
+  /** Silently blocks all traffic in both directions. As in a real network, data sent meanwhile arrives after {@link #heal} on connections that are still open. */
   public void cut() {
     set(new LinkState(true, false, 0));
   }
 
-  /** All connections end, and each new one as soon as it is used. */
+  /** Closes all connections, and each new one as soon as it is used. */
   public void refuse() {
     set(new LinkState(false, true, 0));
   }
 
-  /** All arrives late by this much, each way. */
+  /** Delays all traffic by this much in each direction. */
   public void delay(Duration by) {
     set(new LinkState(false, false, Math.max(0, by.toMillis())));
   }
 
-  /**
-   * Each connection carries so many bytes a second, each way; a request or answer arrives when its
-   * last byte would.
-   */
+  /** Limits each connection to this rate in each direction. A request or response arrives when its last byte would. */
   public void throttle(long bytesPerSecond) {
     if (bytesPerSecond < 1) {
       throw new IllegalArgumentException(
-          "%d bytes a second are no rate; give at least 1, or cut() the link"
+          "the rate must be at least 1 byte per second, not %d; to block the link, use cut()"
               .formatted(bytesPerSecond));
     }
     set(new LinkState(false, false, 0, bytesPerSecond));
   }
 
-  /** As if nothing had been. */
+  /** Restores normal traffic. */
   public void heal() {
     set(LinkState.SOUND);
   }

@@ -1,13 +1,13 @@
 package dev.tidemark.testkit;
 
 /**
- * Records that one broker's log had and the log of the leader after it has not.
+ * Records that were in one broker's log but not in the next leader's.
  *
- * @param brokerId whose log had them
- * @param startOffset of the first that is lost
- * @param endOffset exclusive; while it is not exact no more than what others had heard of
- * @param records how many; -1 while that is not exact
- * @param exact true once the broker has come back and has cut them from its log
+ * @param brokerId the broker whose log had them
+ * @param startOffset the first lost offset
+ * @param endOffset exclusive; until the lost tail is exact, only the end that other brokers had seen
+ * @param records the number of records; -1 until the lost tail is exact
+ * @param exact true once the broker has rejoined and truncated them
  */
 public record LostTail(
     String topic,

@@ -6,11 +6,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** One {@link Transactions#holdMarkers}. Needs the cluster's lock. */
+/** The state of one {@link Transactions#holdMarkers} call. Needs the cluster's lock. */
 final class MarkerHold {
   private final Set<Member> brokers = new HashSet<>();
 
-  /** An id has at most one held transaction, since its next one cannot begin. */
+  /** An id has at most one held transaction, since its next one cannot start. */
   private final Set<String> heldIds = new HashSet<>();
 
   void begin(List<Member> all) {
@@ -30,9 +30,7 @@ final class MarkerHold {
     brokers.clear();
   }
 
-  /**
-   * The transactions held so far. Only a running coordinator shows them, so count before it ends.
-   */
+  /** Counts the transactions held so far. Only a running coordinator lists them, so call this before one stops. */
   int count() throws IOException {
     for (Member broker : brokers) {
       EngineNode node = broker.awake();

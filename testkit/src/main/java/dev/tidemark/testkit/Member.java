@@ -8,14 +8,14 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** A node of a cluster, whether it runs or not. It keeps the port of its first start. */
+/** A node of a cluster, running or not. It keeps the port of its first start. */
 final class Member {
   static final String HTTP_LISTENER = "tidemark.http.listener";
 
-  /** In a secured broker the first listener, with mutual TLS, for other nodes and the testkit. */
+  /** A secured broker's first listener, with mutual TLS, for other nodes and the testkit. */
   static final String NODES = "NODES";
 
-  /** In a secured broker the listener for the test's clients. */
+  /** A secured broker's listener for the test's clients. */
   static final String USERS = "SASL_SSL";
 
   private static final String HOST = "127.0.0.1";
@@ -32,11 +32,13 @@ final class Member {
   private @Nullable EngineNode node;
 
   /**
-   * @param listener the name of its listener
-   * @param port of its listener; 0 for any free one
-   * @param settings all other keys of server.properties
-   * @param voters see {@link Engine#start}
-   */
+ * Creates a node without starting it.
+ *
+ * @param listener the name of its first listener
+ * @param port that listener's port; 0 for any free port
+ * @param settings all other keys of server.properties
+ * @param voters see {@link Engine#start}
+ */
   Member(
       int id,
       String listener,
@@ -66,7 +68,7 @@ final class Member {
     return HOST + ":" + port;
   }
 
-  /** Where the test's clients connect. */
+  /** Returns the address for the test's clients. */
   String clientAddress() {
     return secure ? address(USERS) : address();
   }
@@ -82,27 +84,27 @@ final class Member {
     return !listener.equals(ClusterNodes.CONTROLLER);
   }
 
-  /** For messages. */
+  /** Names the node in messages. */
   String name() {
     return (isBroker() ? "broker " : "controller ") + id;
   }
 
-  /** Where other nodes call its controller; 0 if none does. */
+  /** Returns the port of the controller listener, or 0 if there is none. */
   int controllerPort() {
     return isBroker() ? furtherListeners.getOrDefault(ClusterNodes.CONTROLLER, 0) : port;
   }
 
-  /** Before the first start. */
+  /** Must be called before the first start. */
   void addListener(String name, int itsPort) {
     furtherListeners.put(name, itsPort);
   }
 
-  /** Of a further listener. */
+  /** Returns the address of an additional listener. */
   String address(String ofListener) {
     Integer found = furtherListeners.get(ofListener);
     if (found == null) {
       throw new IllegalArgumentException(
-          "there is no listener %s; the brokers have %s beside %s"
+          "there is no listener %s; the brokers have %s besides %s"
               .formatted(ofListener, furtherListeners.keySet(), listener));
     }
     return HOST + ":" + found;
@@ -120,18 +122,18 @@ final class Member {
     return node != null;
   }
 
-  /** Null while it does not run. */
+  /** Returns the node, or null if it is down. */
   @Nullable EngineNode node() {
     return node;
   }
 
-  /** Null while it does not run or is frozen, and so cannot be asked. */
+  /** Returns the node, or null if it is down or frozen and so cannot be queried. */
   @Nullable EngineNode awake() {
     EngineNode running = node;
     return running == null || running.isFrozen() ? null : running;
   }
 
-  /** Its server.properties. */
+  /** Returns the node's server.properties. */
   Map<String, String> properties() {
     Map<String, String> all = new LinkedHashMap<>(settings);
     all.put("node.id", String.valueOf(id));

@@ -3,9 +3,9 @@ package dev.tidemark.testkit;
 import java.util.Map;
 
 /**
- * A topic that is there when the cluster has started.
+ * A topic that is created when the cluster starts.
  *
- * @param replicas of each partition; 0 while it is not known how many
+ * @param replicas the replication factor; 0 until the default is resolved
  */
 record NewTopic(String name, int partitions, int replicas, Map<String, String> configs) {
   NewTopic {

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Starts, kills and wakes nodes, and keeps the test's faults in step. Needs the cluster's lock. */
+/** Starts, kills and wakes nodes, and reapplies the test's faults to them. Needs the cluster's lock. */
 final class NodeLifecycle {
   private final ClusterNodes nodes;
   private final Disruptions disruptions;
@@ -19,12 +19,12 @@ final class NodeLifecycle {
     Member member = nodes.member(id);
     if (!member.runs()) {
       throw new IllegalStateException(
-          "%s does not run; start(%d) starts it".formatted(member.name(), id));
+          "%s is not running; start(%d) starts it".formatted(member.name(), id));
     }
     return member;
   }
 
-  /** A running node that is about to end. */
+  /** Returns a running node that is about to stop, after counting the held markers. */
   Member ending(int id) throws IOException {
     disruptions.countHeldMarkers();
     return running(id);
@@ -55,7 +55,7 @@ final class NodeLifecycle {
     List<Member> members = ids.distinct().mapToObj(nodes::member).toList();
     for (Member member : members) {
       if (member.runs()) {
-        throw new IllegalStateException(member.name() + " runs already");
+        throw new IllegalStateException(member.name() + " is already running");
       }
     }
     nodes.start(members);

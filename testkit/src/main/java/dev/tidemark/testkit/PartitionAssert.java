@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Says what a partition is to be like; each method fails with the whole state. */
+/** Assertions about a partition. Each failure message includes the whole state. */
 public final class PartitionAssert {
   private final PartitionState state;
 
@@ -13,32 +13,29 @@ public final class PartitionAssert {
     this.state = state;
   }
 
-  /** That broker leads it. */
+  /** Asserts that this broker is the leader. */
   public PartitionAssert hasLeader(int brokerId) {
     return require(state.leader() == brokerId, "broker " + brokerId + " leads");
   }
 
-  /** These brokers and no others are in sync. */
+  /** Asserts that the ISR consists of exactly these brokers. */
   public PartitionAssert hasInSync(Integer... brokerIds) {
     Set<Integer> wanted = new TreeSet<>(Arrays.asList(brokerIds));
     return require(
         wanted.equals(new TreeSet<>(state.inSync())), "the in-sync replicas are " + wanted);
   }
 
-  /** All replicas are in sync. */
+  /** Asserts that all replicas are in sync. */
   public PartitionAssert isWhole() {
     return require(state.isWhole(), "all replicas are in sync");
   }
 
-  /** All replicas have all records, and know them to be committed. */
+  /** Asserts that the high watermark of every replica has reached the leader's log end offset. */
   public PartitionAssert isReplicated() {
     return require(state.isReplicated(), "all replicas have all records");
   }
 
-  /**
-   * The record at that offset is in the leader's log and in no other: who was told that it is
-   * written was told so by the leader only, and it is lost with the leader.
-   */
+  /** Asserts that only the leader has the record at this offset, so that it would be lost with the leader. */
   public PartitionAssert hasAtLeaderOnly(long offset) {
     List<Integer> having =
         state.replicas().stream()
@@ -50,21 +47,21 @@ public final class PartitionAssert {
         "offset %d is at the leader only, and not at %s".formatted(offset, having));
   }
 
-  /** The record at that offset is committed, so that consumers may read it. */
+  /** Asserts that the record at this offset is committed, so that consumers can read it. */
   public PartitionAssert hasCommitted(long offset) {
     return require(
         state.hasLeader() && state.replica(state.leader()).highWatermark() > offset,
         "offset " + offset + " is committed");
   }
 
-  /** The leader's high watermark is this: the offset behind the last committed record. */
+  /** Asserts the leader's high watermark: the offset after the last committed record. */
   public PartitionAssert hasHighWatermark(long offset) {
     return require(
         state.hasLeader() && state.replica(state.leader()).highWatermark() == offset,
         "the high watermark is " + offset);
   }
 
-  /** The log on that broker ends here: the offset behind its last record. */
+  /** Asserts a broker's log end offset: the offset after its last record. */
   public PartitionAssert hasLogEndOffset(int brokerId, long offset) {
     return require(
         state.replica(brokerId).logEndOffset() == offset,

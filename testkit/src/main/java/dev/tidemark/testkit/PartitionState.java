@@ -3,16 +3,14 @@ package dev.tidemark.testkit;
 import java.util.List;
 
 /**
- * A partition at one moment. Each broker is asked by itself, one after the other, so while records
- * are written the replicas are told a moment apart.
+ * A snapshot of a partition. The brokers are queried one after another, so during writes the replicas' states are from slightly different times.
  *
- * @param leader the broker that serves as its leader; {@link #NOBODY} when there is none
- * @param leaderEpoch its epoch, -1 without a leader
- * @param assigned the brokers that are to have a replica
- * @param inSync the in-sync replicas (ISR) as the leader knows them; empty without a leader
- * @param eligible the eligible leader replicas (ELR): out of the ISR, and known to have all that is
- *     committed
- * @param replicas those on brokers that run
+ * @param leader the broker that serves as leader; {@link #NOBODY} if there is none
+ * @param leaderEpoch the leader's epoch; -1 without a leader
+ * @param assigned the assigned replicas
+ * @param inSync the in-sync replicas (ISR) according to the leader; empty without a leader
+ * @param eligible the eligible leader replicas (ELR): outside the ISR, but known to have all committed records
+ * @param replicas the replicas on running brokers
  */
 public record PartitionState(
     String topic,
@@ -23,7 +21,7 @@ public record PartitionState(
     List<Integer> inSync,
     List<Integer> eligible,
     List<ReplicaState> replicas) {
-  /** Stands for the leader when there is none. */
+  /** The value of {@code leader} when there is none. */
   public static final int NOBODY = -1;
 
   /** Whether a broker serves as its leader. */
@@ -31,7 +29,7 @@ public record PartitionState(
     return leader != NOBODY;
   }
 
-  /** The brokers that have a replica and do not lead, whether they run or not. */
+  /** Returns the assigned replicas other than the leader, running or not. */
   public List<Integer> followers() {
     return assigned.stream().filter(broker -> broker != leader).toList();
   }
@@ -41,7 +39,7 @@ public record PartitionState(
     return hasLeader() && inSync.containsAll(assigned);
   }
 
-  /** Whether the leader has records that no other replica has: they would be lost with it. */
+  /** Whether the leader has records that no other running replica has. */
   public boolean isLeaderAhead() {
     return hasLeader()
         && replicas.stream()
@@ -58,12 +56,12 @@ public record PartitionState(
             .allMatch(replica -> replica.logEndOffset() == replica(leader).logEndOffset());
   }
 
-  /** Whether the leader has committed all that it has; followers may not know it yet. */
+  /** Whether the leader's high watermark has reached its log end offset. The followers' may still be behind. */
   public boolean isCommitted() {
     return hasLeader() && replica(leader).highWatermark() == replica(leader).logEndOffset();
   }
 
-  /** Whether all replicas have all records, and know them to be committed. */
+  /** Whether all replicas are in sync, and their high watermarks have reached the leader's log end offset. */
   public boolean isReplicated() {
     return isWhole()
         && replicas.size() == assigned.size()
@@ -72,10 +70,10 @@ public record PartitionState(
   }
 
   /**
-   * The replica on a broker.
-   *
-   * @throws IllegalArgumentException if there is none, or its broker does not run
-   */
+ * Returns the replica on a broker.
+ *
+ * @throws IllegalArgumentException if there is none, or the broker is not running
+ */
   public ReplicaState replica(int brokerId) {
     return replicas.stream()
         .filter(replica -> replica.brokerId() == brokerId)
@@ -83,7 +81,7 @@ public record PartitionState(
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "broker %d has no replica of %s-%d that runs; there are those of %s"
+                    "broker %d has no running replica of %s-%d; the running replicas are on %s"
                         .formatted(
                             brokerId,
                             topic,

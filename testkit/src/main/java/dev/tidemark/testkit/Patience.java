@@ -6,7 +6,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** How the testkit waits: it asks again and again, and in the end tells what it saw last. */
+/** Polls until a condition holds. On timeout, it fails with the last value. */
 final class Patience {
   static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
@@ -14,12 +14,12 @@ final class Patience {
 
   private Patience() {}
 
-  /** Returns the first answer that meets the condition; {@code what} names it in the failure. */
+  /** Returns the first value that meets the condition; {@code description} names it in the failure. */
   static <T> T await(Supplier<T> question, Predicate<T> condition, String what) {
     return await(DEFAULT_TIMEOUT, question, condition, what, seen -> "last saw " + seen);
   }
 
-  /** The same; {@code explain} turns the last answer into the reason for a timeout. */
+  /** As above; {@code explain} turns the last value into the reason for a timeout. */
   static <T> T await(
       Duration timeout,
       Supplier<T> question,

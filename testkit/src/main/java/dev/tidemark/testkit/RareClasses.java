@@ -7,10 +7,7 @@ import java.io.InputStream;
 import java.util.HashMap;
 import java.util.Map;
 
-/**
- * The code of Bouncy Castle, which only some forms of private keys need. It lies in one file, where
- * it takes less than half the space of its thousands of entries in a jar.
- */
+/** The Bouncy Castle classes, which only some private key formats need. They are stored in one file, which takes less than half the space of thousands of jar entries. */
 final class RareClasses {
   /** In the format of {@link StartClasses#FILE}; the build writes it. */
   static final String FILE = "rare.classes";
@@ -19,7 +16,7 @@ final class RareClasses {
 
   private RareClasses() {}
 
-  /** The code by class name. */
+  /** Returns the bytecode by class name. */
   static Map<String, byte[]> read(InputStream file) throws IOException {
     Map<String, byte[]> classes = new HashMap<>();
     try (var in = new DataInputStream(new BufferedInputStream(file))) {

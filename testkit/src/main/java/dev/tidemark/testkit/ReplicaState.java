@@ -1,10 +1,10 @@
 package dev.tidemark.testkit;
 
 /**
- * How far the replica on one broker is.
+ * The offsets of the replica on one broker.
  *
  * @param brokerId the broker
- * @param logEndOffset the offset that its next record gets
- * @param highWatermark below it the replica knows all records to be committed
+ * @param logEndOffset the offset of the next record to be appended
+ * @param highWatermark the replica's high watermark; all records below it are committed
  */
 public record ReplicaState(int brokerId, long logEndOffset, long highWatermark) {}

@@ -4,8 +4,7 @@ import dev.tidemark.testkit.spi.ReplicationHold;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Holds the two decisions of replication while records go on flowing: what is committed, and who is
- * in sync.
+ * Holds high watermarks and ISR changes while followers keep replicating records.
  *
  * <pre>{@code
  * try (Fault held = cluster.replication().holdHighWatermark("orders", 0)) {
@@ -24,36 +23,29 @@ public final class ReplicationHolds {
   }
 
   /**
-   * Followers get what is written from now on, up to {@code replica.fetch.max.bytes} (1 MiB) of it,
-   * and the leader does not hear that they have it: consumers do not see it, and {@code acks=all}
-   * waits. To the leader they lag, so they leave the ISR after {@code replica.lag.time.max.ms} (30
-   * s). The next leader is not held.
-   *
-   * @throws IllegalStateException if no follower is in sync
-   */
+ * Holds the leader's high watermark. Followers still fetch new records, up to {@code replica.fetch.max.bytes} (1 MiB), but the leader does not see their fetch offsets advance. So consumers do not see the records, and {@code acks=all} waits. The followers appear to lag, and leave the ISR after {@code replica.lag.time.max.ms} (30 s). The hold does not apply to a later leader.
+ *
+ * @throws IllegalStateException if no follower is in sync
+ */
   public Fault holdHighWatermark(String topic, int partition) {
     PartitionState now = cluster.state(topic, partition);
     if (now.inSync().size() < 2) {
       throw new IllegalStateException(
-          "%s-%d has no follower in sync that its high watermark waits for; give it two replicas or more, and await PartitionState::isWhole"
+          "%s-%d has no in-sync follower for its high watermark to wait for; give it two replicas or more, and await PartitionState::isWhole"
               .formatted(topic, partition));
     }
     long endOffset = now.replica(now.leader()).logEndOffset();
     return begin(
         new ReplicationHold.OfHighWatermark(
             topic, partition, now.leaderEpoch(), endOffset, new AtomicInteger()),
-        "the leader of %s-%d does not hear how far a follower is".formatted(topic, partition));
+        "a follower's fetch offset does not reach the leader of %s-%d".formatted(topic, partition));
   }
 
-  /**
-   * The controller hears of no ISR that a leader proposes: a follower that lags stays in it, one
-   * that has caught up stays out. Leaders try again and again, and each try counts. The controller
-   * still takes out a broker that has ended.
-   */
+  /** Keeps leaders' ISR changes from reaching the controller: a lagging follower stays in the ISR, and a caught-up one stays out. Leaders keep retrying, and each attempt counts in {@link Fault#times}. The controller still removes a stopped broker from the ISR. */
   public Fault holdIsrChanges() {
     return begin(
         new ReplicationHold.OfIsrChanges(new AtomicInteger()),
-        "a change of an ISR does not reach the controller");
+        "an ISR change does not reach the controller");
   }
 
   private Fault begin(ReplicationHold hold, String what) {

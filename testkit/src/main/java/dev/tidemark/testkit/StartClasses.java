@@ -7,15 +7,9 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The code of the classes that the start of a cluster needs, in the order in which it needs them.
- * They lie in one file, for to find thousands in a jar takes longer than to load them.
- */
+/** The classes that a cluster's startup needs, in load order. They are stored in one file, because finding thousands of entries in a jar takes longer than loading them. */
 final class StartClasses {
-  /**
-   * How many there are, then name, length and code of one after the other; the build writes it.
-   * Those of the JDK have no code.
-   */
+  /** The number of classes, then each one's name, length and bytecode. JDK classes have no bytecode. The build writes the file. */
   static final String FILE = "start.classes";
 
   private static final int BUFFER_BYTES = 1 << 16;
@@ -23,12 +17,10 @@ final class StartClasses {
   private StartClasses() {}
 
   /**
-   * Loads all on a thread of its own, for whoever starts the cluster is busy with running them, and
-   * takes from the jar what is not there yet. It initialises none, so that no two threads can wait
-   * for each other.
-   *
-   * @param file null while the build makes it
-   */
+ * Loads the classes on a background thread while the caller starts the cluster. The caller loads any class that is still missing from the jar. No class is initialized here, so the two threads cannot deadlock.
+ *
+ * @param file null while the build is creating it
+ */
   static void loadAhead(@Nullable InputStream file, EngineLoader loader) {
     if (file != null) {
       Thread thread = new Thread(() -> loadAll(file, loader), "tidemark-class-loading");
@@ -46,7 +38,7 @@ final class StartClasses {
         load(name, code, loader);
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("the testkit's jar is damaged; fetch it anew", e);
+      throw new UncheckedIOException("the testkit's jar is damaged; download it again", e);
     }
   }
 
@@ -58,7 +50,7 @@ final class StartClasses {
         loader.offer(name, code);
       }
     } catch (ClassNotFoundException | LinkageError e) {
-      // Another JDK may not have it, and whoever needs it is told.
+      // Another JDK may lack the class. Code that needs it gets the error later.
     }
   }
 }

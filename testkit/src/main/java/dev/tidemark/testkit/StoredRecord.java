@@ -3,14 +3,13 @@ package dev.tidemark.testkit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record in the log of a replica. {@link TidemarkCluster#contents} has its exact bytes and
- * headers.
+ * A record in the log of a replica. {@link TidemarkCluster#contents} has its exact bytes and headers.
  *
- * @param batchOffset the offset of the first record of its batch
- * @param leaderEpoch the epoch of the leader that took it
- * @param producerId of an idempotent producer, else -1
- * @param key its bytes read as UTF-8
- * @param value its bytes read as UTF-8
+ * @param batchOffset the base offset of its batch
+ * @param leaderEpoch the epoch of the leader that appended it
+ * @param producerId the id of an idempotent producer, else -1
+ * @param key the key, decoded as UTF-8
+ * @param value the value, decoded as UTF-8
  */
 public record StoredRecord(
     long offset,

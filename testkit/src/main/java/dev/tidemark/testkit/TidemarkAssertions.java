@@ -1,23 +1,20 @@
 package dev.tidemark.testkit;
 
-/**
- * Assertions about clusters, to be imported like AssertJ's and beside them. A test of a failure
- * shows with them that the failure took place, and where.
- */
+/** Assertions about clusters, for static import alongside AssertJ's. A failure test uses them to verify that the failure occurred, and where. */
 public final class TidemarkAssertions {
   private TidemarkAssertions() {}
 
-  /** About a partition as it was when it was asked for. */
+  /** Returns assertions about a snapshot of a partition. */
   public static PartitionAssert assertThat(PartitionState state) {
     return new PartitionAssert(state);
   }
 
-  /** About the records in a cluster. */
+  /** Returns assertions about the records in a cluster. */
   public static ClusterAssert assertThat(TidemarkCluster cluster) {
     return new ClusterAssert(cluster);
   }
 
-  /** About what became of the writes of producers. */
+  /** Returns assertions about the outcome of producers' writes. */
   public static HistoryAssert assertThat(History history) {
     return new HistoryAssert(history);
   }

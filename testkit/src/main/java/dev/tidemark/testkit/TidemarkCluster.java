@@ -18,8 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A Tidemark cluster inside a JVM test: the brokers that are shipped, on free ports of the loopback
- * address, with their data in a temporary folder that goes when the cluster is closed.
+ * A Tidemark cluster inside a JVM test: production brokers on free loopback ports, with their data in a temporary directory that is deleted when the cluster is closed.
  *
  * <pre>{@code
  * try (TidemarkCluster cluster =
@@ -28,8 +27,7 @@ import java.util.stream.IntStream;
  * }
  * }</pre>
  *
- * <p>Any thread may use it. What waits gives up after the {@link #timeout} and says what it saw
- * last.
+ * <p>Thread-safe. A method that waits fails after the {@link #timeout}, and reports the last state that it saw.
  */
 public final class TidemarkCluster implements AutoCloseable {
   private final ClusterNodes nodes;
@@ -48,12 +46,12 @@ public final class TidemarkCluster implements AutoCloseable {
     this.lifecycle = new NodeLifecycle(nodes, disruptions);
   }
 
-  /** A cluster of one broker, unless more is said. */
+  /** Returns a builder; the default is one broker. */
   public static TidemarkClusterBuilder builder() {
     return new TidemarkClusterBuilder();
   }
 
-  /** For clients' {@code bootstrap.servers}: all brokers, whether they run or not. */
+  /** Returns the clients' {@code bootstrap.servers}: all brokers, running or not. */
   public synchronized String bootstrapServers() {
     return nodes.brokers().stream().map(Member::clientAddress).collect(Collectors.joining(","));
   }
@@ -68,7 +66,7 @@ public final class TidemarkCluster implements AutoCloseable {
         : new HashMap<>(Map.of("bootstrap.servers", bootstrapServers()));
   }
 
-  /** The same for a user of a {@link TidemarkClusterBuilder#secure} cluster. */
+  /** Like {@link #clientProps()}, for a given user of a {@link TidemarkClusterBuilder#secure} cluster. */
   public Map<String, Object> clientProps(String user) {
     if (!nodes.layout().isSecure()) {
       throw new IllegalStateException(
@@ -87,26 +85,20 @@ public final class TidemarkCluster implements AutoCloseable {
     return nodes.broker(broker).httpUrl();
   }
 
-  /** The same for a listener that {@link TidemarkClusterBuilder#listeners} has added. */
+  /** Like {@link #bootstrapServers()}, for a listener added with {@link TidemarkClusterBuilder#listeners}. */
   public synchronized String bootstrapServers(String listener) {
     return nodes.brokers().stream()
         .map(broker -> broker.address(listener))
         .collect(Collectors.joining(","));
   }
 
-  /**
-   * Makes the cluster as it was after its start, so that the next test finds nothing of the last
-   * one: what was held goes on, nodes that had ended run again; added brokers, topics, groups,
-   * transactions and lost tails are gone, and the topics of the start are there anew. The brokers'
-   * {@link #time} is the real time again. Settings that were changed meanwhile stay so. Clients of
-   * before should be closed: a consumer that still polls may bring its group back.
-   */
+  /** Resets the cluster to its initial state, for the next test. Ends all faults and holds, and restarts stopped nodes. Removes added brokers, topics, groups, transactions and lost tails, and creates the initial topics again. The brokers' {@link #time} returns to the real time. Changed configs are not reverted. Close existing clients first: a consumer that still polls may recreate its group. */
   public void reset() {
     new ClusterReset(this, nodes, disruptions, lifecycle).run();
     createTopicsOfStart();
   }
 
-  /** Sets how long each wait of this cluster takes at most; 30 seconds by default. */
+  /** Sets the timeout of each of this cluster's waits; 30 seconds by default. */
   public void timeout(Duration limit) {
     if (limit.isNegative() || limit.isZero()) {
       throw new IllegalArgumentException("a timeout must be positive, not " + limit);
@@ -135,13 +127,13 @@ public final class TidemarkCluster implements AutoCloseable {
     }
   }
 
-  // ---- seeing
+  // ---- inspection
 
   /**
-   * A partition as its replicas are now.
-   *
-   * @throws IllegalArgumentException if no running broker knows it
-   */
+ * Returns the current state of a partition.
+ *
+ * @throws IllegalArgumentException if no running broker has it in its metadata
+ */
   public PartitionState state(String topic, int partition) {
     return call(() -> view.partition(topic, partition))
         .orElseThrow(
@@ -152,10 +144,10 @@ public final class TidemarkCluster implements AutoCloseable {
   }
 
   /**
-   * Waits for a partition to be as the condition wants it.
-   *
-   * @throws AssertionError when it is not in time; it tells the last state
-   */
+ * Waits until a partition's state meets the condition.
+ *
+ * @throws AssertionError on timeout, with the last state
+ */
   public PartitionState await(String topic, int partition, Predicate<PartitionState> condition) {
     return waitFor(
             () -> call(() -> view.partition(topic, partition)),
@@ -174,14 +166,12 @@ public final class TidemarkCluster implements AutoCloseable {
     return await(topic, partition, PartitionState::hasLeader).leader();
   }
 
-  /** The records that elections have cost so far, as the running brokers know it. */
+  /** Returns the records lost in elections so far, as listed by the running brokers. */
   public List<LostTail> lostTails() {
     return call(view::lostTails);
   }
 
-  /**
-   * Waits until it is known exactly what a partition has lost: the broker that had it must be back.
-   */
+  /** Waits until a partition has an exact lost tail, which requires the broker that had the records to rejoin. */
   public LostTail awaitLostTail(String topic, int partition) {
     List<LostTail> found =
         waitFor(
@@ -195,10 +185,7 @@ public final class TidemarkCluster implements AutoCloseable {
     return found.get(found.size() - 1);
   }
 
-  /**
-   * All records in the log of the replica on a broker, committed or not, aborted or not; no
-   * markers.
-   */
+  /** Returns all records of the replica on a broker, including uncommitted and aborted ones, without transaction markers. */
   public List<StoredRecord> records(String topic, int partition, int broker) {
     return read(topic, partition, broker).stream().map(WithContent::record).toList();
   }
@@ -216,11 +203,7 @@ public final class TidemarkCluster implements AutoCloseable {
     return call(() -> view.records(node(broker), topic, partition, end));
   }
 
-  /**
-   * What a {@code read_committed} consumer can read: replicated records before the oldest open
-   * transaction, without aborted ones. Waits for the markers of decided transactions unless they
-   * are held.
-   */
+  /** Returns the records that a {@code read_committed} consumer can read: replicated records before the oldest open transaction, without aborted ones. Waits for the markers of decided transactions unless they are held. */
   public List<StoredRecord> committedRecords(String topic, int partition) {
     return leaderLog(topic, partition).readCommitted().stream().map(WithContent::record).toList();
   }
@@ -238,16 +221,12 @@ public final class TidemarkCluster implements AutoCloseable {
     return LeaderLog.read(this, view, topic, partition);
   }
 
-  /** The ids of the voting controllers, whether they run or not. */
+  /** Returns the ids of the controller voters, running or not. */
   public List<Integer> controllers() {
     return ClusterNodes.ids(nodes.controllers());
   }
 
-  /**
-   * Waits until a running controller leads the metadata quorum; returns its id. Like a broker's, it
-   * can be given to {@link #kill}, {@link #stop}, {@link #start}, {@link #losePower}, {@link
-   * #freeze}, {@link #wake} and {@link #link}.
-   */
+  /** Waits until a running controller leads the metadata quorum, and returns its id. Like a broker id, it can be passed to {@link #kill}, {@link #stop}, {@link #start}, {@link #losePower}, {@link #freeze}, {@link #wake} and {@link #link}. */
   public int activeController() {
     return waitFor(
         () -> call(view::activeController),
@@ -262,38 +241,35 @@ public final class TidemarkCluster implements AutoCloseable {
   }
 
   int partitionCount(String topic) {
-    PartitionState unused = state(topic, 0); // refuses a topic that there is not
+    PartitionState unused = state(topic, 0); // rejects an unknown topic
     return call(() -> view.partitionCount(topic));
   }
 
-  /** How much each broker was asked since its start, by API and client; also by other brokers. */
+  /** Returns each broker's request counts since it started, by API and client, including other brokers. */
   public List<ApiTraffic> traffic() {
     return call(view::traffic);
   }
 
-  /** A consumer group; there need be none yet. */
+  /** Returns a handle for a consumer group, which need not exist yet. */
   public ConsumerGroup group(String groupId) {
     return new ConsumerGroup(this, view, groupId);
   }
 
-  /** From now on records what producers are answered, to ask later what became of their writes. */
+  /** Starts recording Produce responses, so that a test can later check the outcome of each write. */
   public History recordHistory() {
     History history = new History(this, disruptions);
     run(() -> disruptions.begin(history));
     return history;
   }
 
-  // ---- breaking
+  // ---- faults
 
-  /**
-   * Ends a broker as a kill of its process would, as far as that can be within one: nothing is
-   * handed over and nothing synced; what was written stays.
-   */
+  /** Kills a broker as closely to {@code kill -9} as is possible within one JVM: no leadership is handed over and nothing is synced. Written data is kept. */
   public void kill(int broker) {
     run(() -> lifecycle.kill(broker));
   }
 
-  /** Stops a broker in order: others lead what it led before it goes. */
+  /** Stops a broker with a controlled shutdown, which moves its leaderships first. */
   public void stop(int broker) {
     run(() -> lifecycle.ending(broker).stop());
   }
@@ -303,7 +279,7 @@ public final class TidemarkCluster implements AutoCloseable {
     run(() -> lifecycle.start(IntStream.of(broker)));
   }
 
-  /** Starts nodes at the same time, as {@code combined()} ones need when no quorum is left. */
+  /** Starts several nodes in parallel, which {@code combined()} nodes need when the quorum is lost. */
   public void start(int node, int... others) {
     run(() -> lifecycle.start(IntStream.concat(IntStream.of(node), IntStream.of(others))));
   }
@@ -313,66 +289,46 @@ public final class TidemarkCluster implements AutoCloseable {
     return call(lifecycle::addBroker);
   }
 
-  /**
-   * Ends a broker as a loss of power does: what it had written and not synced is gone. By default
-   * records are synced only when a segment is full, since others have them; {@code
-   * flush.messages=1} of a topic syncs them before they are acknowledged.
-   */
+  /** Kills a broker as a power loss would: its unsynced data is lost. By default, records are synced only when a segment is full, since replication protects them. The topic config {@code flush.messages=1} syncs them before they are acknowledged. */
   public void losePower(int broker) {
     run(() -> nodes.losePower(lifecycle.ending(broker)));
   }
 
-  /**
-   * Ends a broker as {@link #kill} does, and all that it had written is gone: {@link #start} brings
-   * it back with an empty disk.
-   */
+  /** Kills a broker and deletes its data, so that {@link #start} brings it back with an empty disk. */
   public void loseDisk(int broker) {
     run(() -> nodes.loseDisk(lifecycle.ending(broker)));
   }
 
-  /**
-   * Lets a broker stand still as a long pause of its machine does: it says nothing, and others hear
-   * nothing from it, until {@link #wake}. {@link #state} does not tell its replicas meanwhile. The
-   * cluster takes it for dead after {@code broker.session.timeout.ms} (9 s).
-   */
+  /** Pauses a broker as a long machine pause would: it sends and handles nothing until {@link #wake}. Meanwhile {@link #state} omits its replicas. It is fenced after {@code broker.session.timeout.ms} (9 s). */
   public void freeze(int broker) {
     run(() -> lifecycle.awake(broker).freeze());
   }
 
-  /** Ends {@link #freeze}: it goes on as if no time had passed, until it hears otherwise. */
+  /** Ends {@link #freeze}. The broker resumes with the state that it had when it was frozen. */
   public void wake(int broker) {
     run(() -> lifecycle.wake(broker));
   }
 
-  /**
-   * Holds what a broker hears from the leaders it follows, so that its replicas stay as they are.
-   * It stays in the cluster, and in the ISR until {@code replica.lag.time.max.ms} have passed.
-   */
+  /** Holds the responses from the leaders that a broker follows, so that its replicas stop advancing. It stays unfenced, and stays in the ISR until {@code replica.lag.time.max.ms} has passed. */
   public void hold(int follower) {
     run(() -> node(follower).holdReplication(true));
   }
 
-  /**
-   * Ends {@link #hold}, also of single partitions: the broker hears what was held, unless its
-   * sender was killed since.
-   */
+  /** Ends {@link #hold}, including holds of single partitions. The held responses are delivered, unless their sender was killed meanwhile. */
   public void release(int follower) {
     run(() -> node(follower).holdReplication(false));
   }
 
-  /**
-   * Lets a held follower hear one answer of each leader, once there is one; it may be without
-   * records.
-   */
+  /** Waits until a held follower has a response, and delivers one from each leader that has sent one. It may contain no records. */
   public void step(int follower) {
     boolean unused =
         waitFor(
             () -> call(() -> node(follower).stepReplication()),
             stepped -> stepped,
-            "an answer to held broker " + follower);
+            "a response to held broker " + follower);
   }
 
-  /** Holds one partition as {@link #hold(int)} does all; its other replicas go on. */
+  /** Like {@link #hold(int)} for a single partition; the broker's other replicas keep replicating. */
   public void hold(int follower, String topic, int partition) {
     new HeldReplica(this, follower, topic, partition).hold(true);
   }
@@ -382,19 +338,16 @@ public final class TidemarkCluster implements AutoCloseable {
     new HeldReplica(this, follower, topic, partition).hold(false);
   }
 
-  /**
-   * Lets the next record batch through to a partition that is held; returns when the follower has
-   * it.
-   */
+  /** Delivers the next record batch of a held partition, and waits until the follower has appended it. */
   public PartitionState step(int follower, String topic, int partition) {
     return new HeldReplica(this, follower, topic, partition).step();
   }
 
   /**
-   * The requests of one API that clients send, to hold, refuse, lose or delay what is answered.
-   *
-   * @param api its name in Kafka's {@code ApiKeys}, e.g. {@code PRODUCE}
-   */
+ * Selects the client requests of one API, to reject them or to hold, drop or delay their responses.
+ *
+ * @param api the name in Kafka's {@code ApiKeys}, e.g. {@code PRODUCE}
+ */
   public ClientRequests requests(String api) {
     String known = call(() -> nodes.any().apiName(api));
     return new ClientRequests(this, disruptions, new RequestFault.Filter(known, null, 0, null));
@@ -404,42 +357,34 @@ public final class TidemarkCluster implements AutoCloseable {
     return call(() -> nodes.any().errorName(error));
   }
 
-  /**
-   * Fences the producers of this {@code client.id}, as if a successor had taken their place. The
-   * Produce requests of that client id fail with PRODUCER_FENCED until the fault is closed. A
-   * transactional producer also loses its epoch and its open transaction for good, as with {@link
-   * Transactions#fence}.
-   */
+  /** Fences the producers with this {@code client.id}, as if a successor had taken their place. Their Produce requests fail with PRODUCER_FENCED until the fault is closed. A transactional producer also permanently loses its epoch and its open transaction, as with {@link Transactions#fence}. */
   public Fault fenceProducer(String clientId) {
     transactions().fenceClient(clientId);
     return requests("PRODUCE").of(clientId).refuseNext(Integer.MAX_VALUE, "PRODUCER_FENCED");
   }
 
-  /** Holds high watermarks and changes of ISRs. */
+  /** Holds high watermarks and ISR changes. */
   public ReplicationHolds replication() {
     return new ReplicationHolds(this, disruptions);
   }
 
-  /** The network between two nodes, brokers or controllers. */
+  /** Returns the link between two nodes, brokers or controllers. */
   public Link link(int broker, int other) {
     Member one = nodes.member(broker);
     Member another = nodes.member(other);
     if (one == another) {
-      throw new IllegalArgumentException("a broker has no link to itself; name two");
+      throw new IllegalArgumentException("a node has no link to itself; give two different ids");
     }
     return new Link(this, state -> disruptions.link(one, another, state));
   }
 
-  /**
-   * The network between a node and all other controllers. Cut off from them a broker may not lead
-   * for longer than {@code broker.session.timeout.ms} (9 s), and others are elected.
-   */
+  /** Returns the link between a node and all other controllers. A broker that is isolated from them stops leading within {@code broker.session.timeout.ms} (9 s), and new leaders are elected. */
   public Link linkToControllers(int broker) {
     Member member = nodes.member(broker);
     List<Member> others = nodes.controllers().stream().filter(one -> one != member).toList();
     if (others.isEmpty()) {
       throw new IllegalStateException(
-          member.name() + " is its own controller, and the only one; start several");
+          member.name() + " is the only controller, so it has no link to another; start several voters");
     }
     return new Link(
         this,
@@ -450,34 +395,28 @@ public final class TidemarkCluster implements AutoCloseable {
         });
   }
 
-  /** The network between a broker and all its clients. */
+  /** Returns the link between a broker and all its clients. */
   public Link linkToClients(int broker) {
     Member member = nodes.broker(broker);
     return new Link(this, state -> disruptions.clients(member, state));
   }
 
-  /** Ends all holds and faults, heals all links and wakes all brokers; none is started. */
+  /** Ends all holds and faults, heals all links and wakes all nodes. Stopped nodes stay down. */
   public void heal() {
     run(disruptions::heal);
   }
 
-  /**
-   * Has a broker elected as the leader of a partition, in order: it must be in sync. It is the
-   * preferred one from then on.
-   */
+  /** Elects an in-sync broker as the leader of a partition, in a clean election. The broker also becomes the preferred leader. */
   public void elect(String topic, int partition, int broker) {
     new Election(this, nodes, topic, partition).elect(broker);
   }
 
-  /**
-   * Where nobody leads, has any replica elected that is left, whatever it lacks: what the others
-   * had beyond it is lost. Returns the new leader.
-   */
+  /** Runs an unclean election for a partition without a leader, and returns the new leader. Records that the elected replica lacks are lost. */
   public int electUnclean(String topic, int partition) {
     return new Election(this, nodes, topic, partition).electUnclean(view);
   }
 
-  /** The time that applications live by. */
+  /** Returns the controls for the cluster's clocks. */
   public ClusterTime time() {
     return new ClusterTime(this);
   }
@@ -519,7 +458,7 @@ public final class TidemarkCluster implements AutoCloseable {
     return Patience.await(timeout, question, condition, what, explain);
   }
 
-  /** Ends the cluster and waits for it: no thread, port or temporary file is left. */
+  /** Stops the cluster and waits until no thread, port or temporary file is left. */
   @Override
   public synchronized void close() {
     if (!closed) {
@@ -528,13 +467,13 @@ public final class TidemarkCluster implements AutoCloseable {
     }
   }
 
-  /** Something that is done to the nodes. */
+  /** An operation on the nodes. */
   @FunctionalInterface
   interface Action {
     void run() throws IOException, InterruptedException;
   }
 
-  /** Something that is asked of them. */
+  /** An operation on the nodes that returns a value. */
   @FunctionalInterface
   interface Question<T> {
     T ask() throws IOException, InterruptedException;
@@ -559,7 +498,7 @@ public final class TidemarkCluster implements AutoCloseable {
       throw new UncheckedIOException(e.getMessage(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while the cluster was asked", e);
+      throw new IllegalStateException("interrupted while waiting for the cluster", e);
     }
   }
 }

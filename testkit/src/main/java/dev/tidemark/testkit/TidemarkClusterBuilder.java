@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What a cluster is to be like. Each method returns this builder. */
+/** Configures and starts a {@link TidemarkCluster}. Each option returns this builder. */
 public final class TidemarkClusterBuilder {
   private static final int MAX_BROKERS = 9;
   private static final int MAX_REPLICAS = 3;
@@ -25,7 +25,7 @@ public final class TidemarkClusterBuilder {
   private static final List<String> TAKEN_LISTENERS =
       List.of(ClusterNodes.CLIENTS, ClusterNodes.CONTROLLER);
 
-  /** They are the cluster's own, for each broker has others. */
+  /** Configs that the cluster sets itself, because they differ between nodes. */
   private static final List<String> TAKEN =
       List.of(
           "node.id",
@@ -55,7 +55,7 @@ public final class TidemarkClusterBuilder {
 
   TidemarkClusterBuilder() {}
 
-  /** How many brokers, 1 to 9; their ids begin at 1. One is the default. */
+  /** Sets the number of brokers, 1 to 9; the default is 1. Broker ids start at 1. */
   public TidemarkClusterBuilder brokers(int count) {
     if (count < 1 || count > MAX_BROKERS) {
       throw new IllegalArgumentException(
@@ -65,10 +65,7 @@ public final class TidemarkClusterBuilder {
     return this;
   }
 
-  /**
-   * How many controllers vote on the metadata: 1, 3 or 5; one is the default. In a cluster of
-   * several brokers they are nodes of their own with ids from 101, unless {@link #combined}.
-   */
+  /** Sets the number of controller voters: 1 (the default), 3 or 5. In a cluster of several nodes they are separate nodes with ids from 101, unless {@link #combined}. */
   public TidemarkClusterBuilder voters(int count) {
     if (!VOTERS.contains(count)) {
       throw new IllegalArgumentException(
@@ -87,55 +84,42 @@ public final class TidemarkClusterBuilder {
     return this;
   }
 
-  /** The port of broker 1; the others take the next ones. By default each takes any free port. */
+  /** Sets the port of broker 1; the others use the following ports. By default each uses any free port. */
   public TidemarkClusterBuilder port(int ofFirst) {
     if (ofFirst < 0 || ofFirst > MAX_PORT - MAX_BROKERS) {
       throw new IllegalArgumentException(
-          "%d is no port for the first broker; give 1 to %d, or 0 for any free ones"
+          "%d is not a valid port for the first broker; give 1 to %d, or 0 for free ports"
               .formatted(ofFirst, MAX_PORT - MAX_BROKERS));
     }
     port = ofFirst;
     return this;
   }
 
-  /** Keeps the data in a folder that is new or empty, and leaves them there at the end. */
+  /** Stores the data in this new or empty directory, and keeps it after the cluster is closed. */
   public TidemarkClusterBuilder folder(Path kept) {
     folder = kept;
     return this;
   }
 
-  /**
-   * Keeps the data in memory instead of a {@link #folder}: outside the heap, in {@code /dev/shm},
-   * of which a container may have as little as 64 MB. They outlive a restart of a broker and go
-   * with the cluster. Where the system has no such place they are in a temporary folder that is
-   * never synced, as by default.
-   */
+  /** Stores the data in memory instead of a {@link #folder}: off the heap, in {@code /dev/shm}, which may be as small as 64 MB in a container. The data survives broker restarts and is deleted with the cluster. Without {@code /dev/shm}, the default applies: a temporary directory that is never synced. */
   public TidemarkClusterBuilder inMemory() {
     inMemory = true;
     folder = null;
     return this;
   }
 
-  /**
-   * Puts the first broker into the first rack and so on, and begins anew when there are more
-   * brokers. Replicas are spread over racks, and consumers with a {@code client.rack} can read from
-   * the nearest replica: {@code setting("replica.selector.class",
-   * "org.apache.kafka.common.replica.RackAwareReplicaSelector")}.
-   */
+  /** Assigns the brokers to these racks round-robin. Replicas are spread over racks, and consumers with a {@code client.rack} can read from the nearest replica: {@code setting("replica.selector.class", "org.apache.kafka.common.replica.RackAwareReplicaSelector")}. */
   public TidemarkClusterBuilder racks(String... names) {
     racks = List.of(names);
     return this;
   }
 
-  /**
-   * Gives each broker further listeners of these names, on free ports, secured as the first. {@link
-   * TidemarkCluster#bootstrapServers(String)} tells their addresses.
-   */
+  /** Adds listeners with these names to each broker, on free ports and with the same security as the client listener. {@link TidemarkCluster#bootstrapServers(String)} returns their addresses. */
   public TidemarkClusterBuilder listeners(String... names) {
     for (String name : names) {
       if (!name.matches("[A-Z][A-Z0-9_]*") || TAKEN_LISTENERS.contains(name)) {
         throw new IllegalArgumentException(
-            "'%s' is no name for a further listener; give one in capital letters, but none of %s"
+            "'%s' is not a valid name for an additional listener; give one in capital letters, but none of %s"
                 .formatted(name, TAKEN_LISTENERS));
       }
     }
@@ -160,7 +144,7 @@ public final class TidemarkClusterBuilder {
     for (String name : userNames) {
       if (!name.matches("\\w[\\w.@-]*")) {
         throw new IllegalArgumentException(
-            "'%s' is no name for a test user; use letters, digits and _ . @ -".formatted(name));
+            "'%s' is not a valid name for a test user; use letters, digits and _ . @ -".formatted(name));
       }
     }
     users = List.of(userNames);
@@ -186,11 +170,11 @@ public final class TidemarkClusterBuilder {
   }
 
   /**
-   * Creates a topic.
-   *
-   * @param replicas of each partition; 0: one on each broker, at most three
-   * @param configs of the topic, e.g. {@code min.insync.replicas}
-   */
+ * Creates a topic.
+ *
+ * @param replicas the replication factor; 0 for a replica on each broker, at most three
+ * @param configs the topic configs, e.g. {@code min.insync.replicas}
+ */
   public TidemarkClusterBuilder topic(
       String name, int partitions, int replicas, Map<String, String> configs) {
     topics.add(new NewTopic(name, partitions, replicas, configs));
@@ -198,12 +182,11 @@ public final class TidemarkClusterBuilder {
   }
 
   /**
-   * Starts the cluster; returns when all brokers serve and the topics have leaders and all their
-   * replicas in sync.
-   *
-   * @throws IllegalArgumentException when a setting or topic is refused
-   * @throws UncheckedIOException when the machine refuses a port or a folder
-   */
+ * Starts the cluster. Returns when all brokers are ready, and the topics have leaders and all replicas in sync.
+ *
+ * @throws IllegalArgumentException if a config or topic is rejected
+ * @throws UncheckedIOException if a port or directory cannot be used
+ */
   public TidemarkCluster start() {
     if (combined && voters > brokers) {
       throw new IllegalArgumentException(
@@ -254,7 +237,7 @@ public final class TidemarkClusterBuilder {
       throw new UncheckedIOException(e.getMessage(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while the cluster started", e);
+      throw new IllegalStateException("interrupted while starting the cluster", e);
     }
   }
 
@@ -277,8 +260,7 @@ public final class TidemarkClusterBuilder {
         new ServerSocket(own, 1, InetAddress.getLoopbackAddress()).close();
       } catch (BindException e) {
         throw new IOException(
-            ("port %d on 127.0.0.1 is in use by another cluster or program; close that one, or"
-                    + " leave the port out, and each broker takes a free one")
+            ("port %d on 127.0.0.1 is in use by another cluster or program; stop that, or omit port() to use free ports")
                 .formatted(own),
             e);
       }
@@ -290,7 +272,7 @@ public final class TidemarkClusterBuilder {
       try (var entries = Files.newDirectoryStream(root)) {
         if (entries.iterator().hasNext()) {
           throw new IllegalArgumentException(
-              root + " is not empty; give the cluster a folder of its own, or none");
+              root + " is not empty; give the cluster an empty directory, or omit folder()");
         }
       }
     }

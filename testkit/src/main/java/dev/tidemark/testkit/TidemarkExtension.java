@@ -14,15 +14,12 @@ import org.junit.jupiter.api.extension.ExtensionContext.Store;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/**
- * Starts the cluster of {@link Tidemark} when the first parameter asks for it, and resets one that
- * runs already when the annotation wants it.
- */
-@SuppressWarnings("deprecation") // what replaces it is not in the older JUnit 5
+/** The JUnit 5 extension behind {@link Tidemark}. Starts the cluster when a parameter first needs it, and resets a running one as the annotation specifies. */
+@SuppressWarnings("deprecation") // older JUnit 5 versions lack the replacement
 final class TidemarkExtension implements ParameterResolver, BeforeAllCallback, BeforeEachCallback {
   private static final Namespace CLUSTERS = Namespace.create(TidemarkExtension.class);
 
-  /** By name, for a test need not have kafka-clients. */
+  /** Class names, because a test need not have kafka-clients. */
   private static final List<String> CLIENTS =
       List.of(
           "org.apache.kafka.clients.admin.Admin",
@@ -32,7 +29,7 @@ final class TidemarkExtension implements ParameterResolver, BeforeAllCallback, B
           "org.apache.kafka.clients.producer.Producer",
           "org.apache.kafka.clients.consumer.Consumer");
 
-  /** What is asked for; equal where the words are. */
+  /** The cluster that an annotation describes. Equal specs share a cluster. */
   private record Wanted(
       String owner,
       boolean inMemory,
@@ -48,12 +45,12 @@ final class TidemarkExtension implements ParameterResolver, BeforeAllCallback, B
       List<String> topics,
       List<String> settings) {}
 
-  /** Where a cluster is kept, and under which words. */
+  /** The store that holds a cluster, and the cluster's key in it. */
   private record Place(Store store, Wanted wanted, Tidemark asked) {}
 
   @Override
   public void beforeAll(ExtensionContext context) {
-    if (isAnnotated(context)) { // and not a class within one
+    if (isAnnotated(context)) { // not for a nested class
       reset(place(context), Tidemark.Reset.EACH_CLASS);
     }
   }
@@ -67,10 +64,7 @@ final class TidemarkExtension implements ParameterResolver, BeforeAllCallback, B
     reset(place, Tidemark.Reset.EACH_TEST);
   }
 
-  /**
-   * Concurrent tests would reset the cluster under each other, so they take turns. JUnit closes a
-   * test's store on the test's thread and in reverse order, so its clients are closed first.
-   */
+  /** Concurrent tests would reset the cluster under each other, so they run one at a time. JUnit closes a test's store on the test's thread and in reverse order, so its clients are closed first. */
   private static void lockUntilTestEnds(Place place, ExtensionContext test) {
     Lock lock =
         place.store.getOrComputeIfAbsent(
@@ -111,7 +105,7 @@ final class TidemarkExtension implements ParameterResolver, BeforeAllCallback, B
     Place place = place(context);
     if (place.asked.scope() == Tidemark.Scope.METHOD && context.getTestMethod().isEmpty()) {
       throw new IllegalStateException(
-          "with scope METHOD there is no cluster outside a test; ask for it in the test or in @BeforeEach, or take scope CLASS");
+          "with scope METHOD there is no cluster outside a test; inject it into the test or @BeforeEach, or use scope CLASS");
     }
     return place.store.getOrComputeIfAbsent(place.wanted, TidemarkExtension::start, Running.class)
         .cluster;
@@ -185,14 +179,14 @@ final class TidemarkExtension implements ParameterResolver, BeforeAllCallback, B
       int equals = setting.indexOf('=');
       if (equals < 1) {
         throw new IllegalArgumentException(
-            "'%s' in @Tidemark(%s) is no setting; write \"key=value\"".formatted(setting, element));
+            "'%s' in @Tidemark(%s) is not of the form \"key=value\"".formatted(setting, element));
       }
       parsed.put(setting.substring(0, equals).strip(), setting.substring(equals + 1).strip());
     }
     return parsed;
   }
 
-  /** JUnit closes it with the store that has it. */
+  /** JUnit closes the cluster when it closes the store. */
   private record Running(TidemarkCluster cluster)
       implements Store.CloseableResource, AutoCloseable {
     @Override

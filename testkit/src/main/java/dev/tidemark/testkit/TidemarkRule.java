@@ -6,8 +6,7 @@ import org.junit.runner.Description;
 import org.junit.runners.model.Statement;
 
 /**
- * Gives the tests of a JUnit 4 class a cluster. As a class rule it starts and closes the cluster;
- * as a rule too it has each test find the cluster as it was after its start.
+ * Provides a cluster for the tests of a JUnit 4 class. As a class rule, it starts and closes the cluster. If it is also a test rule, it resets the cluster before each test.
  *
  * <pre>{@code
  * @ClassRule @Rule
@@ -19,18 +18,17 @@ public final class TidemarkRule implements TestRule {
   private final TidemarkClusterBuilder builder;
   private @Nullable TidemarkCluster running;
 
-  /** {@code builder} tells what the cluster is to be like. */
+  /** Creates a rule that starts the cluster of {@code builder}. */
   public TidemarkRule(TidemarkClusterBuilder builder) {
     this.builder = builder;
   }
 
-  /** The cluster, while the tests run. */
+  /** Returns the cluster. Available only while the tests run. */
   public TidemarkCluster cluster() {
     TidemarkCluster cluster = running;
     if (cluster == null) {
       throw new IllegalStateException(
-          "the cluster of the TidemarkRule does not run; make the rule a public static field with"
-              + " @ClassRule, or a public one with @Rule, and use it in tests only");
+          "the cluster of the TidemarkRule is not running; make the rule a public static field with @ClassRule, or a public one with @Rule, and use it in tests only");
     }
     return cluster;
   }
@@ -40,7 +38,7 @@ public final class TidemarkRule implements TestRule {
     return new Statement() {
       @Override
       public void evaluate() throws Throwable {
-        if (running != null) { // this is the rule for a test, and the class has one
+        if (running != null) { // applied per test, and the class rule has started the cluster
           running.reset();
           base.evaluate();
           return;

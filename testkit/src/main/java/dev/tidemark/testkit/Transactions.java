@@ -8,11 +8,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Inspects transactions and interferes with them. Any thread may use it.
+ * Inspects transactions and injects faults into them. Thread-safe.
  *
  * <pre>{@code
  * try (Fault held = cluster.transactions().holdMarkers()) {
- *   producer.commitTransaction(); // decided, but no partition knows
+ *   producer.commitTransaction(); // decided, but no marker is written yet
  *   cluster.kill(cluster.transactions().coordinator("shop"));
  * }
  * cluster.transactions().await("shop", "CompleteCommit");
@@ -93,7 +93,7 @@ public final class Transactions {
       nodes.any().findCoordinator(id, true);
       return Optional.empty();
     }
-    // Kafka's mapping. Asking every broker instead could find a deposed coordinator.
+    // Kafka's mapping. Querying every broker instead could find a deposed coordinator.
     int partition = id.hashCode() == Integer.MIN_VALUE ? 0 : Math.abs(id.hashCode() % partitions);
     int leader = leader(partition);
     String state =
@@ -108,11 +108,10 @@ public final class Transactions {
   }
 
   /**
-   * Does what a successor's {@code initTransactions()} does: aborts the open transaction and bumps
-   * the epoch, so the brokers reject the current producer for good. Markers must not be held.
-   *
-   * @throws IllegalArgumentException if no producer has initialized the id
-   */
+ * Acts like a successor's {@code initTransactions()}: aborts the open transaction and bumps the epoch, so the brokers permanently reject the current producer. Markers must not be held.
+ *
+ * @throws IllegalArgumentException if no producer has initialized the id
+ */
   public void fence(String transactionalId) {
     if (state(transactionalId).equals("Dead")) {
       throw new IllegalArgumentException(

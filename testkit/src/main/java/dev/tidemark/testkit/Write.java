@@ -3,15 +3,14 @@ package dev.tidemark.testkit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record that a producer sent, and what it was answered. {@link History#contentOf} has its exact
- * bytes and headers.
+ * A record that a producer sent, with the broker's response. {@link History#contentOf} has its exact bytes and headers.
  *
- * @param brokerId who answered
- * @param acks what the producer asked for: 1, or -1 for all
- * @param offset where it was told that the record is; -1 with an error
- * @param error its name in Kafka's {@code Errors}; {@code NONE} for an acknowledgement
- * @param key its bytes read as UTF-8
- * @param value its bytes read as UTF-8
+ * @param brokerId the broker that responded
+ * @param acks the request's acks: 1, or -1 for all
+ * @param offset the acknowledged offset; -1 on an error
+ * @param error the name in Kafka's {@code Errors}; {@code NONE} on success
+ * @param key the key, decoded as UTF-8
+ * @param value the value, decoded as UTF-8
  */
 public record Write(
     String clientId,
@@ -23,7 +22,7 @@ public record Write(
     String error,
     @Nullable String key,
     @Nullable String value) {
-  /** Whether the producer was told that it is written. */
+  /** Whether the broker acknowledged the write. */
   public boolean isAcknowledged() {
     return error.equals("NONE");
   }

@@ -36,7 +36,7 @@ class ApplicationTimeIT {
       assertThat(group.state().members()).isEmpty();
 
       while (group.state().members().isEmpty()) {
-        consumer.poll(POLL); // it hears of it, and joins anew
+        consumer.poll(POLL); // it sees that it was removed, and rejoins
       }
       group.expire("one");
       assertThat(group.state().members()).isEmpty();

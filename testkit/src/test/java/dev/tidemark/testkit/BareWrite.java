@@ -8,10 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
-/**
- * One record written with acks=all over a plain socket, in one try. It shows that a cluster is
- * ready without the retries of Kafka's producer, and without the time that one takes to load.
- */
+/** Writes one record with acks=all over a plain socket, without retries. It shows that a cluster is ready without relying on the retries of Kafka's producer, or waiting for that to load. */
 public final class BareWrite {
   private static final short VERSION = 3;
   private static final short NONE = -1;
@@ -24,7 +21,7 @@ public final class BareWrite {
 
   private BareWrite() {}
 
-  /** Writes to partition 0; throws unless that is acknowledged. */
+  /** Writes to partition 0, and throws unless the write is acknowledged. */
   public static void acknowledged(TidemarkCluster cluster, String topic) throws IOException {
     String leader = cluster.bootstrapServers().split(",", -1)[cluster.state(topic, 0).leader() - 1];
     int port = Integer.parseInt(leader.substring(leader.indexOf(':') + 1));

@@ -52,7 +52,7 @@ class BrokenClusterIT {
     assertThat(cluster.awaitLeader(topic, 0)).isNotEqualTo(frozen);
     Map<String, Object> config =
         Map.of("bootstrap.servers", cluster.bootstrapServers(), "request.timeout.ms", 1000);
-    try (var producer = // which may ask the frozen one first
+    try (var producer = // which may try the frozen broker first
         new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
       producer.send(new ProducerRecord<>(topic, "meanwhile")).get();
     }

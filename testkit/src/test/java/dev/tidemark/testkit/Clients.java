@@ -11,7 +11,7 @@ import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Kafka's clients with settings of a test's own. */
+/** Creates Kafka's clients with a test's own configs. */
 final class Clients {
   private static final Duration POLL = Duration.ofMillis(10);
 

@@ -19,9 +19,7 @@ record Footprint(
         heapNow(), metaspaceNow(), directBuffersNow(), openFilesNow(), threadsNow());
   }
 
-  /**
-   * For bench/testkit.sh: prints it with one broker, then before and after 50 clusters of three.
-   */
+  /** For bench/testkit.sh: prints the footprint with one broker, then before and after 50 clusters of three. */
   public static void main(String[] args) throws IOException {
     try (TidemarkCluster cluster = TidemarkCluster.builder().topic("t", 1).start()) {
       BareWrite.acknowledged(cluster, "t");
@@ -41,7 +39,7 @@ record Footprint(
     System.out.println(heap + " " + metaspace + " " + openFiles + " " + threads.size());
   }
 
-  /** Their names without numbers. */
+  /** The thread names without their numbers. */
   private static List<String> threadsNow() {
     return Thread.getAllStackTraces().keySet().stream()
         .map(thread -> thread.getName().replaceAll("\\d+", "N"))
@@ -67,7 +65,7 @@ record Footprint(
     return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
   }
 
-  /** Where brokers have what they receive. */
+  /** Brokers keep received frames in direct buffers. */
   private static long directBuffersNow() {
     return ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
         .filter(pool -> pool.getName().equals("direct"))

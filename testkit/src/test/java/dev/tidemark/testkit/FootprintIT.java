@@ -12,11 +12,11 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What clusters take, and that they give it back. Needs a JVM of its own. */
+/** The resources that clusters use and release. Needs its own JVM. */
 class FootprintIT {
   private static final int CYCLES = 50;
 
-  /** After so many everything is loaded, and pools have their size. */
+  /** After this many cycles all classes are loaded and the pools have their final size. */
   private static final int WARM_UP = 10;
 
   private static final long MB = 1 << 20;
@@ -35,7 +35,7 @@ class FootprintIT {
     assertThat(after.openFiles())
         .as("open files and sockets")
         .isLessThan(before.openFiles() + CYCLES / 5);
-    // The JVM keeps there what it learns of methods, too; a loader with its classes is 30 MB.
+    // The JVM also keeps method profiles in metaspace. A leaked class loader would add 30 MB.
     assertThat(after.metaspace() - before.metaspace()).as("bytes of metaspace").isLessThan(10 * MB);
     assertThat(after.heap() - before.heap()).as("bytes of heap").isLessThan(5 * MB);
     assertThat(after.directBuffers() - before.directBuffers())
@@ -43,7 +43,7 @@ class FootprintIT {
         .isLessThan(10 * MB);
   }
 
-  /** One is closed in order and keeps its folder, the other ends at once. */
+  /** Runs two clusters: one shuts down cleanly and keeps its directory, and the other stops at once. */
   private static void cycle(Path folder) throws Exception {
     try (TidemarkCluster kept = TidemarkCluster.builder().folder(folder).topic("t", 1).start();
         TidemarkCluster gone = TidemarkCluster.builder().topic("t", 1).start()) {

@@ -50,20 +50,20 @@ class HeldPartitionIT {
     int leader = cluster.awaitLeader("orders", 0);
     int follower = cluster.state("orders", 0).followers().get(0);
     assertThatThrownBy(() -> cluster.hold(leader, "orders", 0))
-        .hasMessageContaining("so it follows nobody; its followers are");
+        .hasMessageContaining("not a follower; its followers are");
     assertThatThrownBy(() -> cluster.hold(follower, "ordres", 0))
         .hasMessageContaining("no running broker knows ordres-0; create the topic first");
     assertThatThrownBy(() -> cluster.step(follower, "orders", 0))
         .hasMessageContaining("hold(%d, \"orders\", 0) holds it", follower);
     assertThatThrownBy(() -> cluster.requests("PRODUC"))
-        .hasMessageContaining("'PRODUC' is no API of Kafka's clients; give one of ")
+        .hasMessageContaining("'PRODUC' is not a Kafka client API; give one of ")
         .hasMessageContaining("PRODUCE");
     assertThatThrownBy(() -> cluster.requests("PRODUCE").refuseNext(1, "NO_LEADER"))
-        .hasMessageContaining("'NO_LEADER' is no error of Kafka's protocol");
+        .hasMessageContaining("'NO_LEADER' is not a Kafka error");
     assertThatThrownBy(() -> cluster.requests("HEARTBEAT").about("orders", 0))
-        .hasMessageContaining("cannot be told by partition");
+        .hasMessageContaining("cannot be selected by partition");
     assertThatThrownBy(() -> cluster.link(1, 4)).hasMessageContaining("there is no broker 4");
     assertThatThrownBy(() -> cluster.group("readers").expire("me"))
-        .hasMessageContaining("me is no member of group readers");
+        .hasMessageContaining("me is not a member of group readers");
   }
 }

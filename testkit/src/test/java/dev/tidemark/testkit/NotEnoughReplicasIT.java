@@ -26,7 +26,7 @@ class NotEnoughReplicasIT {
       cluster.state("orders", 0).followers().forEach(cluster::hold);
       Future<RecordMetadata> first = producer.send(new ProducerRecord<>("orders", "first"));
       cluster.await("orders", 0, PartitionState::isLeaderAhead);
-      // The held followers lag, so they leave the ISR, and two of three are the minimum.
+      // The held followers lag and leave the ISR, which falls below the min ISR of two.
       cluster.time().advanceReplicaLag(Duration.ofMinutes(1));
       assertThatThrownBy(first::get)
           .hasCauseInstanceOf(NotEnoughReplicasAfterAppendException.class);
@@ -39,7 +39,7 @@ class NotEnoughReplicasIT {
       cluster.state("orders", 0).followers().forEach(cluster::release);
       cluster.await("orders", 0, PartitionState::isWhole);
       assertThat(cluster.state("orders", 0).replica(leader).highWatermark())
-          .isEqualTo(1); // what failed after the append is there after all
+          .isEqualTo(1); // the write that failed after the append is in the log
     }
   }
 }

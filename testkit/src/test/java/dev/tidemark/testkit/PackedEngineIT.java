@@ -14,7 +14,7 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import org.junit.jupiter.api.Test;
 
-/** What the build has changed in the engine's classes. */
+/** Checks the build's changes to the engine's classes. */
 class PackedEngineIT {
   private final ClassLoader engine = EngineLoader.engine().getClass().getClassLoader();
 

@@ -76,7 +76,7 @@ class PartitionFaultsIT {
       consumer.assign(List.of(HIT));
       consumer.endOffsets(List.of(HIT));
       consumer.commitSync(Map.of(HIT, new OffsetAndMetadata(1, Optional.of(0), "")));
-      assertThat(consumer.position(HIT)).isEqualTo(1); // it fetches that, and checks its epoch
+      assertThat(consumer.position(HIT)).isEqualTo(1); // it fetches that record and validates its epoch
     }
     admin.deleteConsumerGroupOffsets("readers", Set.of(HIT)).all().get();
     admin.deleteRecords(Map.of(HIT, RecordsToDelete.beforeOffset(1))).all().get();

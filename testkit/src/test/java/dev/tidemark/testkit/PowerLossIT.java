@@ -20,7 +20,7 @@ class PowerLossIT {
     producer.send(new ProducerRecord<>("cached", "gone")).get();
     producer.send(new ProducerRecord<>("synced", "kept")).get();
     cluster.kill(1);
-    cluster.start(1); // the end of a process costs neither
+    cluster.start(1); // a process kill loses neither record
     assertThat(cluster.records("cached", 0, 1)).hasSize(2);
 
     cluster.losePower(1);

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 class PublishedPomTest {
-  /** Gradle activates these whatever else the activation asks for, such as an old JDK. */
+  /** Gradle activates such a profile regardless of its other conditions, such as an old JDK. */
   @Test
   void noProfileIsActivatedByAnAbsentProperty() {
     assertThat(Path.of("pom.xml"))

@@ -92,7 +92,7 @@ class ReplicationHoldsIT {
     PartitionState start = leaveFollowersBehind(cluster);
     Fault proposals = cluster.replication().holdIsrChanges();
     cluster.time().advance(TOO_LONG);
-    cluster.time().advanceReplicaLag(Duration.ZERO); // leaders look at their followers now
+    cluster.time().advanceReplicaLag(Duration.ZERO); // makes leaders check their followers' lag now
     start.followers().forEach(cluster::release);
     PartitionState after = cluster.await("orders", 0, PartitionState::isReplicated);
     assertThat(after.leaderEpoch()).isEqualTo(start.leaderEpoch());

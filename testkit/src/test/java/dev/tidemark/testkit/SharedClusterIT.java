@@ -8,7 +8,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** Two classes that ask for the same cluster of the JVM. */
+/** Two classes that request the same JVM-wide cluster. */
 class SharedClusterIT {
   private static final Set<String> SEEN = new HashSet<>();
 

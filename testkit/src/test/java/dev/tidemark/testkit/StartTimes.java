@@ -2,16 +2,13 @@ package dev.tidemark.testkit;
 
 import java.io.IOException;
 
-/**
- * Measures for bench/testkit.sh. It prints a line for each cluster: the milliseconds from before
- * the builder until a write with acks=all is acknowledged, and those of the close.
- */
+/** Measures startup for bench/testkit.sh. For each cluster it prints the milliseconds from before the builder until a write with acks=all is acknowledged, and the duration of the close. */
 final class StartTimes {
   private static final long NS_PER_MS = 1_000_000;
 
   private StartTimes() {}
 
-  /** The arguments are the number of brokers and that of clusters. */
+  /** The arguments are the numbers of brokers and of clusters. */
   public static void main(String[] args) throws IOException {
     int brokers = Integer.parseInt(args[0]);
     for (int left = Integer.parseInt(args[1]); left > 0; left--) {

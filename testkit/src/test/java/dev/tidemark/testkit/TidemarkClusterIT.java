@@ -61,7 +61,7 @@ class TidemarkClusterIT {
 
   @Test
   void aClosedClusterLeavesNoThreadFolderOrPort() throws Exception {
-    TidemarkCluster.builder().start().close(); // what a JVM loads once stays
+    TidemarkCluster.builder().start().close(); // classes that a JVM loads once stay loaded
     Set<Path> foldersBefore = folders();
     long filesBefore = openFiles();
     Set<Thread> threadsBefore = Thread.getAllStackTraces().keySet();
@@ -86,7 +86,7 @@ class TidemarkClusterIT {
     assertThat(data.resolve("node-1/.kafka_cleanshutdown")).exists();
     assertThat(data.resolve("node-1/orders-0/00000000000000000000.log")).isNotEmptyFile();
     assertThatThrownBy(() -> TidemarkCluster.builder().folder(data).start())
-        .hasMessageContaining("is not empty; give the cluster a folder of its own");
+        .hasMessageContaining("is not empty; give the cluster an empty directory");
   }
 
   @Test
@@ -103,7 +103,7 @@ class TidemarkClusterIT {
       assertThatThrownBy(() -> cluster.state("orders", 0))
           .hasMessageContaining("no running broker knows orders-0; create the topic first");
       assertThatThrownBy(() -> cluster.kill(7)).hasMessageContaining("the cluster has [1]");
-      assertThatThrownBy(() -> cluster.start(1)).hasMessageContaining("runs already");
+      assertThatThrownBy(() -> cluster.start(1)).hasMessageContaining("is already running");
       int port = Integer.parseInt(cluster.bootstrapServers().replaceAll(".*:", ""));
       assertThatThrownBy(() -> TidemarkCluster.builder().port(port).start())
           .hasMessageContaining("port " + port + " on 127.0.0.1 is in use by another cluster");
@@ -122,7 +122,7 @@ class TidemarkClusterIT {
     }
   }
 
-  /** Of this process, but for sockets, which the system may take a moment to forget. */
+  /** The number of this process's open files, except sockets, which the system may release late. */
   private static long openFiles() throws IOException {
     try (Stream<Path> all = Files.list(Path.of("/dev/fd"))) {
       return all.filter(Files::isRegularFile).count();

@@ -53,7 +53,7 @@ class TidemarkExtensionIT {
     assertThat(cluster.awaitLeader("made-by-the-first-record", 3)).isBetween(1, 3);
   }
 
-  /** The class has a client, too, which lives longer. */
+  /** The class has its own client, which outlives each test. */
   @BeforeAll
   static void aClassAsksForAClient(Admin admin) throws Exception {
     assertThat(admin.listTopics().names().get()).contains("orders");

@@ -9,9 +9,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.runner.JUnitCore;
 import org.junit.runner.Result;
 
-/** Runs a class of JUnit 4 as its own runner does. */
+/** Runs a JUnit 4 class with JUnit 4's runner. */
 class TidemarkRuleIT {
-  /** Not found as a test by itself, for its name says nothing of one. */
+  /** Its name matches no test pattern, so the build does not run it directly. */
   public static class WithRule {
     @ClassRule @Rule
     public static final TidemarkRule KAFKA =

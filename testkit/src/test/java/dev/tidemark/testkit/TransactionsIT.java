@@ -61,7 +61,7 @@ class TransactionsIT {
   @Test
   void readersSkipMarkersAndOnlyCommittedRecordsCount() throws Exception {
     var producer = producer("shop", "shop");
-    begin(producer, "book"); // an aborted copy that the history has no acknowledgement of
+    begin(producer, "book"); // an aborted copy with no acknowledgment in the history
     producer.abortTransaction();
     History history = cluster.recordHistory();
     begin(producer, "pen");

@@ -1,9 +1,9 @@
 package dev.tidemark.virtual;
 
 /**
- * How things stood when a frame left its host, which only a simulator can tell its receiver.
+ * The sender's state when a frame was sent, which only the simulator can show to the receiver.
  *
- * @param atNs true time
- * @param underLease whether the sender could answer as a leader then
+ * @param atNs the scheduler's time
+ * @param underLease whether the sender held a leader lease
  */
 public record Departure(long atNs, boolean underLease) {}

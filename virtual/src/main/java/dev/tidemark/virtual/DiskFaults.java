@@ -8,7 +8,7 @@ import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What a virtual disk is to do wrong. All counts are of changes: reads never count. */
+/** The faults to inject into a {@link VirtualDisk}. Counts refer to changes, never to reads. */
 public final class DiskFaults {
   /** The kinds of changes to a disk. */
   public enum Change {
@@ -21,7 +21,7 @@ public final class DiskFaults {
     SYNC_FOLDER
   }
 
-  /** The machine lost power in the middle of a change. Nothing may catch it but the test. */
+  /** The machine lost power during a change. Only the test may catch this. */
   public static final class PowerWentOff extends Error {
     private static final long serialVersionUID = 1L;
 
@@ -30,10 +30,7 @@ public final class DiskFaults {
     }
   }
 
-  /**
-   * The disk does not answer: on a real one the call would not come back. Only whoever runs works
-   * in the background for a test may catch it, and run them again when the disk answers.
-   */
+  /** The disk hangs; a real call would not return. Only a test's background executor may catch this, and run the task again when the disk responds. */
   public static final class Hangs extends Error {
     private static final long serialVersionUID = 1L;
 
@@ -59,9 +56,7 @@ public final class DiskFaults {
   private Predicate<String> failingPaths = path -> false;
   private @Nullable String hangingPrefix;
 
-  /**
-   * Whether a change of a file whose path begins so was made to fail since the last loss of power.
-   */
+  /** Whether a change under this path prefix was made to fail since the last power loss. */
   public boolean hasFailedUnder(String prefix) {
     return failedPaths.stream().anyMatch(path -> path.startsWith(prefix));
   }
@@ -70,25 +65,22 @@ public final class DiskFaults {
     failedPaths.clear();
   }
 
-  /** How many changes there were. */
+  /** The number of changes so far. */
   public long changes() {
     return changes;
   }
 
-  /**
-   * Called before each sync with the bytes it has to write, 0 for a folder, so that time may pass
-   * for it.
-   */
+  /** Sets a callback that charges time for each sync. It gets the bytes to write, or 0 for a directory. */
   public void syncCost(LongConsumer cost) {
     syncCost = cost;
   }
 
-  /** Called with the path before each sync of a file or folder. */
+  /** Sets a listener that gets the path before each sync of a file or directory. */
   void onSync(Consumer<String> listener) {
     syncListener = listener;
   }
 
-  /** Called before each use of a file, a slice or a folder. */
+  /** Sets a listener that runs before each use of a file, slice or directory. */
   void onUse(Runnable listener) {
     useListener = listener;
   }
@@ -97,7 +89,7 @@ public final class DiskFaults {
     useListener.run();
   }
 
-  /** Called before each read and write of a file, so that time may pass for it. */
+  /** Sets a callback that charges time for each read and write of a file. */
   void accessCost(Runnable cost) {
     accessCost = cost;
   }
@@ -110,30 +102,28 @@ public final class DiskFaults {
     syncCost.accept(bytes);
   }
 
-  /** How many of them were syncs, of files and folders. */
+  /** The number of file and directory syncs so far. */
   public long syncs() {
     return syncs;
   }
 
-  /** Power goes off before the change with this number, counted from 0; -1 for never. */
+  /** Cuts the power before the change with this index, counted from 0; -1 for never. */
   public void powerOffAt(long change) {
     powerOffAt = change;
   }
 
-  /** The change with this number fails, counted from 0; -1 for none. */
+  /** Fails the change with this index, counted from 0; -1 for none. */
   public void failAt(long change) {
     failAt = change;
   }
 
-  /** The change of this kind fails that comes after {@code after} others of it; once. */
+  /** Fails one change of this kind, after {@code after} others of that kind. */
   public void failNext(Change kind, long after) {
     failing = kind;
     failAfter = after;
   }
 
-  /**
-   * All that lies in folders whose path begins so fails from now on, reads included; null for none.
-   */
+  /** Fails all operations, including reads, in directories with this path prefix; null for none. */
   public void failUnder(@Nullable String prefix) {
     failWhere(path -> prefix != null && path.startsWith(prefix));
   }
@@ -142,22 +132,19 @@ public final class DiskFaults {
     failingPaths = paths;
   }
 
-  /**
-   * Syncs of what lies in folders whose path begins so, and questions for room there, do not come
-   * back from now on; null for none.
-   */
+  /** Makes syncs and free space queries hang under this path prefix; null for none. */
   public void hangUnder(@Nullable String prefix) {
     hangingPrefix = prefix;
   }
 
-  /** Called before whatever waits for the disk. */
+  /** Called before each operation that waits for the disk. */
   void await(String path) {
     if (hangingPrefix != null && path.startsWith(hangingPrefix)) {
       throw new Hangs(path + " hangs");
     }
   }
 
-  /** Called before each use of a file or folder. */
+  /** Called before each use of a file or directory. */
   void use(String path) throws IOException {
     beforeUse();
     if (failingPaths.test(path)) {
@@ -165,7 +152,7 @@ public final class DiskFaults {
     }
   }
 
-  /** So many of the questions whether data is in the page cache get a no. */
+  /** Sets the percentage of page cache checks that report a miss. */
   public void cacheMissPercent(int percent) {
     cacheMissPercent = percent;
   }
@@ -174,7 +161,7 @@ public final class DiskFaults {
     return cacheMissPercent;
   }
 
-  /** The disk is full when its files hold that many bytes. */
+  /** Sets the total file size at which the disk is full. */
   public void capacityBytes(long bytes) {
     capacityBytes = bytes;
   }
@@ -183,10 +170,7 @@ public final class DiskFaults {
     return capacityBytes;
   }
 
-  /**
-   * Whether a failed sync drops what it was to write: the process sees it still, later syncs
-   * succeed without it, and a power loss takes it. Off at first.
-   */
+  /** Sets whether a failed sync drops its pages: the process still reads them, later syncs succeed without writing them, and a power loss loses them. Off by default. */
   public void failedSyncsDrop(boolean drop) {
     failedSyncsDrop = drop;
   }
@@ -195,7 +179,7 @@ public final class DiskFaults {
     return failedSyncsDrop;
   }
 
-  /** Called before each change; true when it is to fail after having been done in part. */
+  /** Called before each change. Returns true for a write that must fail after a partial write. */
   boolean before(Change kind, String path) throws IOException {
     if (kind == Change.SYNC || kind == Change.SYNC_FOLDER) {
       syncListener.accept(path);
@@ -207,7 +191,7 @@ public final class DiskFaults {
     }
     if (changes++ == powerOffAt) {
       powerOffAt = -1;
-      throw new PowerWentOff("Power went off before " + kind + " of " + path);
+      throw new PowerWentOff("Power was lost before " + kind + " of " + path);
     }
     boolean fails = changes - 1 == failAt;
     if (kind == failing && failAfter >= 0) {

@@ -6,15 +6,12 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Throws once from a port call, as a bug at that place would. It lets a number of distinct call
- * sites pass first, so that the few sites on the hot path do not get nearly all exceptions.
- */
+/** Throws once from a port call, to simulate a bug there. It first skips a number of distinct call sites, so that the few sites on the hot path do not get nearly all exceptions. */
 public final class ExceptionTrap {
-  /** Call sites differ in so many innermost frames. */
+  /** The number of innermost frames that identify a call site. */
   private static final int SITE_FRAMES = 6;
 
-  /** Stack walks are slow: after so many calls the next one throws. */
+  /** Stack walks are slow, so the trap throws after this many calls at the latest. */
   private static final int MAX_CALLS = 1_500;
 
   private static final StackWalker STACK = StackWalker.getInstance();
@@ -28,7 +25,7 @@ public final class ExceptionTrap {
   private int calls;
   private @Nullable InjectedException thrown;
 
-  /** What a trap throws. */
+  /** The exception that a trap throws. */
   public static final class InjectedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -38,10 +35,10 @@ public final class ExceptionTrap {
   }
 
   /**
-   * A trap for {@link SimNode#setTrap}.
-   *
-   * @param inBackground whether it is for the background tasks of the shards, or for their events
-   */
+ * A trap for {@link SimNode#setTrap}.
+ *
+ * @param inBackground whether it applies to the shards' background tasks or to their events
+ */
   public ExceptionTrap(
       PortCall call, boolean inBackground, Predicate<SimShard> shards, int sitesToPass) {
     this.call = call;
@@ -50,7 +47,7 @@ public final class ExceptionTrap {
     this.sitesToPass = sitesToPass;
   }
 
-  /** A trap for the first such call of an event from within a class, given by its simple name. */
+  /** A trap for the first such call that an event makes from the class with this simple name. */
   public static ExceptionTrap within(String className, PortCall call) {
     ExceptionTrap trap = new ExceptionTrap(call, false, shard -> true, 0);
     trap.within = className + ".java";
@@ -62,12 +59,12 @@ public final class ExceptionTrap {
     return thrown;
   }
 
-  /** From now on the first fitting call throws. */
+  /** Makes the next matching call throw. */
   public void hurry() {
     calls = MAX_CALLS;
   }
 
-  /** What this call is to throw, if anything. */
+  /** The exception to throw from this call, or null. */
   @Nullable InjectedException onCall(SimShard shard, boolean isBackground, PortCall actual) {
     if (thrown != null || actual != call || isBackground != inBackground || !shards.test(shard)) {
       return null;

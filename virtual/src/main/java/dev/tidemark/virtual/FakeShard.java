@@ -9,10 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A shard that a test steps by hand: events and background work wait in one queue and take no time.
- * For timing and interleavings drawn from a seed, use {@link SimShard}.
- */
+/** A shard that a test steps manually: events and background tasks wait in one queue and take no time. For timing and interleavings drawn from a seed, use {@link SimShard}. */
 public final class FakeShard implements Shard, Background {
   private final ArrayDeque<Runnable> events = new ArrayDeque<>();
   private final Map<String, ArrayDeque<Runnable>> waiting = new TreeMap<>();
@@ -33,7 +30,7 @@ public final class FakeShard implements Shard, Background {
     this.randomness = new SeededRandomness(seed);
   }
 
-  /** Runs one event; false when there is none. */
+  /** Runs one event. Returns false if there is none. */
   public boolean runNext() {
     Runnable event = events.poll();
     if (event == null) {
@@ -50,7 +47,7 @@ public final class FakeShard implements Shard, Background {
     }
   }
 
-  /** Lets time pass. Each timer runs when it is due, followed by the events it causes. */
+  /** Advances the clock. Each timer runs when it is due, followed by the events that it causes. */
   public void advance(long ms) {
     long endMs = clock.monotonicMs() + ms;
     runAll();
@@ -61,17 +58,17 @@ public final class FakeShard implements Shard, Background {
     clock.advanceMs(endMs - clock.monotonicMs());
   }
 
-  /** Draws other random values from now on, as a new process would. */
+  /** Switches to another random stream, as a new process would. */
   public void reseed() {
     randomness = randomness.fork("next process");
   }
 
-  /** Work of queues whose name begins so waits from now on. */
+  /** Holds back the tasks of queues whose name has this prefix. */
   public void hold(String queues) {
     heldQueues = queues;
   }
 
-  /** What was held, or hung at a disk, becomes events, each queue in its order. */
+  /** Resumes the tasks that were held or hung on a disk, in the order of each queue. */
   public void release() {
     heldQueues = null;
     waiting.values().forEach(events::addAll);
@@ -92,7 +89,7 @@ public final class FakeShard implements Shard, Background {
     try {
       result = work.run();
     } catch (DiskFaults.Hangs e) {
-      wait(queue, work, completion); // and all that comes behind it
+      wait(queue, work, completion); // also blocks the queue's later tasks
       return;
     } catch (Exception e) {
       events.add(() -> completion.onDone(null, e));

@@ -6,11 +6,11 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** What a frame holds, in one buffer. */
+/** Copies a frame's content into one buffer. */
 public final class FrameBytes {
   private FrameBytes() {}
 
-  /** Copies all parts and releases the frame; throws when a file slice cannot be read whole. */
+  /** Copies all parts and releases the frame. Throws if a file slice cannot be read in full. */
   public static ByteBuffer take(OutboundFrame frame) {
     try {
       ByteBuffer all = ByteBuffer.allocate(frame.length());
@@ -29,7 +29,7 @@ public final class FrameBytes {
     }
   }
 
-  /** Replaces the slices in {@code frame} by what their files hold now, as far as they reach. */
+  /** Overwrites the slices in {@code frame} with their files' current content, as far as that exists. */
   static void readSlicesAgain(List<OutboundFrame.Part> parts, ByteBuffer frame) {
     int position = 0;
     for (OutboundFrame.Part part : parts) {

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 
-/** The frames that servers have received, and the file slices they have taken, until released. */
+/** Tracks the received frames and the file slices that servers have not released yet. */
 public final class HeldFrames {
   private static final long NS_PER_MS = 1_000_000;
 
@@ -23,7 +23,7 @@ public final class HeldFrames {
     frames.remove(held);
   }
 
-  /** Describes those that a living process has held since before {@code beforeNs}. */
+  /** Describes those that a live process has held since before {@code beforeNs}. */
   public List<String> since(long beforeNs) {
     frames.values().removeIf(one -> !one.isAlive.getAsBoolean());
     return frames.values().stream()

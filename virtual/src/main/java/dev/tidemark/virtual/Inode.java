@@ -6,11 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The content of a virtual file: what the process sees, what the disk holds for good, and the
- * changes that lead from the latter to the former. A power loss goes back to what the disk holds
- * and then lets some of the changes, or some pages of them, have happened after all.
- */
+/** The content of a virtual file: the image that the process sees, the durable image, and the unsynced changes between them. A power loss reverts to the durable image, and then applies a random subset of the changes, page by page. */
 final class Inode {
   private Image seen = new Image();
   private final Image durable = new Image();
@@ -21,12 +17,12 @@ final class Inode {
   private long modifiedMs;
   private int writeBackErrors;
 
-  /** How many times it was copied to get here. */
+  /** The number of copies between the original file and this one. */
   int generation() {
     return generation;
   }
 
-  /** A synced copy of what the process sees. */
+  /** A synced copy of the visible content. */
   Inode copy() {
     Inode copy = new Inode();
     copy.generation = generation + 1;
@@ -67,7 +63,7 @@ final class Inode {
     return length;
   }
 
-  /** As {@link #read}, with the latent rot. */
+  /** Like {@link #read}, but includes latent rot. */
   int readAsProcess(ByteBuffer target, long position) {
     int length = read(target, position);
     if (latentRot != null) {
@@ -99,7 +95,6 @@ final class Inode {
     }
   }
 
-  /** What a sync has to write. */
   long unsyncedBytes() {
     return unsynced.stream().mapToLong(change -> change.data.length).sum();
   }
@@ -109,12 +104,12 @@ final class Inode {
     unsynced.clear();
   }
 
-  /** As kernels do it: what could not be written counts as written from now on. */
+  /** As in Linux, the pages that could not be written are marked clean. */
   void syncFailed() {
     unsynced.clear();
   }
 
-  /** The kernel's own write-back fails, of which no process has heard yet. */
+  /** Fails the kernel's own write-back, which no process has been notified of yet. */
   void writeBackFailed() {
     if (!unsynced.isEmpty()) {
       writeBackErrors++;
@@ -126,7 +121,7 @@ final class Inode {
     return writeBackErrors;
   }
 
-  /** Drops the clean pages from the cache, among them those that a failed sync never wrote. */
+  /** Drops the clean pages from the cache, including those that a failed sync never wrote. */
   void evict() {
     seen = durable.copy();
     unsynced.forEach(change -> change.applyTo(seen));
@@ -136,7 +131,7 @@ final class Inode {
     return unsynced.isEmpty();
   }
 
-  /** Whether these bytes would be as they are after a loss of power. */
+  /** Whether these bytes would be unchanged after a power loss. */
   boolean isDurable(int from, int to) {
     return to <= durable.size && Arrays.equals(seen.bytes, from, to, durable.bytes, from, to);
   }
@@ -145,7 +140,7 @@ final class Inode {
     return Arrays.copyOf(seen.bytes, seen.size);
   }
 
-  /** Flips bits at a place, as a disk does that rots. */
+  /** Flips bits at a position, to simulate bit rot. */
   void rot(int position, int mask) {
     seen.bytes[position] ^= (byte) mask;
     if (position < durable.size) {
@@ -178,7 +173,7 @@ final class Inode {
     }
   }
 
-  /** Bytes that grow and shrink; what was never written between two writes is zero. */
+  /** A resizable byte array. Gaps between writes are zero. */
   private static final class Image {
     private byte[] bytes = new byte[64];
     private int size;

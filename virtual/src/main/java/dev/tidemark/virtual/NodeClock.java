@@ -2,7 +2,7 @@ package dev.tidemark.virtual;
 
 import dev.tidemark.env.Clock;
 
-/** A node's clock: it begins with the node, may run fast or slow, and its wall clock may be off. */
+/** A node's clock, which may run fast or slow, and whose wall time may be offset. */
 public final class NodeClock implements Clock {
   private static final long NS_PER_MS = 1_000_000;
   private static final long MILLION = 1_000_000;
@@ -34,7 +34,7 @@ public final class NodeClock implements Clock {
     return trueNs + trueNs / MILLION * driftPpm + trueNs % MILLION * driftPpm / MILLION;
   }
 
-  /** True time that passes while this clock shows {@code ms} more; at least as long. */
+  /** A scheduler duration in which this clock advances by at least {@code ms}. */
   long trueNs(long ms) {
     return ms * NS_PER_MS + (driftPpm < 0 ? ms * -driftPpm * 2 : 0);
   }
@@ -44,17 +44,17 @@ public final class NodeClock implements Clock {
     wallOffsetMs += ms;
   }
 
-  /** From now on the wall clock is so far ahead of where it would be without jumps. */
+  /** Sets the total offset of the wall clock, replacing earlier jumps. */
   public void setWallOffsetMs(long ms) {
     wallOffsetMs = ms;
   }
 
-  /** How much faster it runs, in millionths; to be set before any time has passed. */
+  /** Sets how much faster the clock runs, in parts per million. Call before any time has passed. */
   public void drift(int ppm) {
     driftPpm = ppm;
   }
 
-  /** Stops both clocks, or lets them continue where they stopped. Timers keep true time. */
+  /** Stops both clocks, or resumes them where they stopped. Timers keep following the scheduler's time. */
   public void setStopped(boolean stopped) {
     if (stoppedAtNs >= 0) {
       missedNs += scheduler.nowNs() - stoppedAtNs;

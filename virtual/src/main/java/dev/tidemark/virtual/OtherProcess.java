@@ -11,20 +11,20 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** A JVM of its own, in which what only seems to be determined by the seed comes out otherwise. */
+/** Runs a class in a separate JVM, to expose behavior that depends on more than the seed. */
 public final class OtherProcess {
   private static final Path HOME = Path.of(System.getProperty("java.home"));
   private static final Pattern SUPPORTED = Pattern.compile("JAVA_VERSION=.(1[7-9]|[2-9][0-9])");
 
   private OtherProcess() {}
 
-  /** Runs the main method of a test class to its end; the last line that it printed. */
+  /** Runs the main method of a test class, and returns the last line that it printed. */
   public static String lastLineOf(Class<?> main, String... args)
       throws IOException, InterruptedException {
     return lastLineOf(HOME, main, args);
   }
 
-  /** This JDK, and those from 17 on that are installed in the same folder. */
+  /** This JDK, and those of version 17 or later that are installed next to it. */
   public static Set<Path> jdks() throws IOException {
     Set<Path> jdks = new TreeSet<>(Set.of(HOME.toRealPath()));
     try (var all = Files.newDirectoryStream(HOME.getParent())) {
@@ -40,7 +40,7 @@ public final class OtherProcess {
     return jdks;
   }
 
-  /** The same on another JDK. */
+  /** Runs the main method on the given JDK, and returns the last line that it printed. */
   public static String lastLineOf(Path jdk, Class<?> main, String... args)
       throws IOException, InterruptedException {
     List<String> command =
@@ -50,7 +50,7 @@ public final class OtherProcess {
                 "-cp",
                 System.getProperty("java.class.path"),
                 "-Xshare:off",
-                "-XX:TieredStopAtLevel=1", // it runs for seconds
+                "-XX:TieredStopAtLevel=1", // it runs only for seconds
                 main.getName()));
     command.addAll(Arrays.asList(args));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();

@@ -4,10 +4,7 @@ import java.util.PriorityQueue;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Virtual time: the events of all nodes in the order of (time, order of scheduling). Nothing runs
- * by itself, and nothing waits: time is that of the event that runs.
- */
+/** The simulation's event queue. It runs the events of all nodes by due time, and then in the order of scheduling. Events run only when the caller steps it, and time jumps to each event. */
 public final class Scheduler {
   private static final long NS_PER_MS = 1_000_000;
 
@@ -28,13 +25,13 @@ public final class Scheduler {
     this.trace = trace;
   }
 
-  /** Something that will happen, unless it is cancelled before. */
+  /** A scheduled event, which can be canceled. */
   public static final class Event implements Comparable<Event> {
     private final long dueNs;
     private final long number;
     private final String where;
     private final String what;
-    private @Nullable Runnable work; // null once it has run or was cancelled
+    private @Nullable Runnable work; // null once it has run or was canceled
 
     private Event(long dueNs, long number, String where, String what, Runnable work) {
       this.dueNs = dueNs;
@@ -44,7 +41,7 @@ public final class Scheduler {
       this.work = work;
     }
 
-    /** Forgets the event; without effect when it has run. */
+    /** Cancels the event, unless it has already run. */
     public void cancel() {
       work = null;
     }
@@ -56,41 +53,40 @@ public final class Scheduler {
     }
   }
 
-  /** Nanoseconds since the simulation began, with what the event that runs has taken so far. */
+  /** Nanoseconds since the start of the simulation, including the time spent by the current event. */
   public long nowNs() {
     return eventNs + spentNs;
   }
 
-  /** The event that runs takes so much longer; what it starts from here on begins later. */
+  /** Adds to the duration of the current event, which delays what it schedules afterwards. */
   public void spend(long ns) {
     spentNs += ns;
   }
 
-  /** What has happened so far. */
   public Trace trace() {
     return trace;
   }
 
   /**
-   * Runs {@code work} once, {@code delayNs} (0 or more) from now.
-   *
-   * @param where the node or link, for the trace
-   * @param what a few fixed words, for the trace
-   */
+ * Runs {@code work} once, {@code delayNs} (0 or more) from now.
+ *
+ * @param where the node or link, for the trace
+ * @param what a short constant description, for the trace
+ */
   public Event after(long delayNs, String where, String what, Runnable work) {
     if (delayNs < 0) {
-      throw new IllegalArgumentException("A delay is 0 or more, it is " + delayNs);
+      throw new IllegalArgumentException("The delay must not be negative, but is " + delayNs);
     }
     Event event = new Event(nowNs() + delayNs, scheduled++, where, what, work);
     events.add(event);
-    if (events.size() >= sweepAt) { // most time-outs are cancelled long before they are due
+    if (events.size() >= sweepAt) { // most timeouts are canceled long before they are due
       events.removeIf(one -> one.work == null);
       sweepAt = Math.max(LEAST_SWEPT, 2 * events.size());
     }
     return event;
   }
 
-  /** Runs the next event; false when there is none. */
+  /** Runs the next event. Returns false if there is none. */
   public boolean runNext() {
     Event next = peek();
     Runnable work = next == null ? null : next.work;
@@ -113,10 +109,7 @@ public final class Scheduler {
     return paused < MAX_PAUSED;
   }
 
-  /**
-   * Runs other events from within the current one, for at least {@code ns}. It takes longer if one
-   * of them pauses too, because the last to pause is the first to go on.
-   */
+  /** Runs other events from within the current one, for at least {@code ns}. It takes longer if one of them pauses too, because paused events resume in reverse order. */
   void pause(long ns, String where) {
     Event resume = after(ns, where, "work resumes", () -> {});
     spentNs = 0;
@@ -130,7 +123,7 @@ public final class Scheduler {
     }
   }
 
-  /** The next event that was not cancelled; null without one. */
+  /** The next event that was not canceled, or null. */
   private @Nullable Event peek() {
     Event next = events.peek();
     while (next != null && next.work == null) {
@@ -140,14 +133,12 @@ public final class Scheduler {
     return next;
   }
 
-  /** Lets {@code ms} of virtual time pass. */
+  /** Runs events for {@code ms} of virtual time. */
   public void runForMs(long ms) {
     boolean unused = runUntil(() -> false, ms);
   }
 
-  /**
-   * Runs until {@code done} holds; false when {@code limitMs} of virtual time have passed before.
-   */
+  /** Runs events until {@code done} is true. Returns false if {@code limitMs} of virtual time pass first. */
   public boolean runUntil(BooleanSupplier done, long limitMs) {
     long endNs = eventNs + limitMs * NS_PER_MS;
     while (!done.getAsBoolean()) {

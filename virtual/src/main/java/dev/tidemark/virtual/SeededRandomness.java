@@ -3,10 +3,7 @@ package dev.tidemark.virtual;
 import dev.tidemark.env.Randomness;
 import java.nio.charset.StandardCharsets;
 
-/**
- * A stream of random values from a seed: SplitMix64 (Steele, Lea, Flood 2014), written out here so
- * that a seed means the same on every JVM and in every release.
- */
+/** A seeded random stream: SplitMix64 (Steele, Lea, Flood 2014), implemented here so that a seed gives the same values on every JVM and in every release. */
 public final class SeededRandomness implements Randomness {
   private static final long GAMMA = 0x9E3779B97F4A7C15L;
   private static final long FNV_OFFSET = 0xCBF29CE484222325L;
@@ -35,7 +32,7 @@ public final class SeededRandomness implements Randomness {
   @Override
   public int nextInt(int boundExclusive) {
     if (boundExclusive < 1) {
-      throw new IllegalArgumentException("The bound must be at least 1, it is " + boundExclusive);
+      throw new IllegalArgumentException("The bound must be at least 1, but is " + boundExclusive);
     }
     long range = 1L << Integer.SIZE;
     long fair = range - range % boundExclusive;
@@ -46,7 +43,7 @@ public final class SeededRandomness implements Randomness {
     return (int) (value % boundExclusive);
   }
 
-  /** True with this chance in percent. */
+  /** Returns true with this probability, in percent. */
   public boolean chance(int percent) {
     return nextInt(100) < percent;
   }

@@ -8,17 +8,17 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A frame as it leaves a host.
+ * A frame at the moment it is sent.
  *
- * @param connection the same number in both directions
- * @param listenerName of the end that it goes to
- * @param bytes from its length on; not to be changed
+ * @param connection the connection's number, which is the same in both directions
+ * @param listenerName the listener name of the receiving end
+ * @param bytes the frame with its length prefix; must not be modified
  */
 public record SentFrame(
     int connection, String from, String to, String listenerName, ByteBuffer bytes) {
   private static final int LENGTH_BYTES = 4;
 
-  /** Whether it is a request of that API. */
+  /** Whether this is a request of that API. */
   public boolean asks(ApiKeys api) {
     return !listenerName.equals(VirtualNetwork.DIALED) && bytes.getShort(LENGTH_BYTES) == api.id;
   }
@@ -30,7 +30,7 @@ public record SentFrame(
         : ApiKeys.forId(bytes.getShort(LENGTH_BYTES));
   }
 
-  /** Whether it is the answer to a request of its connection. */
+  /** Whether this is the response to a request of its connection. */
   public boolean answers(RequestHeader request) {
     return listenerName.equals(VirtualNetwork.DIALED)
         && bytes.getInt(LENGTH_BYTES) == request.correlationId();
@@ -41,7 +41,7 @@ public record SentFrame(
     return bytes.duplicate().position(LENGTH_BYTES);
   }
 
-  /** Reads it as the answer to a request. */
+  /** Parses this frame as the response to a request. */
   public ApiMessage answerTo(RequestHeader request) {
     return AbstractResponse.parseResponse(payload(), request).data();
   }

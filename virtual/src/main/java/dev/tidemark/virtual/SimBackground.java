@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The background queues of one {@link SimShard}. */
 final class SimBackground implements Background {
-  /** A task starts from one to this many microseconds after its turn has come, drawn. */
+  /** The maximum random delay before the task at the head of a queue starts, in microseconds. */
   private static final int MAX_DELAY_US = 2_000;
 
   private static final long NS_PER_US = 1_000;
@@ -19,7 +19,7 @@ final class SimBackground implements Background {
   private final SeededRandomness durations;
   private final Map<String, ArrayDeque<Runnable>> queues = new HashMap<>();
 
-  /** Unwinds a paused task that must not go on. An Error, so that the task does not handle it. */
+  /** Unwinds a paused task that must not resume. It is an Error so that the task does not catch it. */
   private static final class Abandoned extends Error {
     private static final long serialVersionUID = 1;
 
@@ -58,7 +58,7 @@ final class SimBackground implements Background {
     }
   }
 
-  /** False if the process ended while the task paused. */
+  /** Returns false if the process ended while the task was paused. */
   private <T> boolean runTask(Work<T> work, Completion<T> completion) {
     BackgroundPauses pauses = node.drawPauses();
     try {

@@ -9,10 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A machine: a clock, a disk, a host name on the network, and one process at a time. What a process
- * had under way is dropped with it.
- */
+/** A simulated machine: a clock, a disk, a host name, and one process at a time. A process's pending events are dropped when it ends. */
 public final class SimNode {
   private static final long NS_PER_MS = 1_000_000;
   private static final long NS_PER_US = 1_000;
@@ -36,7 +33,7 @@ public final class SimNode {
   private @Nullable SeededRandomness pauseDraws;
   private BooleanSupplier lease = () -> false;
 
-  /** Whether it still runs: what a dead process had scheduled does nothing. */
+  /** One process of the node. The events that a dead process had scheduled do nothing. */
   static final class Incarnation {
     private boolean alive = true;
 
@@ -46,11 +43,11 @@ public final class SimNode {
   }
 
   /**
-   * A machine that is switched on, without a process.
-   *
-   * @param wallMs what its wall clock shows when the simulation begins
-   * @param driftPpm how much faster its clock runs, in millionths; negative = slower
-   */
+ * Creates a machine that is powered on and has no process.
+ *
+ * @param wallMs its wall time at the start of the simulation
+ * @param driftPpm how much faster its clock runs, in parts per million; negative for slower
+ */
   public SimNode(String host, VirtualNetwork network, long seed, long wallMs, int driftPpm) {
     this.host = host;
     this.network = network;
@@ -72,7 +69,7 @@ public final class SimNode {
   }
 
   private void onSync(String path) {
-    if (working) { // otherwise a checker or a fault uses the disk
+    if (working) { // otherwise a checker or a fault injector is using the disk
       shards.forEach(shard -> shard.onSync(path));
     }
   }
@@ -97,7 +94,7 @@ public final class SimNode {
     return scheduler;
   }
 
-  /** A shard of the process that runs, which begins with the first one. */
+  /** Adds a shard to the running process. The first shard starts the process. */
   public SimShard newShard(String name) {
     Incarnation running = process;
     if (running == null) {
@@ -111,24 +108,21 @@ public final class SimNode {
     return shard;
   }
 
-  /** The process ends as by kill -9: its files stay as written, its connections are reset. */
+  /** Kills the process as kill -9 does: its writes survive, and its connections are reset. */
   public void kill() {
     end();
     network.reset(host);
     disk.processKill();
   }
 
-  /**
-   * The machine loses power: unsynced writes may be gone, and peers hear nothing. It is switched on
-   * again with the next process.
-   */
+  /** Cuts the power: unsynced writes may be lost, and peers are not notified. The next process powers the machine on again. */
   public void powerLoss() {
     end();
     network.vanish(host);
     disk.powerLoss(randomness.fork("power loss " + runs).nextLong());
   }
 
-  /** From now on each sync takes up to so long; 0 for no time. */
+  /** Makes each sync take up to {@code maxMs}; 0 for no delay. */
   public void slowSyncs(int maxMs) {
     SeededRandomness draws = randomness.fork("syncs at " + scheduler.nowNs());
     disk.faults()
@@ -136,31 +130,31 @@ public final class SimNode {
             maxMs == 0 ? bytes -> {} : bytes -> scheduler.spend(NS_PER_MS * draws.nextInt(maxMs)));
   }
 
-  /** From now on each read and write of its process takes up to so long; 0 for no time. */
+  /** Makes each read and write of the process take up to {@code maxUs}; 0 for no delay. */
   public void slowAccess(int maxUs) {
     SeededRandomness draws = randomness.fork("access at " + scheduler.nowNs());
     disk.faults()
         .accessCost(
             () -> {
-              if (working && maxUs > 0) { // who looks from outside takes no time
+              if (working && maxUs > 0) { // checkers take no time
                 scheduler.spend(NS_PER_US * draws.nextInt(maxUs));
               }
             });
   }
 
-  /** Its process cannot use these paths, while checkers still can. */
+  /** Denies the process access to these paths. Checkers can still use them. */
   public void denyAccess(Predicate<String> paths) {
     disk.faults().failWhere(path -> working && paths.test(path));
   }
 
-  /** Code of its process begins to run; {@code observer} hears of each of its port calls. */
+  /** Starts running code of the process. {@code observer} is notified of each of its port calls. */
   void enter(Consumer<PortCall> observer) {
     working = true;
     showsRot = true;
     portCalls = observer;
   }
 
-  /** That code ends or pauses. */
+  /** Called when the process's code ends or pauses. */
   void leave() {
     working = false;
     showsRot = false;
@@ -173,7 +167,7 @@ public final class SimNode {
     portCalls.accept(call);
   }
 
-  /** Runs the inside of a port, whose own calls are not the process's. */
+  /** Runs a port's implementation, whose own calls do not count as the process's. */
   void unobserved(Runnable port) {
     Consumer<PortCall> observer = portCalls;
     portCalls = SimNode::ignore;
@@ -183,17 +177,14 @@ public final class SimNode {
     portCalls = observer;
   }
 
-  /** Runs the transfer of file slices to another server, which gets latent rot with them. */
+  /** Runs a transfer of file slices to another server, which receives any latent rot with them. */
   void transferToPeer(Runnable transfer) {
     showsRot = true;
     transfer.run();
     showsRot = false;
   }
 
-  /**
-   * Arms a trap in the current process. Until that process ends, what its events throw goes to
-   * {@code handler} instead of ending the run.
-   */
+  /** Arms a trap in the current process. Until that process ends, exceptions from its events go to {@code handler} instead of ending the run. */
   public void setTrap(ExceptionTrap newTrap, BiConsumer<SimShard, RuntimeException> handler) {
     trap = newTrap;
     failureHandler = handler;
@@ -211,9 +202,7 @@ public final class SimNode {
     }
   }
 
-  /**
-   * Whether its latest process was made to throw, or the one before, whose responses may be late.
-   */
+  /** Whether a trap has thrown in the latest process, or in the previous one, whose responses may arrive late. */
   public boolean hasThrown() {
     return thrownInRun > 0 && thrownInRun >= runs - 1;
   }
@@ -229,27 +218,27 @@ public final class SimNode {
     failureHandler.accept(shard, failure);
   }
 
-  /** Whether background tasks that start from now on pause, so that events fall inside them. */
+  /** Sets whether new background tasks pause, so that other events run in the middle of them. */
   public void pauseBackground(boolean pauses) {
     pauseDraws = pauses ? randomness.fork("pauses at " + scheduler.nowNs()) : null;
   }
 
-  /** For a background task that starts now; null if it runs in one instant. */
+  /** The pauses for a background task that starts now; null if it runs atomically. */
   @Nullable BackgroundPauses drawPauses() {
     return pauseDraws == null ? null : new BackgroundPauses(scheduler, pauseDraws);
   }
 
-  /** What tells whether its process may answer as a leader. */
+  /** Sets the condition that reports whether the process holds a leader lease. */
   public void holdsLeaseWhile(BooleanSupplier condition) {
     lease = condition;
   }
 
-  /** Of a frame that leaves now. */
+  /** The state for a frame that is sent now. */
   Departure departure() {
     return new Departure(scheduler.nowNs(), lease.getAsBoolean());
   }
 
-  /** The process has ended in order; its sockets are closed by the system. */
+  /** Called after the process has exited normally. The operating system closes its sockets. */
   public void exited() {
     end();
     network.reset(host);
@@ -267,19 +256,19 @@ public final class SimNode {
     frozen = false;
   }
 
-  /** Nothing of the process runs until {@link #wake}; time goes on (SIGSTOP). */
+  /** Suspends the process until {@link #wake}, while time advances (SIGSTOP). */
   public void freeze() {
     frozen = true;
     shards.forEach(SimShard::freeze);
   }
 
-  /** The process goes on with what has come meanwhile (SIGCONT). */
+  /** Resumes the process with the events that have arrived meanwhile (SIGCONT). */
   public void wake() {
     frozen = false;
     shards.forEach(SimShard::wake);
   }
 
-  /** Whether its process is between {@link #freeze} and {@link #wake}. */
+  /** Whether the process is between {@link #freeze} and {@link #wake}. */
   public boolean isFrozen() {
     return frozen;
   }

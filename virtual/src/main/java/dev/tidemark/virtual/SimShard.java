@@ -9,12 +9,9 @@ import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A shard in virtual time. It runs one event after the other, each takes a moment, and while it
- * does, later events wait and what it sends leaves only when it has come so far.
- */
+/** A shard in virtual time. It runs one event at a time, and each takes a short random time. Later events wait meanwhile, and messages leave at the time that the event has reached. */
 public final class SimShard implements Shard, Timers, Background {
-  /** An event takes from one to this many microseconds, drawn. */
+  /** The maximum random duration of an event, in microseconds. */
   private static final int MAX_EVENT_US = 20;
 
   private static final long NS_PER_US = 1_000;
@@ -63,7 +60,7 @@ public final class SimShard implements Shard, Timers, Background {
     return process.isAlive();
   }
 
-  /** Calls {@code look} after each event, unless that was the end of the process. */
+  /** Runs {@code check} after each event, unless the event ended the process. */
   public void afterEach(Runnable look) {
     afterEach = look;
   }
@@ -97,13 +94,13 @@ public final class SimShard implements Shard, Timers, Background {
     after(delayNs, "event", () -> start(event));
   }
 
-  /** From now on what another shard hands over comes so much later, and still in its order. */
+  /** Delays the messages from another shard by {@code ns}, preserving their order. */
   public void delayFrom(SimShard other, long ns) {
     lateFrom = other;
     lateNs = ns;
   }
 
-  /** Whether this thread alone stands still, whatever its process does. */
+  /** Stalls or resumes this shard alone, independently of its process. */
   public void stall(boolean now) {
     stalled = now;
     scheduleTurn();
@@ -113,7 +110,7 @@ public final class SimShard implements Shard, Timers, Background {
     return frozen || stalled;
   }
 
-  /** Runs {@code event} here, {@code delayNs} after the moment that the caller has come to. */
+  /** Runs {@code event} on this shard, {@code delayNs} after the caller's current time. */
   void after(long delayNs, String what, Runnable event) {
     var unused = later(delayNs, what, event);
   }
@@ -122,10 +119,7 @@ public final class SimShard implements Shard, Timers, Background {
     return node.scheduler().after(delayNs, where, what, () -> arrive(event));
   }
 
-  /**
-   * Runs {@code event} as soon as this shard has time, maybe at once. To be called from an event of
-   * the scheduler, never from one of a shard.
-   */
+  /** Runs {@code event} as soon as this shard is free, possibly immediately. Call from a scheduler event, never from a shard's. */
   void arrive(Runnable event) {
     if (process.isAlive()) {
       ready.add(event);
@@ -137,7 +131,7 @@ public final class SimShard implements Shard, Timers, Background {
     }
   }
 
-  /** The same for news that takes no time and changes nothing that checks look at. */
+  /** Like {@link #arrive}, for a notification that takes no time and changes nothing that checkers inspect. */
   void mention(Runnable news) {
     if (process.isAlive() && !standsStill()) {
       running = true;
@@ -212,7 +206,7 @@ public final class SimShard implements Shard, Timers, Background {
   @Override
   public Timer schedule(long delayMs, Runnable task) {
     if (delayMs < 0) {
-      throw new IllegalArgumentException("A delay is 0 or more, it is " + delayMs);
+      throw new IllegalArgumentException("The delay must not be negative, but is " + delayMs);
     }
     node.onPortCall(PortCall.TIMER);
     ShardTimer timer = new ShardTimer(() -> start(task));
@@ -220,7 +214,7 @@ public final class SimShard implements Shard, Timers, Background {
     return timer;
   }
 
-  /** A timer that came due while the shard was busy may still be cancelled. */
+  /** A timer that became due while the shard was busy can still be canceled. */
   private static final class ShardTimer implements Timer {
     private @Nullable Runnable task;
     private Scheduler.@Nullable Event event;

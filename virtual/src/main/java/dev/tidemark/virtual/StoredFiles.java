@@ -3,7 +3,7 @@ package dev.tidemark.virtual;
 import java.nio.ByteBuffer;
 import java.util.NavigableSet;
 
-/** A checker's view of a directory: it meets no fault, takes no time and leaves no trace. */
+/** A checker's view of a directory. Reading it triggers no fault, takes no time and is not traced. */
 public final class StoredFiles {
   private final VirtualFolder folder;
 

@@ -5,10 +5,7 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What happened, in its order, as one number: two runs with equal hashes did the same. Text is made
- * only for who wants to read along.
- */
+/** A hash of all events in order: two runs with equal hashes behaved the same. Text is produced only if there is a reader. */
 public final class Trace {
   private static final long FNV_OFFSET = 0xCBF29CE484222325L;
   private static final long FNV_PRIME = 0x100000001B3L;
@@ -19,10 +16,10 @@ public final class Trace {
   private long events;
 
   /**
-   * A trace that begins now.
-   *
-   * @param reader gets a line for each event; null for the hash alone
-   */
+ * Creates an empty trace.
+ *
+ * @param reader gets a line for each event; null to compute only the hash
+ */
   public Trace(@Nullable Consumer<String> reader) {
     this.reader = reader;
   }
@@ -35,7 +32,7 @@ public final class Trace {
     tell(nowNs, where, what);
   }
 
-  /** A frame leaves, from its length on. */
+  /** Adds a sent frame, including its length prefix. */
   void addFrame(long nowNs, String connection, ByteBuffer frame) {
     events++;
     crc.reset();
@@ -54,7 +51,7 @@ public final class Trace {
     }
   }
 
-  /** Java says which hash each string has, in every process. */
+  /** {@link String#hashCode} is specified, so it is the same in every JVM. */
   private void mix(String text) {
     mix(text.hashCode());
   }
@@ -64,12 +61,12 @@ public final class Trace {
     hash ^= hash >>> Integer.SIZE;
   }
 
-  /** The hash of all that happened so far. */
+  /** The hash of all events so far. */
   public long hash() {
     return hash;
   }
 
-  /** How much happened so far. */
+  /** The number of events so far. */
   public long events() {
     return events;
   }

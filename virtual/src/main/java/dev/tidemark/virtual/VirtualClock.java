@@ -2,7 +2,7 @@ package dev.tidemark.virtual;
 
 import dev.tidemark.env.Clock;
 
-/** A clock that stands still until it is moved. */
+/** A clock that the caller advances manually. */
 public final class VirtualClock implements Clock {
   private static final long NS_PER_MS = 1_000_000;
 
@@ -23,11 +23,11 @@ public final class VirtualClock implements Clock {
     return monotonicNs;
   }
 
-  /** Lets time pass on both clocks; {@code ms} is 0 or more. */
+  /** Advances both clocks by {@code ms}, which is 0 or more. */
   public void advanceMs(long ms) {
     if (ms < 0) {
       throw new IllegalArgumentException(
-          "Time does not go back, it was asked to by " + -ms + " ms");
+          "Cannot move the clock back by " + -ms + " ms");
     }
     wallMs += ms;
     monotonicNs += ms * NS_PER_MS;

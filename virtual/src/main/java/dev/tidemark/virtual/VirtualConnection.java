@@ -15,10 +15,7 @@ import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One end of a connection. Frames are copied when they are sent, so that a late write is seen.
- * Their file slices are read again on arrival, as sendfile passes pages by reference.
- */
+/** One end of a connection. Frames are copied when they are sent, which exposes a write to a buffer after that. Their file slices are read again on arrival, because sendfile passes pages by reference. */
 final class VirtualConnection implements Connection {
   private static final int LENGTH_BYTES = 4;
   private static final int FIRST_CLIENT_PORT = 32_768;
@@ -44,7 +41,7 @@ final class VirtualConnection implements Connection {
   private boolean peerClosed;
   private boolean closing;
   private boolean closed;
-  private boolean gone; // with its host's power
+  private boolean gone; // its host lost power
 
   VirtualConnection(
       VirtualNetwork network, SimShard shard, String listenerName, int number, String peerHost) {
@@ -60,7 +57,7 @@ final class VirtualConnection implements Connection {
     peer = other;
   }
 
-  /** Nothing is encrypted: the owner only sees what a handshake would have established. */
+  /** Nothing is encrypted: the owner only sees the result that a handshake would have had. */
   void secure(String protocol, Optional<String> principal) {
     securityProtocol = protocol;
     tlsPrincipal = protocol.endsWith("SSL") ? principal : Optional.empty();
@@ -70,7 +67,7 @@ final class VirtualConnection implements Connection {
     return shard.node().host();
   }
 
-  /** The owner knows of the connection now and hears what has come. */
+  /** Hands the connection to its owner, and delivers the frames that have already arrived. */
   void open(Function<Connection, Connection.Listener> owner) {
     try {
       listener = owner.apply(this);
@@ -92,7 +89,7 @@ final class VirtualConnection implements Connection {
       byte[] address = {10, 0, (byte) (peerHost.hashCode() >> 8), (byte) peerHost.hashCode()};
       return InetAddress.getByAddress(peerHost, address);
     } catch (UnknownHostException e) {
-      throw new IllegalStateException("four bytes are an address", e);
+      throw new IllegalStateException("four bytes are a valid address", e);
     }
   }
 
@@ -136,7 +133,7 @@ final class VirtualConnection implements Connection {
       return;
     }
     if (bytes.getInt(0) != bytes.limit() - LENGTH_BYTES) {
-      throw new IllegalStateException(id() + " sends a frame whose length is not its own");
+      throw new IllegalStateException(id() + " sends a frame with a wrong length prefix");
     }
     Scheduler scheduler = shard.node().scheduler();
     Departure departure = shard.node().departure();
@@ -148,7 +145,7 @@ final class VirtualConnection implements Connection {
       return;
     }
     network.leaving(sent);
-    // Steps are for Fetch requests; the checks that brokers make of each other go on beside them.
+    // Stepping is for Fetch requests. Scrubbing and comparison requests bypass it.
     if (bytes.limit() >= LENGTH_BYTES + Short.BYTES && sent.asks(ApiKeys.DESCRIBE_LOG_DIRS)) {
       ignoresSteps = true;
       other.ignoresSteps = true;
@@ -181,14 +178,14 @@ final class VirtualConnection implements Connection {
             });
   }
 
-  /** The other host knows nothing of this connection; while it is without power nobody says so. */
+  /** The peer has lost this connection and resets it, but only while it has power. */
   private void refuse() {
     if (network.isOn(peerHost)) {
       network.carry(peerHost, host(), this::onPeerClosed);
     }
   }
 
-  /** A host has power again: what was sent to it meanwhile is sent once more, and refused. */
+  /** A host has power again: the data sent to it meanwhile is retransmitted, and causes a reset. */
   void onPowerOf(String host) {
     if (peerHost.equals(host) && underWay > 0 && requireNonNull(peer).gone) {
       refuse();
@@ -204,7 +201,7 @@ final class VirtualConnection implements Connection {
 
   // --- receiving ---
 
-  /** Only servers' memory is overwritten: simulated clients keep responses, and taps requests. */
+  /** Only a server's frames are overwritten on release: simulated clients keep responses, and taps keep requests. */
   private VirtualFrame frameOf(ByteBuffer bytes, Departure departure) {
     return new VirtualFrame(
         bytes, departure, shard, network.hasListened(host()) ? network.heldFrames() : null);
@@ -250,7 +247,7 @@ final class VirtualConnection implements Connection {
     }
   }
 
-  // --- the end ---
+  // --- closing ---
 
   @Override
   public void close() {
@@ -263,7 +260,7 @@ final class VirtualConnection implements Connection {
 
   @Override
   public void closeAfterSending() {
-    close(); // frames keep their order, so the end comes behind what was sent
+    close(); // the close is ordered after the frames already sent
   }
 
   private void endOnce() {
@@ -286,7 +283,7 @@ final class VirtualConnection implements Connection {
     }
   }
 
-  /** As the server's port: an accepted connection concerns only its client. */
+  /** As in the server's port, a failure on an accepted connection affects only that client. */
   private RuntimeException onListenerFailure(RuntimeException cause) {
     if (!shard.node().handlesFailures()) {
       return cause;
@@ -297,7 +294,7 @@ final class VirtualConnection implements Connection {
     return isDialed() ? cause : new ContainedException("connection " + id + " is closed", cause);
   }
 
-  /** The process of this end is gone: nobody hears of it here. */
+  /** This end's process has died, so its listener is not notified. */
   void die(boolean tellsPeer) {
     closed = true;
     gone = !tellsPeer;
@@ -314,7 +311,7 @@ final class VirtualConnection implements Connection {
     lastArrivalNs = network.carryNotBefore(host(), peerHost, lastArrivalNs, other::onPeerClosed);
   }
 
-  /** Whether this end was dialed, and not accepted. */
+  /** Whether this end initiated the connection. */
   boolean isDialed() {
     return listenerName.equals(VirtualNetwork.DIALED);
   }
@@ -323,17 +320,17 @@ final class VirtualConnection implements Connection {
     return peerHost;
   }
 
-  /** From now on nothing that is sent here arrives, and nobody is told. */
+  /** Silently drops everything that this end sends from now on. */
   void mute() {
     mute = true;
   }
 
-  /** From now on what is sent here takes so much longer. */
+  /** Adds a delay to everything that this end sends from now on. */
   void delay(long ns) {
     lagNs = ns;
   }
 
-  /** This end hears that the connection has ended. */
+  /** Notifies this end that the connection has closed. */
   void onPeerClosed() {
     peerClosed = true;
     shard.after(0, "peer closed", this::deliver);

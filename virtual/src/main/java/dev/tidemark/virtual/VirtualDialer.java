@@ -5,7 +5,7 @@ import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Timers;
 import org.jspecify.annotations.Nullable;
 
-/** Connections of one shard to ports of other hosts of a {@link VirtualNetwork}. */
+/** Opens one shard's connections to other hosts of a {@link VirtualNetwork}. */
 public final class VirtualDialer implements Dialer {
   private final SimShard shard;
   private final VirtualNetwork network;
@@ -22,7 +22,7 @@ public final class VirtualDialer implements Dialer {
     network.connect(shard, host, port, waiting);
   }
 
-  /** An attempt that ends once: by what the network says, or by its time. */
+  /** A connection attempt that completes once: with the network's result, or with a timeout. */
   private static final class Waiting implements VirtualNetwork.Attempt {
     private final String address;
     private @Nullable Attempt attempt;
@@ -47,7 +47,7 @@ public final class VirtualDialer implements Dialer {
       Attempt ended = end();
       if (ended == null) {
         connection.close();
-        return Connection.Listener.DEAF; // it came too late
+        return Connection.Listener.DEAF; // the attempt has timed out
       }
       return ended.onConnected(connection);
     }
@@ -63,7 +63,7 @@ public final class VirtualDialer implements Dialer {
     void onTimedOut(long timeoutMs) {
       Attempt ended = end();
       if (ended != null) {
-        ended.onUnreachable(address + " did not answer within " + timeoutMs + " ms");
+        ended.onUnreachable(address + " did not respond within " + timeoutMs + " ms");
       }
     }
   }

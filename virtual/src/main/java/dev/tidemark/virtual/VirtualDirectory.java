@@ -9,7 +9,7 @@ import java.nio.file.DirectoryNotEmptyException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A folder of a {@link VirtualDisk} by its path, for one life of the process. */
+/** A directory of a {@link VirtualDisk}, identified by path and valid for one incarnation of the process. */
 final class VirtualDirectory implements Directory {
 
   private final VirtualDisk disk;
@@ -102,7 +102,8 @@ final class VirtualDirectory implements Directory {
           disk.faults().before(DiskFaults.Change.CREATE, path);
           next = new VirtualFolder();
           folder.put(name, next);
-          // A folder without its name would take all its synced files along; callers rely on it.
+          // Losing the directory's entry would lose all its synced files, so callers rely on this
+          // sync.
           folder.sync();
         }
         folder = next;

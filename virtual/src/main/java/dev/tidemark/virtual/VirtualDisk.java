@@ -16,12 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A disk in memory that lies as a real one may. What was not synced is seen at once, stays when the
- * process is killed, and may vanish, tear at page bounds or be reordered when power is lost. Names
- * in a folder change in order: a power loss forgets the last ones that were not synced. Files and
- * folders opened before a kill or a power loss are dead afterwards.
- */
+/** An in-memory disk with the failure modes of a real one. Unsynced writes are visible immediately and survive a process kill, but a power loss may drop them, reorder them or tear them at page boundaries. A directory's entries become durable in order, so a power loss drops only the latest unsynced changes. Files and directories opened before a kill or power loss are unusable afterwards. */
 public final class VirtualDisk {
   private final DiskFaults faults = new DiskFaults();
   private final VirtualFolder root = new VirtualFolder();
@@ -47,17 +42,17 @@ public final class VirtualDisk {
     this.random = new SeededRandomness(seed);
   }
 
-  /** The top folder, for the life of the process that begins now. */
+  /** The root directory, valid for the current incarnation of the process. */
   public Directory root() {
     return new VirtualDirectory(this, root, "", life);
   }
 
-  /** From now on a name also finds an entry that differs only in case, as on APFS and NTFS. */
+  /** Makes names case-insensitive, as on APFS and NTFS. */
   public void ignoreCase() {
     ignoresCase = true;
   }
 
-  /** The name under which {@code folder} has that entry; {@code name} itself if it has none. */
+  /** The stored spelling of an entry of {@code dir}, or {@code name} itself if there is none. */
   String spelling(VirtualFolder folder, String name) {
     return ignoresCase
         ? folder.names().stream().filter(name::equalsIgnoreCase).findFirst().orElse(name)
@@ -68,7 +63,7 @@ public final class VirtualDisk {
     return faults;
   }
 
-  /** The process ends; the kernel still writes everything. */
+  /** Ends the process. Its unsynced writes stay in the page cache. */
   public void processKill() {
     dropped.clear();
     life++;
@@ -76,7 +71,7 @@ public final class VirtualDisk {
     slicesInUse = 0;
   }
 
-  /** Power is lost; the seed decides what is left of the unsynced. */
+  /** Cuts the power. The seed determines which unsynced changes survive. */
   public void powerLoss(long seed) {
     processKill();
     powerLosses++;
@@ -84,15 +79,13 @@ public final class VirtualDisk {
     root.losePower(new PowerLoss(seed));
   }
 
-  /** Another disk is in its place, an empty one. */
+  /** Replaces the disk with an empty one. */
   public void replace() {
     processKill();
     root.clear();
   }
 
-  /**
-   * Below this path, pages that a failed sync dropped are gone when the process reopens the log.
-   */
+  /** Under this path, evicts the pages that a failed sync dropped when the process reopens the log. */
   public void evictDroppedPagesUnder(String prefix) {
     evictingPrefix = prefix;
   }
@@ -103,9 +96,7 @@ public final class VirtualDisk {
     }
   }
 
-  /**
-   * The unsynced pages of a file are lost. As on Linux, whoever has it open gets one failed sync.
-   */
+  /** Drops a file's unsynced pages. As on Linux, each open handle gets one failed sync. */
   public void dropUnsyncedPages(String path) {
     file(path).writeBackFailed();
     dropped.put(path, file(path));
@@ -120,7 +111,7 @@ public final class VirtualDisk {
     }
   }
 
-  /** Whether a folder has lost pages of a failed sync since this was last asked. */
+  /** Whether dropped pages were evicted in a directory since the previous call. */
   public boolean takeEviction(String folder) {
     return evictedIn.remove(folder);
   }
@@ -145,7 +136,7 @@ public final class VirtualDisk {
     root.copyFrom(requireNonNull(backup, "there is no backup"));
   }
 
-  /** How often folders whose path begins so were listed, asked or changed. */
+  /** The number of accesses to directories with this path prefix. */
   public long looksInto(String pathPrefix) {
     return looks.entrySet().stream()
         .filter(look -> look.getKey().startsWith(pathPrefix))
@@ -157,17 +148,17 @@ public final class VirtualDisk {
     looks.merge(path, 1L, Long::sum);
   }
 
-  /** How often power was lost so far. */
+  /** The number of power losses so far. */
   public int powerLosses() {
     return powerLosses;
   }
 
-  /** How many files are open in this life of the process. */
+  /** The number of files that the current process has open. */
   public int openFiles() {
     return openFiles;
   }
 
-  /** How many slices of files were handed out in this life of the process and not released. */
+  /** The number of file slices that the current process has not released. */
   public int slicesInUse() {
     return slicesInUse;
   }
@@ -190,7 +181,7 @@ public final class VirtualDisk {
     }
   }
 
-  /** How many were open at once since this was last asked. */
+  /** The peak number of open files since the previous call. */
   public int takeMostOpenFiles() {
     int most = mostOpenFiles;
     mostOpenFiles = openFiles;
@@ -218,7 +209,7 @@ public final class VirtualDisk {
     file(path).rot(position, mask);
   }
 
-  /** The same, but only the process and its peers see it, until it is overwritten. One per file. */
+  /** Flips bits that only the process and its peers see, until they are overwritten. One byte per file. */
   public void rotLatently(String path, int position, int mask) {
     file(path).rotLatently(position, mask);
   }
@@ -236,7 +227,7 @@ public final class VirtualDisk {
     }
   }
 
-  /** {@code isProcess} tells whether the code that runs now is to see latent rot. */
+  /** {@code isProcess} reports whether the running code should see latent rot. */
   void showLatentRotWhile(BooleanSupplier isProcess) {
     showsLatentRot = isProcess;
   }
@@ -247,7 +238,7 @@ public final class VirtualDisk {
         : file.read(target, position);
   }
 
-  /** Whether the bytes of a file from one position up to another survive a loss of power. */
+  /** Whether a byte range of a file survives a power loss. */
   public boolean isDurable(String path, int from, int to) {
     return file(path).isDurable(from, to);
   }
@@ -277,18 +268,18 @@ public final class VirtualDisk {
     return random;
   }
 
-  /** What fits on it still; its files are counted only if it has a limit. */
+  /** The free space. Files are only counted if the disk has a capacity limit. */
   long freeBytes() {
     long capacity = faults.capacityBytes();
     return capacity == Long.MAX_VALUE ? Integer.MAX_VALUE : capacity - usedBytes();
   }
 
-  /** What its files hold in all. */
+  /** The total size of all files. */
   public long usedBytes() {
     return root.usedBytes();
   }
 
-  /** The clock for modification times, by which retention judges segments without timestamps. */
+  /** Sets the clock for modification times, which retention uses for segments without timestamps. */
   void useClock(LongSupplier clock) {
     wallMs = clock;
   }

@@ -132,7 +132,7 @@ final class VirtualFile implements LogFile {
     }
   }
 
-  /** It keeps the file readable, also after that is closed. */
+  /** A slice stays readable after its file is closed. */
   final class Slice implements FileSlice {
     private final long position;
     private final int length;
@@ -155,7 +155,7 @@ final class VirtualFile implements LogFile {
       return readPages(target, offset);
     }
 
-    /** As the kernel, which still has the pages of a slice that was sent and released. */
+    /** Reads as the kernel does, which still has the pages of a slice that was sent and released. */
     int readPages(ByteBuffer target, int offset) {
       int wanted = Math.max(0, Math.min(target.remaining(), length - offset));
       ByteBuffer part = target.slice(target.position(), wanted);

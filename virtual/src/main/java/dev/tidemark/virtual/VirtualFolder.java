@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The entries of a folder as the process sees them, and as they were synced. */
+/** The entries of a virtual directory: those that the process sees, and those that are synced. */
 final class VirtualFolder {
   private final TreeMap<String, Object> synced = new TreeMap<>();
   private TreeMap<String, Object> entries = new TreeMap<>();
@@ -46,7 +46,7 @@ final class VirtualFolder {
   VirtualFolder folder(String name) {
     VirtualFolder folder = folderIfAny(name);
     if (folder == null) {
-      throw new IllegalArgumentException("There is no folder " + name + " among " + names());
+      throw new IllegalArgumentException("There is no directory " + name + " among " + names());
     }
     return folder;
   }

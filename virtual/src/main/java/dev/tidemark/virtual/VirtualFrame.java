@@ -33,7 +33,7 @@ final class VirtualFrame implements InboundFrame {
     return departure;
   }
 
-  /** Its listener has returned from the delivery. */
+  /** Called after the listener's {@code onFrame} has returned. */
   void afterDelivery(String connection) {
     if (held != null && !isReleased) {
       held.add(this, shard::isAlive, connection, shard.node().scheduler().nowNs());

@@ -13,18 +13,15 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 
-/**
- * Connections between hosts, as TCP gives them: each direction keeps its order, and a cut link
- * loses nothing but holds it back until it is healed or the connection ends. Delays are drawn.
- */
+/** A simulated TCP network with random delays. Each direction of a connection keeps its order. A cut link loses nothing, but holds data back until it is healed or the connection ends. */
 public final class VirtualNetwork {
-  /** The mean of a frame's way, in microseconds; the draws are exponential. */
+  /** The mean of a frame's exponentially distributed delay, in microseconds. */
   private static final double MEAN_DELAY_US = 150;
 
   private static final long LEAST_DELAY_NS = 20_000;
   private static final long NS_PER_MS = 1_000_000;
 
-  /** The listener name of ends that were dialed. */
+  /** The listener name of a connection's initiating end. */
   static final String DIALED = "client";
 
   private static final double NS_PER_US = 1_000;
@@ -52,7 +49,7 @@ public final class VirtualNetwork {
   private Predicate<SentFrame> withheld = frame -> false;
   private final HeldFrames heldFrames = new HeldFrames();
 
-  /** What a cut link holds back: a frame, or that a connection begins, ends or has sent. */
+  /** A delivery that a link can hold back: a frame, a handshake step or a close. */
   private record Held(boolean isFrame, boolean ignoresSteps, Runnable arrival) {
     Held(boolean isFrame, Runnable arrival) {
       this(isFrame, false, arrival);
@@ -74,25 +71,25 @@ public final class VirtualNetwork {
     return scheduler;
   }
 
-  /** What becomes of an attempt to connect, on the shard that made it. */
+  /** Receives the result of a connection attempt, on the shard that made it. */
   public interface Attempt {
     Connection.Listener onConnected(Connection connection);
 
-    /** No process listens there. */
+    /** No process listens on the port. */
     void onRefused();
   }
 
-  /** A process takes a port of its host: who connects waits until it listens there. */
+  /** Binds a port. Connection attempts wait until the process listens on it. */
   public void bind(SimShard shard, int port) {
     bound.put(address(shard.node().host(), port), new ArrayList<>());
   }
 
-  /** From now on a process listens at a port of its host. */
+  /** Starts a PLAINTEXT listener on a port of the shard's host. */
   public void listen(SimShard shard, int port, String listenerName, Connection.Acceptor acceptor) {
     listen(shard, port, listenerName, "PLAINTEXT", acceptor);
   }
 
-  /** The same with one of Kafka's security protocols. */
+  /** Starts a listener with one of Kafka's security protocols. */
   public void listen(
       SimShard shard,
       int port,
@@ -103,7 +100,7 @@ public final class VirtualNetwork {
         port, new ListeningSocket(List.of(shard), listenerName, securityProtocol, i -> acceptor));
   }
 
-  /** Each connection goes to one of the shards, drawn, and to the acceptor of that index. */
+  /** Starts a listener that gives each connection to a random shard, and to the acceptor of that index. */
   public void listen(
       List<SimShard> shards,
       int port,
@@ -119,12 +116,12 @@ public final class VirtualNetwork {
     unbind(address);
   }
 
-  /** From now on a host presents a client certificate with this name to TLS listeners. */
+  /** Makes a host present a client certificate with this name to TLS listeners. */
   public void certify(String host, String principal) {
     certificates.put(host, principal);
   }
 
-  /** Those who wait there are answered now. */
+  /** Resumes the connection attempts that wait for this address. */
   private void unbind(String address) {
     List<Runnable> waiting = bound.remove(address);
     if (waiting != null) {
@@ -132,10 +129,7 @@ public final class VirtualNetwork {
     }
   }
 
-  /**
-   * Connects to a port of a host. Nothing comes of it while the link is cut, nor ever if the host
-   * is without power.
-   */
+  /** Connects to a port of a host. The attempt is delayed while the link is cut, and never completes if the host has no power. */
   public void connect(SimShard from, String host, int port, Attempt attempt) {
     String source = from.node().host();
     carryHandshake(source, host, () -> accept(from, host, port, attempt));
@@ -173,7 +167,7 @@ public final class VirtualNetwork {
         host, source, () -> from.after(0, "connected", () -> near.open(attempt::onConnected)));
   }
 
-  /** A new connection does not wait for the frames of others. */
+  /** A handshake does not wait for the stepped frames of other connections. */
   private void carryHandshake(String from, String to, Runnable arrival) {
     long unused = carry(from, to, 0, new Held(false, true, arrival));
   }
@@ -182,21 +176,21 @@ public final class VirtualNetwork {
     return host + ":" + port;
   }
 
-  /** Does {@code arrival} after a drawn delay, or once the link is whole again. */
+  /** Runs {@code arrival} after a random delay, or once the link is healed. */
   void carry(String from, String to, Runnable arrival) {
     long unused = carry(from, to, 0, new Held(false, arrival));
   }
 
   /**
-   * The same, not before a moment.
-   *
-   * @return when it arrives if nothing holds it back
-   */
+ * Like {@code carry}, but not before {@code earliestNs}.
+ *
+ * @return the arrival time, unless the link holds it back
+ */
   long carryNotBefore(String from, String to, long earliestNs, Runnable arrival) {
     return carry(from, to, earliestNs, new Held(false, arrival));
   }
 
-  /** The same for a frame, which a stepped link holds back. */
+  /** Like {@link #carryNotBefore}, for a frame, which a stepped link holds back. */
   long carryFrame(String from, String to, long earliestNs, boolean ignoresSteps, Runnable arrival) {
     return carry(from, to, earliestNs, new Held(!ignoresSteps, ignoresSteps, arrival));
   }
@@ -219,7 +213,7 @@ public final class VirtualNetwork {
             link,
             "arrival",
             () -> {
-              // What was held back comes first: the link keeps its order.
+              // Held deliveries come first, to keep the link's order.
               boolean overtakes = what.ignoresSteps && stepped.contains(link);
               if (cuts.contains(link)
                   || (held.containsKey(link) && !overtakes)
@@ -232,20 +226,20 @@ public final class VirtualNetwork {
     return arrivesNs;
   }
 
-  /** One string for each link, whose hash is then known. */
+  /** Reuses one string per link, so that its hash code is cached. */
   private String link(String from, String to) {
     return linkNames
         .computeIfAbsent(from, key -> new HashMap<>())
         .computeIfAbsent(to, key -> from + ">" + to);
   }
 
-  /** Nothing gets from one host to another any more, and nothing back. */
+  /** Cuts the link between two hosts in both directions. */
   public void cut(String one, String other) {
     cutOneWay(one, other);
     cutOneWay(other, one);
   }
 
-  /** Nothing gets from one host to another any more. */
+  /** Cuts the link from one host to another. */
   public void cutOneWay(String from, String to) {
     cuts.add(link(from, to));
   }
@@ -264,7 +258,7 @@ public final class VirtualNetwork {
         });
   }
 
-  /** All links are whole; what was held back goes on, in its order. */
+  /** Heals all links. Held deliveries continue in order. */
   public void heal() {
     cuts.clear();
     refusing.clear();
@@ -274,7 +268,7 @@ public final class VirtualNetwork {
     }
   }
 
-  /** What one host sends gets to the other again; what was held back goes on, in its order. */
+  /** Heals the link from one host to another. Held deliveries continue in order. */
   public void healOneWay(String from, String to) {
     String link = link(from, to);
     cuts.remove(link);
@@ -296,17 +290,17 @@ public final class VirtualNetwork {
     var unused = scheduler.after(0, link, "held arrival", what.arrival);
   }
 
-  /** The way from one host to another always takes so much longer, apart from what slows it. */
+  /** Sets a permanent latency from one host to another, which adds to that of {@link #slow}. */
   public void distance(String from, String to, long ms) {
     distances.put(link(from, to), ms * NS_PER_MS);
   }
 
-  /** A frame is handed to its receiver. */
+  /** Called before a frame is passed to its receiver. */
   void delivering(Departure departure) {
     delivered = departure;
   }
 
-  /** Of the frame that its receiver is looking at. */
+  /** The departure of the frame that is being delivered. */
   public Departure departure() {
     return delivered;
   }
@@ -315,12 +309,12 @@ public final class VirtualNetwork {
     return heldFrames;
   }
 
-  /** From now on {@code tap} sees all frames as they leave. */
+  /** Adds a tap that sees every frame when it is sent. */
   public void tap(Consumer<SentFrame> tap) {
     taps = taps.andThen(tap);
   }
 
-  /** From now on the sender of a frame that matches closes its connection, and sends nothing. */
+  /** Makes the sender of a matching frame close its connection instead of sending it. */
   public void closeInsteadOfSending(Predicate<SentFrame> frames) {
     withheld = frames;
   }
@@ -333,7 +327,7 @@ public final class VirtualNetwork {
     taps.accept(frame);
   }
 
-  /** From now on the way from one host to another takes so much longer; 0 for no longer. */
+  /** Sets an extra delay from one host to another; 0 removes it. */
   public void slow(String from, String to, long ms) {
     if (ms == 0) {
       slow.remove(link(from, to));
@@ -342,25 +336,22 @@ public final class VirtualNetwork {
     }
   }
 
-  /** The connections that stand between two hosts break, and both ends hear of it. */
+  /** Resets the open connections between two hosts, and notifies both ends. */
   public void resetBetween(String one, String other) {
     forEachBetween(one, other, VirtualConnection::onPeerClosed);
   }
 
-  /**
-   * The connections that stand between two hosts carry nothing any more, and nobody is told: as
-   * when something on the way has forgotten them. New ones are not concerned.
-   */
+  /** Makes the open connections between two hosts drop everything silently, as when a middlebox loses their state. New connections are not affected. */
   public void muteBetween(String one, String other) {
     forEachBetween(one, other, VirtualConnection::mute);
   }
 
-  /** What is sent over the connections that stand between two hosts takes so much longer. */
+  /** Adds a delay to the open connections between two hosts. */
   public void delayBetween(String one, String other, long ms) {
     forEachBetween(one, other, end -> end.delay(ms * NS_PER_MS));
   }
 
-  /** Who dialed hears that the connections between two hosts ended, before the others do. */
+  /** Resets the connections between two hosts at their initiating ends first. */
   public void resetDialedBetween(String one, String other) {
     forEachBetween(
         one,
@@ -381,17 +372,17 @@ public final class VirtualNetwork {
     }
   }
 
-  /** From now on each frame from one host to another waits for {@link #passFrame}. */
+  /** Makes each frame from one host to another wait for {@link #passFrame}. */
   public void step(String from, String to) {
     stepped.add(link(from, to));
   }
 
-  /** How many frames a link holds back. */
+  /** The number of frames that a link holds back. */
   public long heldFrames(String from, String to) {
     return held.getOrDefault(link(from, to), List.of()).stream().filter(Held::isFrame).count();
   }
 
-  /** Lets the oldest frame arrive that a stepped link holds back, if there is one. */
+  /** Delivers the oldest frame that a stepped link holds back, if there is one. */
   public void passFrame(String from, String to) {
     String link = link(from, to);
     List<Held> arrivals = held.getOrDefault(link, new ArrayList<>());
@@ -406,25 +397,23 @@ public final class VirtualNetwork {
     }
   }
 
-  /**
-   * What a link holds back never arrives: its sender is gone, with what it would have sent again.
-   */
+  /** Discards the deliveries that a link holds back, as when the sender dies before it can retransmit. */
   public void loseHeld(String from, String to) {
     held.remove(link(from, to));
   }
 
-  /** The process on a host has ended: its system closes what it had open. */
+  /** The process on a host has ended, and the operating system closes its sockets. */
   void reset(String host) {
     forget(host, true);
   }
 
-  /** A host is gone without a word: peers learn of it when they hear nothing. */
+  /** A host has lost power. Its peers are not notified, and can only time out. */
   void vanish(String host) {
     switchedOff.add(host);
     forget(host, false);
   }
 
-  /** A host has power again: its system answers, though perhaps nobody listens there yet. */
+  /** A host has power again. It resets old connections, though no process may be listening yet. */
   void appear(String host) {
     if (switchedOff.remove(host)) {
       List.copyOf(connections).forEach(one -> one.onPowerOf(host));
@@ -456,7 +445,7 @@ public final class VirtualNetwork {
     connections.remove(connection);
   }
 
-  /** Connections' ends that are open. */
+  /** The number of open connection ends. */
   public int openEnds() {
     return connections.size();
   }

@@ -4,10 +4,7 @@ import dev.tidemark.env.Timers;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 
-/**
- * Timers over a {@link VirtualClock}. Nothing runs by itself: whoever drives the simulation lets
- * time pass, and tasks run in the order of (due time, order of scheduling).
- */
+/** Timers on a {@link VirtualClock}. Tasks run only when the caller advances time, by due time and then in the order of scheduling. */
 public final class VirtualTimers implements Timers {
   private static final Comparator<Task> ORDER =
       Comparator.<Task>comparingLong(task -> task.dueMs).thenComparingLong(task -> task.number);
@@ -23,20 +20,20 @@ public final class VirtualTimers implements Timers {
   @Override
   public Timer schedule(long delayMs, Runnable task) {
     if (delayMs < 0) {
-      throw new IllegalArgumentException("A delay is 0 or more, it is " + delayMs);
+      throw new IllegalArgumentException("The delay must not be negative, but is " + delayMs);
     }
     Task entry = new Task(clock.monotonicMs() + delayMs, scheduled++, task);
     tasks.add(entry);
     return entry;
   }
 
-  /** How long until the next task is due in milliseconds; -1 when there is none. */
+  /** The milliseconds until the next task is due, or -1 if there is none. */
   public long untilNextMs() {
     Task next = tasks.peek();
     return next == null ? -1 : Math.max(0, next.dueMs - clock.monotonicMs());
   }
 
-  /** Moves time to the next task and runs it; false when there is none. */
+  /** Advances the clock to the next task and runs it. Returns false if there is none. */
   public boolean runNext() {
     long untilNextMs = untilNextMs();
     if (untilNextMs < 0) {
@@ -48,7 +45,7 @@ public final class VirtualTimers implements Timers {
     return true;
   }
 
-  /** Lets {@code ms} pass and runs what becomes due meanwhile, each at its own time. */
+  /** Advances the clock by {@code ms}, and runs each task that becomes due at its own time. */
   public void advanceMs(long ms) {
     long endMs = clock.monotonicMs() + ms;
     long untilNextMs = untilNextMs();
@@ -59,7 +56,7 @@ public final class VirtualTimers implements Timers {
     clock.advanceMs(Math.max(0, endMs - clock.monotonicMs()));
   }
 
-  /** Number of tasks that wait. */
+  /** The number of pending tasks. */
   public int size() {
     return tasks.size();
   }

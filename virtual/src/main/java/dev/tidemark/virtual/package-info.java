@@ -1,4 +1,4 @@
-/** The virtual environment: clock, timers, shards, disk and network, repeatable from a seed. */
+/** The virtual environment: clock, timers, shards, disk and network, reproducible from a seed. */
 @NullMarked
 package dev.tidemark.virtual;
 

@@ -22,7 +22,7 @@ class VirtualNetworkTest {
   private final Peer client = new Peer();
   private final Peer server = new Peer();
 
-  /** Notes what it hears. */
+  /** Records its callbacks. */
   private static final class Peer implements Connection.Listener, VirtualNetwork.Attempt {
     private final List<Integer> heard = new ArrayList<>();
     private Connection connection;

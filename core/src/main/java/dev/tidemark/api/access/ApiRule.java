@@ -11,13 +11,10 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/**
- * The rules of the APIs that need more than one permission on the cluster, as in Kafka's broker and
- * controller. An enum, so that a node without an authorizer loads none of their code.
- */
+/** The access rules of the APIs that need more than a single permission on the cluster, as in Kafka's broker and controller. This is an enum so that a node without an authorizer loads none of their code. */
 public enum ApiRule implements AccessRule.OnManyTopics {
   PRODUCE,
-  /** Consumers are checked by the handler, which knows the partitions of their sessions. */
+  /** The handler checks consumers, since only it has the partitions of their fetch sessions. */
   FETCH,
   LIST_OFFSETS,
   OFFSET_FOR_LEADER_EPOCH,

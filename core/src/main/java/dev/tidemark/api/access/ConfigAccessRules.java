@@ -18,7 +18,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** The rules of the config APIs: a permission on the topic or group, and else on the cluster. */
+/** The rules of the config APIs: a permission on the topic or group, or else on the cluster. */
 final class ConfigAccessRules {
   private ConfigAccessRules() {}
 

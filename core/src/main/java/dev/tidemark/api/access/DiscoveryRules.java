@@ -39,10 +39,7 @@ final class DiscoveryRules {
 
   private DiscoveryRules() {}
 
-  /**
-   * The permission to create a missing topic is checked by the handler, which knows if it would.
-   * The handler also filters the listing of all topics, since that takes several events.
-   */
+  /** The handler checks the permission to create a missing topic, since it decides whether to create one. It also filters the listing of all topics, which takes several events. */
   static boolean metadata(Request request, Permissions caller) {
     Filter<MetadataResponseData> filter = new Filter<>(request, MetadataResponseData.class);
     MetadataRequestData data = request.data(MetadataRequestData.class);
@@ -55,7 +52,8 @@ final class DiscoveryRules {
               () ->
                   !caller.topics().topicsByName().keySet().stream()
                       .allMatch(name -> caller.has(DESCRIBE, TOPIC, name)));
-          // Version 0 takes a request from which every topic was removed for one for all topics.
+          // In version 0, a request whose topics were all removed reads as a request for all
+          // topics.
           if (!all && data.topics().isEmpty()) {
             response.topics().clear();
           }
@@ -96,7 +94,7 @@ final class DiscoveryRules {
       throw new InvalidRequestException(
           "Topics must be named, without an id, in version " + version);
     }
-    topic.setName(null); // the id decides, so the name must not be acted upon
+    topic.setName(null); // the id takes precedence, so the handler must ignore the name
     return caller.checkTopic(DESCRIBE, topic.topicId());
   }
 

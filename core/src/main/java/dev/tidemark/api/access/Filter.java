@@ -25,7 +25,7 @@ final class Filter<R extends ApiMessage> {
   private final List<Consumer<R>> amendments = new ArrayList<>();
   private boolean removed;
 
-  /** Reports one removed item. */
+  /** Adds the error for one removed item to the response. */
   @FunctionalInterface
   interface Denial<R, T> {
     void addTo(R response, T item, Errors error);
@@ -79,7 +79,7 @@ final class Filter<R extends ApiMessage> {
     return this;
   }
 
-  /** Names the checks that the amendments will make for each entry of a large listing. */
+  /** Registers the checks that the amendments make for each entry, so that a large listing can run them in advance. */
   <T> Filter<R> checkAhead(Permissions caller, Function<R, Stream<T>> entries, Consumer<T> check) {
     request.checksAhead(
         response -> {
@@ -92,7 +92,7 @@ final class Filter<R extends ApiMessage> {
     return this;
   }
 
-  /** Passes the request on to its handler; always true. */
+  /** Installs the amendments and returns true, so that the handler runs. */
   boolean admit() {
     if (!amendments.isEmpty()) {
       request.beforeAnswer(response -> amendments.forEach(one -> one.accept(type.cast(response))));
@@ -100,9 +100,7 @@ final class Filter<R extends ApiMessage> {
     return true;
   }
 
-  /**
-   * Responds at once if everything was denied: an empty request may mean "all", or be forwarded.
-   */
+  /** Responds at once if everything was denied, since an empty request could mean "all" or be forwarded. */
   boolean admitIfAny(Collection<?> remaining) {
     boolean admitted = admit() && !(removed && remaining.isEmpty());
     if (!admitted) {

@@ -28,7 +28,7 @@ import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeGroupsResponse;
 
-/** The rules of the APIs for membership in groups and for their administration. */
+/** The rules of the group membership and group administration APIs. */
 final class GroupRules {
   private GroupRules() {}
 

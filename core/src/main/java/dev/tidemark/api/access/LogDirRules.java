@@ -19,10 +19,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/**
- * The rules of the log directory APIs. Their tagged fields carry Tidemark's own calls; those that
- * return or destroy records need the permission on the topic besides the one on the cluster.
- */
+/** The rules of the log directory APIs, whose tagged fields carry Tidemark's own commands. A command that returns or deletes records needs a permission on the topic as well as on the cluster. */
 final class LogDirRules {
   private LogDirRules() {}
 
@@ -39,7 +36,7 @@ final class LogDirRules {
     if ((check != null || CompareField.isIn(data)) && caller.hasOnCluster(CLUSTER_ACTION)) {
       return true; // a broker that repairs or compares replicas
     }
-    // Checksums of single batches give their records away too.
+    // The checksums of single batches can reveal their records too.
     return AccessRule.cluster(DESCRIBE).admit(request, caller)
         && (check == null || Filter.require(request, caller.check(READ, TOPIC, check.topic())));
   }
@@ -51,7 +48,7 @@ final class LogDirRules {
         : lostTails(request, caller, lostTailCall, ALTER, DELETE);
   }
 
-  /** Every call but {@code list} is about the records of the topic in its second word. */
+  /** Every command except {@code list} accesses the records of the topic that its second word names. */
   private static boolean lostTails(
       Request request,
       Permissions caller,

@@ -153,7 +153,7 @@ final class OffsetRules {
                             OffsetFetchResponse.groupError(group, error, request.version()))));
     boolean byId = OffsetFetchRequest.useTopicIds(request.version());
     for (int i = 0; i < data.groups().size(); i++) {
-      int index = i; // the response keeps the order, and a group may be named twice
+      int index = i; // by position, since the response keeps the order and a group may be named twice
       List<OffsetFetchRequestTopics> topics = data.groups().get(i).topics();
       if (topics == null) {
         filter.amend(

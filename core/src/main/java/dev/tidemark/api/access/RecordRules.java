@@ -91,7 +91,7 @@ final class RecordRules {
     var filter =
         new Filter<>(request, ProduceResponseData.class)
             .remove(data.topicData(), denial, RecordRules::denyProduce);
-    unknown.forEach(UnknownTopicId::mark); // only now, since the collection hashes the name
+    unknown.forEach(UnknownTopicId::mark); // only after filtering, since the collection hashes the name
     return filter.admitIfAny(data.topicData());
   }
 
@@ -124,7 +124,7 @@ final class RecordRules {
     to.responses().add(denied);
   }
 
-  /** A replica id reads above the high watermark, and its fetch offset commits records. */
+  /** A fetch with a replica id reads above the high watermark, and its fetch offset commits records. */
   static boolean fetch(Request request, Permissions caller) {
     FetchRequestData data = request.data(FetchRequestData.class);
     boolean fromReplica = data.replicaId() >= 0 || data.replicaState().replicaId() >= 0;
@@ -160,7 +160,7 @@ final class RecordRules {
         .admitIfAny(topics);
   }
 
-  /** A request for a read point speaks for a follower, and steers consumers away from it. */
+  /** A read point request acts on behalf of a follower, and can steer consumers away from it. */
   private static Errors checkListing(ListOffsetsTopic topic, Permissions caller) {
     boolean forFollower =
         topic.partitions().stream().anyMatch(partition -> ReadPointField.of(partition) != null);

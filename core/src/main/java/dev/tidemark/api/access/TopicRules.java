@@ -64,7 +64,7 @@ final class TopicRules {
       return true;
     }
     DeleteTopicsRequestData data = request.data(DeleteTopicsRequestData.class);
-    // A version has either names or states.
+    // Each version uses only one of the two lists.
     Collection<?> remaining = data.topics().isEmpty() ? data.topicNames() : data.topics();
     long byId = countUnnamed(data);
     Filter<DeleteTopicsResponseData> filter =
@@ -98,7 +98,7 @@ final class TopicRules {
     return known == null ? Errors.UNKNOWN_TOPIC_ID : checkDeletion(known.name(), caller);
   }
 
-  /** Only a caller who may describe the topic learns that it does not exist. */
+  /** Reveals that a topic does not exist only to a caller who may describe it. */
   private static Errors checkDeletion(String name, Permissions caller) {
     Errors deletion = caller.check(DELETE, TOPIC, name);
     if (!caller.allows(DESCRIBE, TOPIC, name)) {

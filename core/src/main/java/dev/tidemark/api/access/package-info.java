@@ -1,4 +1,4 @@
-/** What each API requires of its caller, and how it reports a denial. */
+/** The permissions that each API requires, and how it reports a denial. */
 @NullMarked
 package dev.tidemark.api.access;
 

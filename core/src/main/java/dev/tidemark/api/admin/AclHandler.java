@@ -19,9 +19,7 @@ import org.apache.kafka.common.requests.DescribeAclsResponse;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.authorizer.StandardAcl;
 
-/**
- * DescribeAcls from this node's metadata; CreateAcls and DeleteAcls at the controller (KIP-140).
- */
+/** Serves DescribeAcls from this node's metadata, and passes CreateAcls and DeleteAcls to the controller (KIP-140). */
 public final class AclHandler implements RequestHandler {
   private final ControllerCalls controller;
   private final Supplier<MetadataImage> metadata;

@@ -14,7 +14,7 @@ import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData;
 import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData.AlterReplicaLogDirPartitionResult;
 import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData.AlterReplicaLogDirTopicResult;
 
-/** AlterReplicaLogDirs: begins to move partitions to other data folders (KIP-113). */
+/** AlterReplicaLogDirs: starts moving partitions to other log directories (KIP-113). */
 public final class AlterReplicaLogDirsHandler implements RequestHandler {
   private final ShardCalls<LogDirMoveAccess> moves;
 

@@ -12,11 +12,11 @@ import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One key and the values it has.
+ * A config key and its values from each source.
  *
- * @param levels the one that holds first; they are told as synonyms
- * @param fallback what holds where there is no level
- * @param readOnly whether it can only be changed by a restart
+ * @param levels in order of precedence; reported as the synonyms
+ * @param fallback the value if there is no level
+ * @param readOnly whether a change requires a restart
  */
 record ConfigDescription(
     ConfigKey key, List<Level> levels, @Nullable String fallback, boolean readOnly) {
@@ -36,7 +36,7 @@ record ConfigDescription(
         .setConfigType(ConfigType.UNKNOWN.id());
   }
 
-  /** The default as text, or null where there is none. */
+  /** The default as text, or null if there is none. */
   static @Nullable String defaultOf(ConfigKey key) {
     return key.hasDefault() ? ConfigDef.convertToString(key.defaultValue, key.type) : null;
   }

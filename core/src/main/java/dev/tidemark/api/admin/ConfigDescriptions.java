@@ -32,7 +32,7 @@ import org.apache.kafka.server.config.ServerTopicConfigSynonyms;
 import org.apache.kafka.server.metrics.ClientMetricsConfigs;
 import org.jspecify.annotations.Nullable;
 
-/** What there is to say about the configs of a resource. Throws Kafka's exceptions. */
+/** Describes the configs of a resource for DescribeConfigs. Throws Kafka's exceptions. */
 public final class ConfigDescriptions {
   private final MetadataView view;
   private final EffectiveConfigs effective;
@@ -48,14 +48,14 @@ public final class ConfigDescriptions {
     this.effective = new EffectiveConfigs(nodeId, withBrokerId(settings));
   }
 
-  /** A node's id as a broker is its id. */
+  /** Adds {@code broker.id}, which defaults to the node id. */
   private static Map<String, String> withBrokerId(BrokerConfig settings) {
     Map<String, String> texts = new TreeMap<>(settings.texts());
     texts.putIfAbsent(SupportedConfigs.BROKER_ID.name(), Integer.toString(settings.nodeId()));
     return texts;
   }
 
-  /** How much is told. */
+  /** The optional parts that the request includes. */
   record Detail(boolean synonyms, boolean documentation) {}
 
   List<DescribeConfigsResourceResult> describe(ConfigResource resource, Detail detail) {
@@ -71,7 +71,7 @@ public final class ConfigDescriptions {
 
   private List<DescribeConfigsResourceResult> topic(String topic, Detail detail) {
     if (!Topic.isValid(topic)) {
-      throw new InvalidTopicException("'" + topic + "' is not a topic name");
+      throw new InvalidTopicException("'" + topic + "' is not a valid topic name");
     }
     if (view.image().topics().getTopic(topic) == null) {
       throw new UnknownTopicOrPartitionException("There is no topic with the name " + topic);
@@ -91,7 +91,7 @@ public final class ConfigDescriptions {
     return all;
   }
 
-  /** A topic's default stands under the broker's key that has one, in that key's unit. */
+  /** A topic's default is reported under the first broker synonym with a default, in that key's unit. */
   private static @Nullable Level topicDefault(ConfigKey key) {
     String value = ConfigDescription.defaultOf(key);
     if (value == null) {
@@ -165,10 +165,7 @@ public final class ConfigDescriptions {
     return all;
   }
 
-  /**
-   * Of a key that may also be given in another unit, Kafka tells only what stands below its own
-   * name in the order of strength.
-   */
+  /** For a key with synonyms in other units, Kafka omits the levels that take precedence over the key's own name. */
   private List<Level> brokerLevels(ConfigKey key) {
     List<String> synonyms = DynamicBrokerConfig.brokerConfigSynonyms(key.name, false);
     List<Level> levels = new ArrayList<>(effective.ofBroker(view.image(), synonyms));
@@ -185,7 +182,7 @@ public final class ConfigDescriptions {
     return levels;
   }
 
-  /** Our default where the key has an effect, Kafka's otherwise. */
+  /** Returns Tidemark's default for a supported key, and Kafka's for any other. */
   private static @Nullable String brokerDefault(ConfigKey key) {
     ConfigDefinition<?> setting = SupportedConfigs.find(key.name);
     if (setting == null || !key.hasDefault()) {

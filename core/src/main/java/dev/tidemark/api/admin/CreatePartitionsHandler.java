@@ -8,7 +8,7 @@ import dev.tidemark.network.RequestHandler;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsResponseData;
 
-/** CreatePartitions: makes topics larger (KIP-195). */
+/** CreatePartitions: adds partitions to topics (KIP-195). */
 public final class CreatePartitionsHandler implements RequestHandler {
   private final ControllerCalls controller;
   private final SpaceForPartitions room;

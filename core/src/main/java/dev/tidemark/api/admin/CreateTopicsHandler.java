@@ -11,11 +11,7 @@ import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
 import org.apache.kafka.common.protocol.Errors;
 
-/**
- * CreateTopics: decided by the controller, answered once the topics are durable. Where there is no
- * room nothing is created. A topic whose partitions then cannot be opened exists; its creator is
- * told that it is offline until the disk is well.
- */
+/** CreateTopics: responds once the controller has committed the topics. Without free disk space, nothing is created. If a new topic's partitions cannot be opened, the topic still exists, and the response reports it as offline until the disk recovers. */
 public final class CreateTopicsHandler implements RequestHandler {
   private final ControllerCalls controller;
   private final SpaceForPartitions room;
@@ -38,7 +34,7 @@ public final class CreateTopicsHandler implements RequestHandler {
         request::fail);
   }
 
-  /** The controller's reply, which comes after this broker has applied the new topics. */
+  /** Handles the controller's reply, which arrives after this broker has applied the new topics. */
   private final class Created implements Reply<CreateTopicsResponseData> {
     private final Request request;
 
@@ -67,7 +63,7 @@ public final class CreateTopicsHandler implements RequestHandler {
               .setErrorMessage(
                   "The topic was created, but "
                       + whyOffline
-                      + ". It serves as soon as the disk is well.");
+                      + ". It becomes available when the disk recovers.");
           return;
         }
       }

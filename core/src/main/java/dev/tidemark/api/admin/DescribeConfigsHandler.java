@@ -16,15 +16,15 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfi
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 
-/** DescribeConfigs: every key of a resource with its value, where it comes from and its default. */
+/** DescribeConfigs: the keys of a resource with their values, sources and defaults. */
 public final class DescribeConfigsHandler implements RequestHandler {
-  /** Any name of a group has all group configs, so a few bytes can ask for kilobytes. */
+  /** Every group name has all group configs, so a few bytes of request can yield kilobytes. */
   private static final long MAX_RESPONSE_BYTES = 32 << 20;
 
   private static final String TOO_LARGE =
       "The configs exceed " + MAX_RESPONSE_BYTES + " bytes; send several requests.";
 
-  /** What a group or subscription counts at least, since its keys are filtered only afterwards. */
+  /** The minimum charge for a resource other than a topic, whose keys are all built before filtering. */
   private static final int MIN_BYTES_BESIDES_TOPICS = 4_096;
 
   private final ConfigDescriptions descriptions;
@@ -69,7 +69,7 @@ public final class DescribeConfigsHandler implements RequestHandler {
               new ConfigResource(
                   ConfigResource.Type.forId(resource.resourceType()), resource.resourceName()),
               new ConfigDescriptions.Detail(data.includeSynonyms(), data.includeDocumentation()));
-      // Both no list and an empty one ask for all keys, as in Kafka.
+      // As in Kafka, a null list and an empty list both mean all keys.
       if (resource.configurationKeys() != null && !resource.configurationKeys().isEmpty()) {
         Set<String> asked = new TreeSet<>(resource.configurationKeys());
         configs = configs.stream().filter(config -> asked.contains(config.name())).toList();

@@ -26,10 +26,7 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDi
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsTopic;
 import org.apache.kafka.common.protocol.Errors;
 
-/**
- * DescribeLogDirs: the data folders, the room on their volumes, and the sizes of the partitions in
- * them (KIP-113, KIP-827). The volumes are asked in the background.
- */
+/** DescribeLogDirs: the log directories, the free space on their volumes, and the sizes of their partitions (KIP-113, KIP-827). The volumes are queried in the background. */
 public final class DescribeLogDirsHandler implements RequestHandler {
   private final PartitionRouter router;
   private final Supplier<List<LogDirStatus>> dirs;
@@ -93,7 +90,7 @@ public final class DescribeLogDirsHandler implements RequestHandler {
     questions.allAsked();
   }
 
-  /** By name first, since a hash map copes with strings that collide, but not with pairs. */
+  /** Keyed by topic name, since a hash map handles colliding strings efficiently, but not pairs. */
   private static BiPredicate<String, Integer> asked(DescribeLogDirsRequestData data) {
     if (data.topics() == null) {
       return (topic, partition) -> true;
@@ -133,7 +130,7 @@ public final class DescribeLogDirsHandler implements RequestHandler {
         .setIsFutureKey(true);
   }
 
-  /** Partitions come by topic. */
+  /** Returns the topic's entry, which can only be the last because partitions are grouped by topic. */
   private static DescribeLogDirsTopic lastOf(List<DescribeLogDirsTopic> topics, String name) {
     if (topics.isEmpty() || !topics.get(topics.size() - 1).name().equals(name)) {
       topics.add(new DescribeLogDirsTopic().setName(name));

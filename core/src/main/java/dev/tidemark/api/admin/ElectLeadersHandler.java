@@ -7,7 +7,7 @@ import dev.tidemark.network.RequestHandler;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
 
-/** ElectLeaders: gives partitions back to their preferred leaders (KIP-460). */
+/** ElectLeaders: runs preferred or unclean leader elections (KIP-460). */
 public final class ElectLeadersHandler implements RequestHandler {
   private final ControllerCalls controller;
 

@@ -12,15 +12,12 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterC
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse;
 
-/**
- * IncrementalAlterConfigs: changes single configs, which take effect at once (KIP-339). The levels
- * of loggers are this broker's own; all else is for the controller.
- */
+/** IncrementalAlterConfigs: changes individual configs, with immediate effect (KIP-339). Logger levels are changed on this broker, and all other configs by the controller. */
 public final class IncrementalAlterConfigsHandler implements RequestHandler {
   private final Alterer controller;
   private final LoggerConfigs loggers;
 
-  /** Lets the active controller change configs; replies on the request's shard. */
+  /** Changes configs through the active controller, and replies on the request's shard. */
   @FunctionalInterface
   public interface Alterer {
     void alter(
@@ -28,7 +25,7 @@ public final class IncrementalAlterConfigsHandler implements RequestHandler {
         IncrementalAlterConfigsRequestData asked,
         Reply<IncrementalAlterConfigsResponseData> reply);
 
-    /** Asks the controller in this process. */
+    /** Calls the controller in this process. */
     static Alterer of(ControllerCalls controller) {
       return (request, asked, reply) ->
           controller.call(

@@ -13,10 +13,7 @@ import org.apache.kafka.common.message.ListConfigResourcesRequestData;
 import org.apache.kafka.common.message.ListConfigResourcesResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/**
- * ListConfigResources: what configs can be described of (KIP-1142). Its version 0 is the former
- * ListClientMetricsResources.
- */
+/** ListConfigResources: the resources whose configs can be described (KIP-1142). Version 0 is the former ListClientMetricsResources. */
 public final class ListConfigResourcesHandler implements RequestHandler {
   private static final List<ConfigResource.Type> ALL =
       List.of(

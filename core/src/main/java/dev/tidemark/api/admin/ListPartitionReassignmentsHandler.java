@@ -7,7 +7,7 @@ import dev.tidemark.network.RequestHandler;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 
-/** ListPartitionReassignments: the partitions that move to other brokers (KIP-455). */
+/** ListPartitionReassignments: the reassignments in progress (KIP-455). */
 public final class ListPartitionReassignmentsHandler implements RequestHandler {
   private final ControllerCalls controller;
 

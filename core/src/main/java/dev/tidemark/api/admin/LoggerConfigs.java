@@ -19,7 +19,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 
-/** The levels of this broker's loggers as configs (KIP-412). They are not kept over a restart. */
+/** Exposes this broker's logger levels as configs (KIP-412). Changes do not survive a restart. */
 public final class LoggerConfigs {
   private final int nodeId;
   private final LogLevels levels;
@@ -46,7 +46,7 @@ public final class LoggerConfigs {
     return all;
   }
 
-  /** Changes the levels, all or none; the answer says why it did not. */
+  /** Changes all of the levels or, if the result has an error, none. */
   AlterConfigsResourceResponse alter(AlterConfigsResource asked, boolean validateOnly) {
     AlterConfigsResourceResponse result =
         new AlterConfigsResourceResponse()
@@ -75,7 +75,7 @@ public final class LoggerConfigs {
   private void checkBroker(String broker) {
     if (!broker.equals(Integer.toString(nodeId))) {
       throw new InvalidRequestException(
-          "The loggers of broker '%s' are not here: ask it itself; this is broker %d."
+          "Cannot access the loggers of broker '%s' through broker %d; send the request to that broker."
               .formatted(broker, nodeId));
     }
   }
@@ -85,14 +85,14 @@ public final class LoggerConfigs {
     OpType operation = OpType.forId(config.configOperation());
     if (operation == OpType.SET) {
       if (config.value() == null) {
-        throw new InvalidRequestException("Null is no level for " + logger + ".");
+        throw new InvalidRequestException("The log level must not be null for " + logger + ".");
       }
       if (!known.containsKey(logger)) {
         throw new InvalidConfigurationException("There is no logger " + logger + ".");
       }
       if (!LogLevelConfig.VALID_LOG_LEVELS.contains(config.value())) {
         throw new InvalidConfigurationException(
-            "%s is no level for %s; levels are %s."
+            "%s is not a valid log level for %s; use one of %s."
                 .formatted(
                     config.value(), logger, String.join(", ", LogLevelConfig.VALID_LOG_LEVELS)));
       }
@@ -101,11 +101,11 @@ public final class LoggerConfigs {
         throw new InvalidConfigurationException("There is no logger " + logger + ".");
       }
       if (logger.equals(LogLevels.ROOT)) {
-        throw new InvalidRequestException("The level of " + logger + " cannot be taken away.");
+        throw new InvalidRequestException("The level of " + logger + " cannot be deleted.");
       }
     } else {
       throw new InvalidRequestException(
-          "The level of %s can be set and taken away, nothing else.".formatted(logger));
+          "The level of %s supports only the SET and DELETE operations.".formatted(logger));
     }
   }
 

@@ -13,11 +13,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What our own tool asks of the lost tails on this broker, in a tagged field of DescribeLogDirs
- * ({@code list}, {@code list TOPIC}, {@code read TOPIC PARTITION NAME POSITION}) or of
- * AlterReplicaLogDirs ({@code drop TOPIC PARTITION NAME}). Requests without that field are Kafka's.
- */
+/** Runs the lost-tail commands that arrive in a tagged field of DescribeLogDirs ({@code list}, {@code list TOPIC}, {@code read TOPIC PARTITION NAME POSITION}) or of AlterReplicaLogDirs ({@code drop TOPIC PARTITION NAME}). */
 public final class LostTailHandler implements RequestHandler {
   private static final Pattern LIST = Pattern.compile("list(?: (\\S+))?");
   private static final Pattern READ = Pattern.compile("read (\\S+) (\\d{1,9}) (\\S+) (\\d{1,18})");
@@ -26,7 +22,7 @@ public final class LostTailHandler implements RequestHandler {
   private final RequestHandler otherwise;
   private final LostTailAccess tails;
 
-  /** {@code otherwise} answers requests without the field. */
+  /** {@code delegate} handles the ordinary Kafka requests, which lack the field. */
   public LostTailHandler(RequestHandler otherwise, LostTailAccess tails) {
     this.otherwise = otherwise;
     this.tails = tails;
@@ -66,7 +62,7 @@ public final class LostTailHandler implements RequestHandler {
     } else if (changes && drop.matches()) {
       tails.drop(place(drop), answer);
     } else {
-      answer.onDone(null, "this broker does not understand '" + question + "'");
+      answer.onDone(null, "this broker does not support the command '" + question + "'");
     }
   }
 

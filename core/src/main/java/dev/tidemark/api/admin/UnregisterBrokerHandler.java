@@ -7,7 +7,7 @@ import dev.tidemark.network.RequestHandler;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerResponseData;
 
-/** UnregisterBroker: a broker that is retired is forgotten. */
+/** UnregisterBroker: removes the registration of a decommissioned broker. */
 public final class UnregisterBrokerHandler implements RequestHandler {
   private final ControllerCalls controller;
 

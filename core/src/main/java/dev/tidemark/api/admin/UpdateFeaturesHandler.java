@@ -7,7 +7,7 @@ import dev.tidemark.network.RequestHandler;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesResponseData;
 
-/** UpdateFeatures: makes other levels of features final (KIP-584). */
+/** UpdateFeatures: changes the finalized feature levels (KIP-584). */
 public final class UpdateFeaturesHandler implements RequestHandler {
   private final ControllerCalls controller;
 

@@ -7,7 +7,7 @@ import org.apache.kafka.common.message.ApiVersionsResponseData.FinalizedFeatureK
 import org.apache.kafka.common.message.ApiVersionsResponseData.SupportedFeatureKey;
 import org.apache.kafka.image.MetadataImage;
 
-/** The features that ApiVersions tells: what this broker knows and what the cluster has on. */
+/** The features for ApiVersions: those this broker supports, and those the cluster has finalized. */
 public final class AdvertisedFeatures {
   private final Supplier<MetadataImage> metadata;
 
@@ -15,7 +15,7 @@ public final class AdvertisedFeatures {
     this.metadata = metadata;
   }
 
-  /** An answer with the features filled in and nothing else. */
+  /** Returns a response with only the features filled in. */
   public ApiVersionsResponseData make() {
     ApiVersionsResponseData answer = new ApiVersionsResponseData();
     ClusterFeatures.supported()

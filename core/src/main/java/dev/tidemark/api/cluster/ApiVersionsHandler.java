@@ -12,7 +12,7 @@ import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 
-/** ApiVersions: what this broker answers, and the cluster's features (KIP-35, KIP-511, KIP-584). */
+/** ApiVersions: the supported APIs and the cluster's features (KIP-35, KIP-511, KIP-584). */
 public final class ApiVersionsHandler implements RequestHandler {
   private static final short FIRST_VERSION_WITH_SOFTWARE = 3;
   private static final short FIRST_VERSION_WITH_FEATURE_LEVEL_ZERO = 4;
@@ -22,9 +22,7 @@ public final class ApiVersionsHandler implements RequestHandler {
   private final String clusterId;
   private final int nodeId;
 
-  /**
-   * @param features gives an answer with the supported and finalized features filled in
-   */
+  /** {@code features} supplies a response with the supported and finalized features filled in. */
   public ApiVersionsHandler(
       HandlerRegistry handlers,
       Supplier<ApiVersionsResponseData> features,

@@ -29,7 +29,7 @@ public final class DescribeClusterHandler implements RequestHandler {
       request.answer(
           response
               .setErrorCode(Errors.MISMATCHED_ENDPOINT_TYPE.code())
-              .setErrorMessage("This is a listener of a broker; ask it for brokers."));
+              .setErrorMessage("This is a broker listener, so it can describe only broker endpoints."));
       return;
     }
     response

@@ -20,10 +20,7 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.Errors;
 
-/**
- * DescribeQuorum: who keeps the metadata log, and how far each is (KIP-595, KIP-836, KIP-853). The
- * controller has no listener of its own, so clients are told that of the broker.
- */
+/** DescribeQuorum on a standalone node: the only voter and its log end offset (KIP-595, KIP-836, KIP-853). The controller has no listener of its own, so the response has the broker's. */
 public final class DescribeQuorumHandler implements RequestHandler {
   private static final short FIRST_VERSION_WITH_TIMES = 1;
   private static final short FIRST_VERSION_WITH_DIRECTORIES = 2;

@@ -20,14 +20,12 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 
-/** DescribeTopicPartitions: metadata in pages, in the order of names and partitions (KIP-966). */
+/** DescribeTopicPartitions: paginated metadata, ordered by topic name and partition (KIP-966). */
 public final class DescribeTopicPartitionsHandler implements RequestHandler {
   private final ClusterNodes nodes;
   private final int maxPartitions;
 
-  /**
-   * @param maxPartitions of one answer: max.request.partition.size.limit
-   */
+  /** {@code maxPartitions} is the limit per response, max.request.partition.size.limit. */
   public DescribeTopicPartitionsHandler(ClusterNodes nodes, int maxPartitions) {
     this.nodes = nodes;
     this.maxPartitions = maxPartitions;

@@ -30,7 +30,7 @@ import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
-/** Metadata: where the brokers and the partitions' leaders are; may create topics. */
+/** Metadata: the brokers and the partition leaders. May auto-create topics. */
 public final class MetadataHandler implements RequestHandler {
   private static final short FIRST_VERSION_BY_ID = 12;
   private static final short FIRST_VERSION_THAT_MAY_FORBID_CREATION = 4;
@@ -40,7 +40,7 @@ public final class MetadataHandler implements RequestHandler {
   private final boolean autoCreateEnabled;
   private final Function<Request, @Nullable Permissions> permissions;
 
-  /** {@code permissions} gives null without an authorizer. */
+  /** {@code permissions} returns null without an authorizer. */
   public MetadataHandler(
       ClusterNodes nodes,
       AutoTopicCreation creation,
@@ -76,7 +76,7 @@ public final class MetadataHandler implements RequestHandler {
     }
   }
 
-  /** The access rule leaves this listing's checks to the handler, which can take steps. */
+  /** Checks the ACLs here rather than in the access rule, so that the work can be split into steps. */
   private void answerAllTopics(Request request, MetadataResponseBuilder answer) {
     Permissions caller = permissions.apply(request);
     List<TopicImage> all = new ArrayList<>(nodes.image().topics().topicsByName().values());
@@ -131,7 +131,7 @@ public final class MetadataHandler implements RequestHandler {
     }
   }
 
-  /** The internal topics of features that are not here yet must not come to be as ordinary ones. */
+  /** The internal topic of an unsupported feature must not be auto-created as an ordinary topic. */
   private boolean mayBeCreated(String name) {
     return !Topic.isInternal(name)
         || name.equals(Topic.GROUP_METADATA_TOPIC_NAME)

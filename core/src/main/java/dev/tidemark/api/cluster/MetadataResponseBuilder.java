@@ -24,7 +24,7 @@ import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 
-/** Makes the answer to one Metadata request. */
+/** Builds the response to one Metadata request. */
 final class MetadataResponseBuilder {
   private static final short FIRST_VERSION_WITH_CLUSTER_OPERATIONS = 8;
   private static final short LAST_VERSION_WITH_CLUSTER_OPERATIONS = 10;

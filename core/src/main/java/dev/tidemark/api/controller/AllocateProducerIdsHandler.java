@@ -8,7 +8,7 @@ import org.apache.kafka.common.message.AllocateProducerIdsRequestData;
 import org.apache.kafka.common.message.AllocateProducerIdsResponseData;
 import org.apache.kafka.server.common.ProducerIdsBlock;
 
-/** AllocateProducerIds: a broker gets producer ids that no other hands out (KIP-730). */
+/** AllocateProducerIds: gives a broker its own block of producer ids (KIP-730). */
 public final class AllocateProducerIdsHandler implements RequestHandler {
   private final ControllerCalls controller;
 

@@ -7,7 +7,7 @@ import dev.tidemark.network.RequestHandler;
 import org.apache.kafka.common.message.AssignReplicasToDirsRequestData;
 import org.apache.kafka.common.message.AssignReplicasToDirsResponseData;
 
-/** AssignReplicasToDirs: a broker tells in which folders its replicas lie (KIP-858). */
+/** AssignReplicasToDirs: a broker reports the log directories of its replicas (KIP-858). */
 public final class AssignReplicasToDirsHandler implements RequestHandler {
   private final ControllerCalls controller;
 

@@ -7,10 +7,7 @@ import dev.tidemark.network.RequestHandler;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.common.message.BrokerHeartbeatResponseData;
 
-/**
- * BrokerHeartbeat: renews a broker's session and lease (KIP-631). When the connection that carries
- * a broker's heartbeats ends, the controller finds out whether the broker is dead.
- */
+/** BrokerHeartbeat: renews a broker's session and lease (KIP-631). When the connection that carries the heartbeats closes, the controller probes whether the broker is down. */
 public final class BrokerHeartbeatHandler implements RequestHandler {
   private final ControllerCalls controller;
 

@@ -7,7 +7,7 @@ import dev.tidemark.network.RequestHandler;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.apache.kafka.common.message.BrokerRegistrationResponseData;
 
-/** BrokerRegistration: a broker's new run becomes known to the controller (KIP-631). */
+/** BrokerRegistration: registers a new incarnation of a broker with the controller (KIP-631). */
 public final class BrokerRegistrationHandler implements RequestHandler {
   private final ControllerCalls controller;
 

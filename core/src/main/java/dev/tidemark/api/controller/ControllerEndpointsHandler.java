@@ -21,9 +21,11 @@ public final class ControllerEndpointsHandler implements RequestHandler {
   private final Supplier<List<QuorumVoter>> voters;
 
   /**
-   * @param active the node that leads the metadata log; -1 while none is known
-   * @param voters those that may, by id
-   */
+ * Creates the handler.
+ *
+ * @param active the active controller's id; -1 while it is unknown
+ * @param voters the quorum's voters, ordered by id
+ */
   public ControllerEndpointsHandler(
       String clusterId, IntSupplier active, Supplier<List<QuorumVoter>> voters) {
     this.clusterId = clusterId;
@@ -40,7 +42,7 @@ public final class ControllerEndpointsHandler implements RequestHandler {
       request.answer(
           response
               .setErrorCode(Errors.MISMATCHED_ENDPOINT_TYPE.code())
-              .setErrorMessage("This is a listener of a controller; ask it for controllers."));
+              .setErrorMessage("This is a controller listener, so it can describe only controller endpoints."));
       return;
     }
     response

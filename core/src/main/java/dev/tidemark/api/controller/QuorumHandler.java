@@ -8,7 +8,7 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.FetchSnapshotResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** What raft answers itself; on the control shard. */
+/** Passes the Raft APIs to the Raft client. Runs on the control shard. */
 public final class QuorumHandler implements RequestHandler {
   private final RaftMetadataLog log;
 
@@ -29,7 +29,7 @@ public final class QuorumHandler implements RequestHandler {
         });
   }
 
-  /** Raft leaves the records of an error null, which Kafka's writer does not accept. */
+  /** The Raft client leaves the records null in an error response, which Kafka's writer rejects. */
   private static ApiMessage writable(ApiMessage response) {
     if (response instanceof FetchSnapshotResponseData snapshot) {
       snapshot.topics().stream()
@@ -40,7 +40,7 @@ public final class QuorumHandler implements RequestHandler {
     return response;
   }
 
-  /** AddRaftVoter and RemoveRaftVoter on a standalone node, which runs no raft. */
+  /** Rejects AddRaftVoter and RemoveRaftVoter on a standalone node, which runs no Raft client. */
   public static void rejectVoterChange(Request request) {
     request.fail(
         new InvalidRequestException(

@@ -21,15 +21,14 @@ import org.apache.kafka.common.requests.FetchResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The partitions of a consumer's fetch that it may not read. All those of its session are checked
- * on every request, so that a revoked permission ends the reading.
+ * The partitions of a consumer's fetch that it is not authorized to read. All partitions of its session are checked on every request, so that a revoked permission takes effect at once.
  *
- * @param others the permitted partitions, in their order
- * @param errors the denied ones, by their position in the whole fetch
+ * @param others the permitted partitions, in order
+ * @param errors the denied partitions, by their position in the whole fetch
  */
 record DeniedPartitions(List<FetchedPartition> others, SortedMap<Integer, PartitionData> errors) {
 
-  /** Checks in {@link Steps}; {@code caller} is null without an authorizer. */
+  /** Checks the partitions in {@link Steps}. {@code caller} is null without an authorizer. */
   static void among(
       List<FetchedPartition> wanted,
       Request request,
@@ -61,7 +60,7 @@ record DeniedPartitions(List<FetchedPartition> others, SortedMap<Integer, Partit
     return others.isEmpty() && !errors.isEmpty();
   }
 
-  /** Turns the result for {@link #others} into that of the whole fetch. */
+  /** Adds the errors to the result for {@link #others}, giving the result of the whole fetch. */
   FetchResult addTo(FetchResult read) {
     if (errors.isEmpty()) {
       return read;

@@ -24,9 +24,9 @@ import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.jspecify.annotations.Nullable;
 
-/** Fetch: reads what is committed, waits for more if the client asked to (KIP-227, KIP-320). */
+/** Fetch: reads committed records, and waits for more if the request allows it (KIP-227, KIP-320). */
 public final class FetchHandler implements RequestHandler {
-  /** From here on a replica tells its broker epoch. */
+  /** The first version in which a follower sends its broker epoch. */
   private static final short FIRST_VERSION_WITH_EPOCH = 15;
 
   private final PartitionRouter router;
@@ -36,14 +36,16 @@ public final class FetchHandler implements RequestHandler {
   private final CurrentLeaders leaders;
   private final FetchSizeLimit limit;
   private final Function<Request, @Nullable Permissions> permissions;
-  private final BooleanSupplier mayServe; // one for all requests
+  private final BooleanSupplier mayServe; // shared by all requests
 
   /**
-   * @param maxBytes no answer is larger, but for a first batch ({@code fetch.max.bytes})
-   * @param servesFollowersOn whether a broker may fetch as a follower on a listener
-   * @param leaders whom those who ask the wrong broker are told of
-   * @param permissions gives null without an authorizer
-   */
+ * Creates the handler.
+ *
+ * @param maxBytes {@code fetch.max.bytes}, which only a response's first batch may exceed
+ * @param servesFollowersOn whether a broker may fetch as a follower on a listener
+ * @param leaders adds the current leaders for clients that use the wrong broker
+ * @param permissions returns null without an authorizer
+ */
   public FetchHandler(
       PartitionRouter router,
       FetchSessions sessions,
@@ -79,7 +81,7 @@ public final class FetchHandler implements RequestHandler {
     }
     List<FetchedPartition> wanted = session.inOrder();
     if (!limit.admits(wanted.size())) {
-      sessions.drop(session.id()); // it has grown; the full fetch that follows meets the limit
+      sessions.drop(session.id()); // the session has outgrown the limit, so the next full fetch is rejected
       rejectSession(request, Errors.FETCH_SESSION_ID_NOT_FOUND);
       return;
     }
@@ -157,7 +159,7 @@ public final class FetchHandler implements RequestHandler {
         data.maxWaitMs());
   }
 
-  /** Whoever calls itself a replica where there are no others is told so. */
+  /** Rejects a fetch that has a replica id but may not be served as a follower's. */
   private static void refuseFollower(
       Request request, FetchSession session, List<FetchedPartition> wanted) {
     FetchResponseData response = new FetchResponseData().setSessionId(session.id());

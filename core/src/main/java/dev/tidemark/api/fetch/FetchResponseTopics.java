@@ -6,9 +6,7 @@ import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Groups the partitions of a fetch answer by topic, as long as those of a topic follow each other.
- */
+/** Groups consecutive partitions of the same topic in a Fetch response. */
 final class FetchResponseTopics {
   private final FetchResponseData response;
   private PartitionFetch.@Nullable Key lastKey;

@@ -16,7 +16,7 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.requests.FetchMetadata;
 import org.apache.kafka.common.requests.FetchResponse;
 
-/** The partitions one client fetches, kept so that its requests name only changes (KIP-227). */
+/** The partitions that one client fetches, cached so that its requests list only changes (KIP-227). */
 final class FetchSession {
   /** A name of this length takes about half as much memory as a partition. */
   private static final int CHARS_PER_WEIGHT = 64;
@@ -52,13 +52,13 @@ final class FetchSession {
     return lastUsedMs;
   }
 
-  /** The next request of the session has come. */
+  /** Advances the session epoch when a request arrives. */
   void advance(long nowMs) {
     nextEpoch = FetchMetadata.nextEpoch(nextEpoch);
     lastUsedMs = nowMs;
   }
 
-  /** Takes over what a request adds, changes and forgets. */
+  /** Applies the partitions that a request adds, changes or forgets. */
   void update(FetchRequestData request) {
     for (FetchTopic topic : request.topics()) {
       int before = partitions.size();
@@ -83,12 +83,12 @@ final class FetchSession {
         : new PartitionFetch.Key(topic, Uuid.ZERO_UUID, partition);
   }
 
-  /** The partitions, of which those with long topic names count several times. */
+  /** The number of partitions, where those with long topic names count several times. */
   int weight() {
     return weight;
   }
 
-  /** No session has room for a name that no topic can have. */
+  /** A name that is too long for a topic weighs more than any session may. */
   static int weightOf(String topic) {
     return topic.length() > MAX_TOPIC_LENGTH
         ? FetchSessions.MAX_PARTITIONS + 1
@@ -100,7 +100,7 @@ final class FetchSession {
     return new ArrayList<>(partitions.values());
   }
 
-  /** Builds the response to a read of {@code wanted}; an incremental one lists only changes. */
+  /** Builds the response to a read of {@code requested}; an incremental one lists only changes. */
   FetchResponseData respond(
       List<FetchedPartition> wanted, FetchResult result, boolean incremental) {
     FetchResponseData response = new FetchResponseData().setSessionId(id);
@@ -119,7 +119,7 @@ final class FetchSession {
     return response;
   }
 
-  /** Puts a partition that was served behind the others, so that each gets its turn. */
+  /** Moves a partition that returned records to the end, so that each partition gets its turn. */
   void moveToEnd(FetchedPartition served) {
     if (partitions.remove(served.key(), served)) {
       partitions.put(served.key(), served);

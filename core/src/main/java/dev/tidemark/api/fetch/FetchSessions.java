@@ -11,25 +11,20 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchMetadata;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The fetch sessions of one shard's clients, bounded in number and in the partitions they keep.
- * When all slots are taken, the session that was idle longest makes room if it was idle for two
- * minutes, as in Kafka; otherwise the client gets no session and names all its partitions each
- * time.
- */
+/** The cache of one shard's consumer fetch sessions, which bounds both sessions and partitions. When all slots are taken, the least recently used session is evicted if it has been idle for two minutes, as in Kafka. Otherwise the client gets no session and sends full fetch requests. */
 public final class FetchSessions {
-  /** Of a broker's sessions together, by {@link FetchSession#weight}; some 40 to 60 MB. */
+  /** The broker-wide limit on the total {@link FetchSession#weight}; about 40 to 60 MB. */
   static final int MAX_PARTITIONS = 250_000;
 
   private static final long MIN_IDLE_BEFORE_EVICTION_MS = 120_000;
   private static final short FIRST_VERSION_WITH_TOPIC_ID = 13;
 
   /**
-   * How one request is to be answered.
-   *
-   * @param session what to serve; when it is not kept, its id is 0
-   * @param incremental true if only changes are told
-   */
+ * The result of looking up a request's session.
+ *
+ * @param session the partitions to serve; its id is 0 if it is not cached
+ * @param incremental whether the response lists only changes
+ */
   record Lookup(Errors error, @Nullable FetchSession session, boolean incremental) {}
 
   private final int maxSessions;
@@ -38,7 +33,7 @@ public final class FetchSessions {
   private final Clock clock;
   private final Randomness randomness;
   private int keptPartitions;
-  private final Map<Integer, FetchSession> sessions = new LinkedHashMap<>(); // idle longest first
+  private final Map<Integer, FetchSession> sessions = new LinkedHashMap<>(); // least recently used first
 
   /**
    * {@code slots} is {@code max.incremental.fetch.session.cache.slots}, which the shards divide.
@@ -80,7 +75,7 @@ public final class FetchSessions {
       return new Lookup(Errors.FETCH_SESSION_ID_NOT_FOUND, null, false);
     }
     if (keptPartitions + session.weight() + partitionsOf(request) > maxPartitions) {
-      return new Lookup(Errors.FETCH_SESSION_ID_NOT_FOUND, null, false); // it begins anew
+      return new Lookup(Errors.FETCH_SESSION_ID_NOT_FOUND, null, false); // forces a full fetch
     }
     keep(session);
     if (session.nextEpoch() != epoch) {
@@ -129,7 +124,8 @@ public final class FetchSessions {
     }
     int id;
     do {
-      // No two shards use the same id, so a client that reconnects to another one starts anew.
+      // Ids are unique across shards, so a client that reconnects to another shard starts a new
+      // session.
       int shards = share.placement().count();
       id = randomness.nextInt(Integer.MAX_VALUE / shards) * shards + share.index();
     } while (id == FetchMetadata.INVALID_SESSION_ID || sessions.containsKey(id));

@@ -6,7 +6,7 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchResponse;
 
-/** What a client wants of one partition, and what it was last told of it (KIP-227). */
+/** A partition in a fetch session: the client's position, and the offsets last sent to it (KIP-227). */
 final class FetchedPartition {
   private PartitionFetch position;
   private long toldHighWatermark = -1;
@@ -35,7 +35,7 @@ final class FetchedPartition {
             wanted.partitionMaxBytes());
   }
 
-  /** True if an incremental answer has to name this partition; remembers what it tells. */
+  /** Records the offsets in a response, and returns whether an incremental one must include them. */
   boolean noteTold(PartitionData answer) {
     boolean news =
         FetchResponse.recordsSize(answer) > 0
@@ -49,7 +49,7 @@ final class FetchedPartition {
     toldLastStableOffset = answer.lastStableOffset();
     toldLogStartOffset = answer.logStartOffset();
     if (answer.errorCode() != Errors.NONE.code()) {
-      toldHighWatermark = -1; // the end of an error is news as well
+      toldHighWatermark = -1; // so that the first response after the error is included too
     }
     return news;
   }

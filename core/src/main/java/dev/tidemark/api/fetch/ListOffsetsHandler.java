@@ -23,13 +23,9 @@ import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicR
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
-/**
- * ListOffsets: the first, the last, or the first offset from a point in time on (KIP-79, KIP-207,
- * KIP-734). Nothing is kept in remote storage, so the local log start is the log start and the
- * questions for remote offsets have the answer "none".
- */
+/** ListOffsets: the earliest or latest offset, or the first one at or after a timestamp (KIP-79, KIP-207, KIP-734). There is no tiered storage, so the local log start offset is the log start offset, and queries for remote offsets find none. */
 public final class ListOffsetsHandler implements RequestHandler {
-  /** So long a request may hold the shard at a time, but for its last look-up. */
+  /** A request yields the shard after the first lookup that ends beyond this time. */
   private static final long MAX_STEP_NS = 5_000_000;
 
   /** Bounds the background searches that a client can leave behind by disconnecting. */
@@ -48,7 +44,7 @@ public final class ListOffsetsHandler implements RequestHandler {
     new Run(request).proceed();
   }
 
-  /** The lookups of one request. Other events get their turn in between if there are many. */
+  /** The lookups of one request, which are spread over several events if there are many. */
   private final class Run {
     private final Request request;
     private final PendingResults pending;

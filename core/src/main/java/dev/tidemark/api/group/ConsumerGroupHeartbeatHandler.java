@@ -11,7 +11,7 @@ import dev.tidemark.network.RequestHandler;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** ConsumerGroupHeartbeat: joins, keeps, changes and leaves a consumer group (KIP-848). */
+/** ConsumerGroupHeartbeat: joins or leaves a consumer group, or maintains the membership (KIP-848). */
 public final class ConsumerGroupHeartbeatHandler implements RequestHandler {
   private static final short LAST_VERSION_WITH_IDS_OF_THE_BROKER = 0;
   private static final int JOIN = 0;
@@ -20,7 +20,7 @@ public final class ConsumerGroupHeartbeatHandler implements RequestHandler {
   private final MetadataView view;
   private final Randomness randomness;
 
-  /** {@code randomness} gives the ids of members that come without one. */
+  /** {@code randomness} generates the ids of members that join without one. */
   public ConsumerGroupHeartbeatHandler(
       GroupCoordination groups, MetadataView view, Randomness randomness) {
     this.groups = groups;
@@ -43,7 +43,7 @@ public final class ConsumerGroupHeartbeatHandler implements RequestHandler {
     if (request.version() <= LAST_VERSION_WITH_IDS_OF_THE_BROKER
         && data.memberEpoch() == JOIN
         && data.memberId().isEmpty()) {
-      // The coordinator would draw one that no seed repeats.
+      // The coordinator would generate a random id that a simulation seed cannot reproduce.
       data.setMemberId(RandomIds.next(randomness).toString());
     }
     GroupResponder.whenDone(

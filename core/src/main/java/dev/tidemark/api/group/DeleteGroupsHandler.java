@@ -7,7 +7,7 @@ import java.util.List;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 
-/** DeleteGroups: forgets empty groups and their offsets. */
+/** DeleteGroups: deletes empty groups and their offsets. */
 public final class DeleteGroupsHandler implements RequestHandler {
   private final GroupCoordination groups;
 

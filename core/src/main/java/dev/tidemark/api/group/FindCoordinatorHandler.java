@@ -20,10 +20,7 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/**
- * FindCoordinator: the leader of the partition of a group or transactional id; several at once
- * (KIP-699).
- */
+/** FindCoordinator: the leader of the partition that owns a group or transactional id. Supports batched keys (KIP-699). */
 public final class FindCoordinatorHandler implements RequestHandler {
   private static final short FIRST_VERSION_WITH_SEVERAL = 4;
 
@@ -73,7 +70,7 @@ public final class FindCoordinatorHandler implements RequestHandler {
 
   private void answer(Request request, FindCoordinatorRequestData data) {
     if (data.keyType() == CoordinatorType.GROUP.id()) {
-      groups.warmUp(); // whoever asks comes with a group next
+      groups.warmUp(); // a group request is likely to follow
     }
     ListenerName listener = request.client().listenerName();
     FindCoordinatorResponseData response = new FindCoordinatorResponseData();

@@ -7,11 +7,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Answers requests with what the group coordinator's futures bring, on the data shard. */
+/** Completes requests with the results of the group coordinator's futures, on the data shard. */
 final class GroupResponder {
   private GroupResponder() {}
 
-  /** Answers once {@code future} is done; {@code response} makes the answer of its result. */
+  /** Responds once {@code future} completes; {@code response} converts its result. */
   static <T> void whenDone(
       Request request, CompletableFuture<T> future, Function<T, ApiMessage> response) {
     afterwards(request, future, result -> request.answer(response.apply(result)));
@@ -21,9 +21,9 @@ final class GroupResponder {
     whenDone(request, future, result -> result);
   }
 
-  /** Goes on with the request once {@code future} has a result, or fails it. */
+  /** Runs {@code step} with the result of {@code future}, or fails the request. */
   static <T> void afterwards(Request request, CompletableFuture<T> future, Consumer<T> step) {
-    // The future of this is not needed: a failure of the answer itself is the connection's matter.
+    // The returned future is not needed: the connection handles a failure to respond.
     var unused =
         future.whenComplete(
             (result, failure) -> {
@@ -35,7 +35,7 @@ final class GroupResponder {
             });
   }
 
-  /** What a future failed with. */
+  /** Unwraps a CompletionException. */
   static Throwable cause(Throwable failure) {
     Throwable cause = failure.getCause();
     return failure instanceof CompletionException && cause != null ? cause : failure;

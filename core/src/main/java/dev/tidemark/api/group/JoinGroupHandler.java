@@ -14,16 +14,14 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.JoinGroupResponse;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
-/** JoinGroup: a member of a classic group asks in; answered when the group is complete. */
+/** JoinGroup: a member joins a classic group. The response waits until all members have joined. */
 public final class JoinGroupHandler implements RequestHandler {
   private static final int MAX_DYNAMIC_IDS = 1_000;
   private static final int UUID_CHARS = 36;
 
   private final GroupCoordination groups;
 
-  /**
-   * The ends of the latest ids for dynamic members. The coordinator throws if a static one has one.
-   */
+  /** The UUID suffixes of recent dynamic member ids. The coordinator throws if a static member uses one. */
   private final Set<String> dynamicIds = new LinkedHashSet<>();
 
   public JoinGroupHandler(GroupCoordination groups) {
@@ -67,7 +65,7 @@ public final class JoinGroupHandler implements RequestHandler {
     if (instanceId != null && dynamicIds.contains(end(data.memberId()))) {
       throw Errors.UNKNOWN_MEMBER_ID.exception();
     }
-    // The coordinator makes a member's id from one of these and a UUID.
+    // The coordinator builds a member id from one of these and a UUID.
     String prefix = instanceId == null ? request.header().clientId() : instanceId;
     if (!RequestText.fits(prefix + "-" + new UUID(0, 0))) {
       throw new InvalidRequestException(

@@ -6,7 +6,7 @@ import dev.tidemark.network.RequestHandler;
 import org.apache.kafka.common.requests.LeaveGroupRequest;
 import org.apache.kafka.common.requests.LeaveGroupResponse;
 
-/** LeaveGroup: one or several members of a classic group go (KIP-345). */
+/** LeaveGroup: one or more members leave a classic group (KIP-345). */
 public final class LeaveGroupHandler implements RequestHandler {
   private final GroupCoordination groups;
 

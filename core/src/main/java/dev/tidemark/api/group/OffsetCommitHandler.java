@@ -15,10 +15,7 @@ import org.apache.kafka.common.requests.OffsetCommitResponse;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.image.TopicImage;
 
-/**
- * OffsetCommit: by topic name, or by topic id from version 10 on. What is not in the metadata is
- * refused here; the coordinator gets the rest, with both name and id in every version.
- */
+/** OffsetCommit: by topic name, or by topic id from version 10 on. Unknown topics and partitions are rejected here. The coordinator gets the rest, with both name and id in every version. */
 public final class OffsetCommitHandler implements RequestHandler {
   private final GroupCoordination groups;
   private final MetadataView view;

@@ -15,7 +15,7 @@ import org.apache.kafka.common.requests.OffsetDeleteResponse;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.image.TopicImage;
 
-/** OffsetDelete: forgets single offsets of a group (KIP-496). */
+/** OffsetDelete: deletes individual offsets of a group (KIP-496). */
 public final class OffsetDeleteHandler implements RequestHandler {
   private final GroupCoordination groups;
   private final MetadataView view;

@@ -19,14 +19,11 @@ import org.apache.kafka.common.requests.OffsetFetchRequest;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 import org.apache.kafka.image.TopicImage;
 
-/**
- * OffsetFetch: of several groups at once (KIP-709), by topic name, or by topic id from version 10
- * on.
- */
+/** OffsetFetch: the offsets of one or more groups (KIP-709), by topic name, or by topic id from version 10 on. */
 public final class OffsetFetchHandler implements RequestHandler {
   private static final int NO_LEADER_EPOCH = -1;
 
-  /** Each repetition costs the client a few bytes and may return all offsets of a group. */
+  /** Each duplicate costs the client a few bytes and may return all offsets of a group. */
   private static final int MAX_REPEATED_GROUPS = 16;
 
   private final GroupCoordination groups;
@@ -98,14 +95,14 @@ public final class OffsetFetchHandler implements RequestHandler {
     }
   }
 
-  /** One group that is refused is no reason to refuse the others of the request. */
+  /** Turns a failure into the group's own error, so that the request's other groups still succeed. */
   private static OffsetFetchResponseGroup failed(
       Request request, OffsetFetchRequestGroup group, Throwable failure) {
     return OffsetFetchResponse.groupError(
         group, Errors.forException(GroupResponder.cause(failure)), request.version());
   }
 
-  /** Gives the topics their names; those that have none are put into {@code unknown}. */
+  /** Resolves topic ids to names, and adds the topics that do not exist to {@code unknown}. */
   private List<OffsetFetchRequestTopics> resolve(
       List<OffsetFetchRequestTopics> topics, List<OffsetFetchResponseTopics> unknown) {
     List<OffsetFetchRequestTopics> known = new ArrayList<>();
@@ -145,7 +142,7 @@ public final class OffsetFetchHandler implements RequestHandler {
     List<OffsetFetchResponseTopics> topics = new ArrayList<>();
     for (OffsetFetchResponseTopics topic : fetched.topics()) {
       TopicImage image = view.image().topics().getTopic(topic.name());
-      if (image != null) { // a deleted topic has no id by which it could be told
+      if (image != null) { // a deleted topic has no id to report
         topics.add(topic.setTopicId(image.id()));
       }
     }

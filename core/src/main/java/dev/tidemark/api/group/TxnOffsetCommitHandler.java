@@ -15,10 +15,7 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.image.TopicsImage;
 
-/**
- * TxnOffsetCommit: offsets that take effect with their transaction (KIP-98, KIP-447). Topics come
- * by name, or by id from version 6 on; the coordinator gets both.
- */
+/** TxnOffsetCommit: offsets that take effect with their transaction (KIP-98, KIP-447). Topics are identified by name, or by id from version 6 on; the coordinator gets both. */
 public final class TxnOffsetCommitHandler implements RequestHandler {
   private static final short FIRST_VERSION_THAT_RETRIES_A_LOAD = 2;
 
@@ -46,7 +43,8 @@ public final class TxnOffsetCommitHandler implements RequestHandler {
       return;
     }
     if (data.producerId() < 0 || data.producerEpoch() < 0) {
-      // No batch can have them, and the coordinator would take that for a failure of its log.
+      // No batch can have negative values, and the coordinator would mistake that for a log
+      // failure.
       throw (data.producerId() < 0
               ? Errors.INVALID_PRODUCER_ID_MAPPING
               : Errors.INVALID_PRODUCER_EPOCH)

@@ -11,7 +11,7 @@ import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** The answer to one Produce request while it is put together and waits for acknowledgement. */
+/** Collects the results of one Produce request, and delays its response until they are acknowledged. */
 final class DelayedProduce {
   private static final short ACKS_NONE = 0;
 
@@ -35,7 +35,7 @@ final class DelayedProduce {
     this.leaders = leaders;
   }
 
-  /** Runs {@code action} when the request's timeout has passed, but not within {@code minMs}. */
+  /** Runs {@code action} after the request's timeout, but no sooner than {@code minMs}. */
   Timers.Timer whenOverdue(long minMs, Runnable action) {
     return timers.schedule(Math.max(minMs, timeoutMs), action);
   }
@@ -47,11 +47,11 @@ final class DelayedProduce {
     return topic.partitionResponses();
   }
 
-  /** Notes a result that was entered in its topic's list. */
+  /** Records a result that the caller has added to its topic's list. */
   void onResult(PartitionProduceResponse partition, boolean awaitsAck) {
     if (awaitsAck) {
       waitingPartitions++;
-      partition.setErrorCode(Errors.REQUEST_TIMED_OUT.code()); // unless acknowledged before
+      partition.setErrorCode(Errors.REQUEST_TIMED_OUT.code()); // unless it is acknowledged in time
     }
   }
 
@@ -69,7 +69,7 @@ final class DelayedProduce {
     }
   }
 
-  /** All partitions are dealt with: answers now, or when the last one is acknowledged. */
+  /** Called after the last append. Responds now, or once all partitions are acknowledged. */
   void allAppended() {
     allAppended = true;
     if (acks == ACKS_NONE) {
@@ -81,7 +81,7 @@ final class DelayedProduce {
     }
   }
 
-  /** The last acknowledgement and the time-out may both come: the first one answers. */
+  /** The last acknowledgement can race with the timeout; only the first responds. */
   private void answerOnce() {
     if (!answered) {
       answered = true;
@@ -90,7 +90,7 @@ final class DelayedProduce {
     }
   }
 
-  /** A client that asked for no answer learns of an error by losing its connection, as in Kafka. */
+  /** With acks=0, an error is signaled by closing the connection, as in Kafka. */
   private void answerNothing() {
     for (TopicProduceResponse failed : response.responses()) {
       for (PartitionProduceResponse partition : failed.partitionResponses()) {

@@ -12,7 +12,7 @@ import org.apache.kafka.common.message.DescribeProducersRequestData.TopicRequest
 import org.apache.kafka.common.message.DescribeProducersResponseData;
 import org.apache.kafka.common.message.DescribeProducersResponseData.TopicResponse;
 
-/** DescribeProducers: the idempotent producers that partitions know (KIP-664). */
+/** DescribeProducers: the active idempotent producers of each partition (KIP-664). */
 public final class DescribeProducersHandler implements RequestHandler {
   private final PartitionRouter router;
 
@@ -27,7 +27,7 @@ public final class DescribeProducersHandler implements RequestHandler {
     Set<String> seen = new HashSet<>();
     for (TopicRequest topic : request.data(DescribeProducersRequestData.class).topics()) {
       if (!seen.add(topic.name())) {
-        continue; // told once, like each partition: else few bytes asked for a huge answer
+        continue; // skip duplicates, or a few bytes could request a huge response
       }
       TopicResponse result = new TopicResponse().setName(topic.name());
       for (int partition : new LinkedHashSet<>(topic.partitionIndexes())) {

@@ -9,7 +9,7 @@ import dev.tidemark.transaction.WriteVerifier;
 import org.apache.kafka.common.errors.InvalidRequiredAcksException;
 import org.apache.kafka.common.message.ProduceRequestData;
 
-/** Produce: appends each partition's batch and acknowledges as the client asked. */
+/** Produce: appends each partition's batch, and responds as the request's acks require. */
 public final class ProduceHandler implements RequestHandler {
   private final PartitionRouter router;
   private final WriteVerifier verifier;
@@ -29,7 +29,7 @@ public final class ProduceHandler implements RequestHandler {
     ProduceRequestData data = request.data(ProduceRequestData.class);
     short acks = data.acks();
     if (acks < -1 || acks > 1) {
-      request.fail(new InvalidRequiredAcksException("acks is " + acks + "; valid are -1, 0 and 1"));
+      request.fail(new InvalidRequiredAcksException("acks is " + acks + "; it must be -1, 0 or 1"));
       return;
     }
     DelayedProduce answer = new DelayedProduce(request, acks, data.timeoutMs(), timers, leaders);

@@ -27,18 +27,13 @@ import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceRespo
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The batches of one Produce request on their way into the logs. Those of other shards are handed
- * over first; those of this shard are appended one after the other. Where one takes long to check,
- * because it inflates far, changes its codec or follows very many records, that is done in the
- * background and the connection's later batches wait for it; nobody else does.
- */
+/** Appends the batches of one Produce request. Those for other shards are handed off first, and then this shard's are appended in order. A batch is validated in the background if it decompresses to a large size, changes its codec or follows very many records. Only the same connection's later batches wait for it. */
 final class ProduceRun {
   private static final short FIRST_VERSION_WITH_ZSTD = 7;
   private static final short FIRST_VERSION_WITH_TOPIC_ID = 13;
   private static final String ADMIN_CLIENT_ID = "__admin_client";
 
-  // How far a request's batches may inflate on the shard: some milliseconds at most.
+  // How many bytes a request may decompress on the shard: a few milliseconds of work at most.
   private static final int SHARD_GROWTH = 16;
   private static final long SHARD_AT_LEAST_BYTES = 256 << 10;
   private static final long SHARD_AT_MOST_BYTES = 4 << 20;
@@ -58,7 +53,8 @@ final class ProduceRun {
     this.router = router;
     ProduceRequestData data = request.data(ProduceRequestData.class);
     long shardBytes = Math.max(SHARD_AT_LEAST_BYTES, (long) request.sizeInBytes() * SHARD_GROWTH);
-    // A commit must not outlive its records, so a transaction's writes always wait for the ISR.
+    // A commit must not survive without its records, so transactional writes always wait for the
+    // ISR.
     short acks = data.transactionalId() != null && data.acks() == 1 ? -1 : data.acks();
     this.options =
         new ProduceOptions(
@@ -69,7 +65,7 @@ final class ProduceRun {
             InflationBudget.ofRequest(request.sizeInBytes()));
   }
 
-  /** The connection's later requests wait for a verification too, so batches keep their order. */
+  /** The connection's later requests wait for a verification too, so that batches stay in order. */
   void start(WriteVerifier verifier) {
     ProduceRequestData data = request.data(ProduceRequestData.class);
     if (data.transactionalId() != null) {
@@ -165,7 +161,7 @@ final class ProduceRun {
     }
   }
 
-  /** Enters the outcome of one append in the response. */
+  /** Adds the outcome of one append to the response. */
   private final class Outcome implements AppendListener {
     private final ProduceBatch batch;
     private final boolean isLocal;

@@ -21,10 +21,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Verifies, with one call to the coordinator, all partitions in which a Produce request would begin
- * a transaction.
- */
+/** Verifies, in one call to the coordinator, all partitions in which a Produce request would start a transaction. */
 final class ProduceVerification {
   /** Kafka applies no timeout here, so clients that send a very short one must still succeed. */
   private static final long MIN_TIMEOUT_MS = 1_000;
@@ -52,7 +49,7 @@ final class ProduceVerification {
     this.router = router;
   }
 
-  /** Notes one partition of the request. Malformed records are left to the append's validation. */
+  /** Adds one partition of the request. Malformed records are left to the append's validation. */
   void add(TopicPartition partition, @Nullable ByteBuffer records) {
     if (records == null || records.remaining() < BatchHeader.SIZE) {
       return;
@@ -77,7 +74,7 @@ final class ProduceVerification {
    * Returns false if there is nothing to wait for; otherwise {@code done} runs in a later event.
    */
   boolean start(WriteVerifier verifier, Runnable done, Consumer<RuntimeException> onFailure) {
-    missingGuards = transactional.size() + 1; // the last one is the end of the loop
+    missingGuards = transactional.size() + 1; // one extra, for the end of the loop
     for (TopicPartition partition : transactional) {
       router.guardTransaction(
           partition,

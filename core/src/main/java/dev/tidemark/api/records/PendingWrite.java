@@ -21,11 +21,11 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/** One write of {@link RecordAccess}, from the append to the acknowledgement with its position. */
+/** One write through {@link RecordAccess}, from the append until it is acknowledged with its position. */
 final class PendingWrite implements AppendListener {
   private static final long RETRY_BACKOFF_MS = 20;
 
-  /** The metadata of a topic that was just created may be on the way. */
+  /** The metadata of a new topic may not have arrived yet. */
   private static final int UNKNOWN_TOPIC_RETRIES = 3;
 
   private final int nodeId;
@@ -68,7 +68,7 @@ final class PendingWrite implements AppendListener {
                     appended == null
                         ? new Rejected(
                             Errors.LEADER_NOT_AVAILABLE,
-                            "No leader accepted the write in time, and nothing was written. Retry, or ask another broker.")
+                            "No leader accepted the write in time, and nothing was written. Retry, or use another broker.")
                         : unknownOutcome(Errors.REQUEST_TIMED_OUT)));
     append();
   }
@@ -104,7 +104,7 @@ final class PendingWrite implements AppendListener {
     }
   }
 
-  /** Takes the position now: after a failover, another record may have the offset. */
+  /** Reads the position at once, since after a failover another record may have this offset. */
   private void onAppended(long baseOffset, boolean awaitsAck) {
     long lastOffset =
         baseOffset
@@ -151,7 +151,7 @@ final class PendingWrite implements AppendListener {
     }
   }
 
-  /** Not a redirect, which a client would follow and so write the records twice. */
+  /** An error rather than a redirect, which a client would follow and so write the records twice. */
   private static Rejected unknownOutcome(Errors error) {
     return new Rejected(
         error,

@@ -19,10 +19,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Reads and writes that the Kafka protocol has no fields for. Call it on its data shard. Each
- * callback runs once on that shard, possibly within the call, and must not start another operation.
- */
+/** Reads and writes with options that the Kafka protocol cannot express. Call it on its data shard. Each callback runs once on that shard, possibly within the call, and must not start another operation. */
 public final class RecordAccess {
   private static final Logger LOG = LoggerFactory.getLogger(RecordAccess.class);
 

@@ -45,7 +45,7 @@ public final class InitProducerIdHandler implements RequestHandler {
     }
   }
 
-  /** An id without an epoch, or the other way round, is none; nor is an empty transactional id. */
+  /** True for a producer id without an epoch or vice versa, and for an empty transactional id. */
   private static boolean isIncomplete(InitProducerIdRequestData data) {
     boolean hasId = data.producerId() != NONE;
     boolean hasEpoch = data.producerEpoch() != NONE;

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class ListTransactionsHandler implements RequestHandler {
   private static final String QUEUE = "transaction-patterns";
 
-  /** Other requests' patterns get their turn after so many steps of matching. */
+  /** A background task yields to other requests after this many matching steps. */
   private static final long STEPS_PER_TASK = 1_000_000;
 
   private final TransactionCoordinator coordinator;
@@ -54,7 +54,7 @@ public final class ListTransactionsHandler implements RequestHandler {
     }
   }
 
-  /** Removes the ids that do not match from a response, in as many background tasks as it takes. */
+  /** Filters a response by a pattern of transactional ids, in as many background tasks as needed. */
   private final class Matching {
     private final Request request;
     private final String regex;

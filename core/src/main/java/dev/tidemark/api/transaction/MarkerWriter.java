@@ -19,7 +19,7 @@ public final class MarkerWriter {
     this.groups = groups;
   }
 
-  /** Calls back once the marker is committed, or cannot be promised to be. */
+  /** Calls back once the marker is committed, or with an error if that cannot be guaranteed. */
   public void write(TransactionMarker marker, Consumer<Errors> done) {
     if (!marker.partition().topic().equals(Topic.GROUP_METADATA_TOPIC_NAME)) {
       router.appendMarker(marker, done);

@@ -21,10 +21,10 @@ import org.apache.kafka.metadata.BrokerRegistration;
 
 /** WriteTxnMarkers: from coordinators, and from an operator who aborts a hanging transaction. */
 public final class WriteTxnMarkersHandler implements RequestHandler {
-  /** A stalled partition holds up the other markers of its coordinator for at most this long. */
+  /** A stalled partition delays its coordinator's other markers for at most this long. */
   private static final long TIMEOUT_MS = 5_000;
 
-  /** Each is an append on the data shard. A coordinator sends at most a tenth as many. */
+  /** Each marker is an append on the data shard. A coordinator sends at most a tenth as many. */
   private static final int MAX_MARKERS = 10_000;
 
   private final MarkerWriter writer;
@@ -75,7 +75,7 @@ public final class WriteTxnMarkersHandler implements RequestHandler {
     response.countDown();
   }
 
-  /** Rejects a request that a later one of the same coordinator has overtaken. */
+  /** Returns false if the sender's broker epoch is stale, or a later request has overtaken this one. */
   private boolean admit(Sender sender) {
     BrokerRegistration broker = view.image().cluster().broker(sender.brokerId());
     Sender last = newest.get(sender.brokerId());
@@ -94,7 +94,7 @@ public final class WriteTxnMarkersHandler implements RequestHandler {
     private final Request request;
     private final Map<Long, Map<TopicPartition, Errors>> results = new LinkedHashMap<>();
     private final Timers.Timer timeout = timers.schedule(TIMEOUT_MS, this::send);
-    private int missing = 1; // until all are started
+    private int missing = 1; // one extra, until all writes have started
     private boolean sent;
 
     Response(Request request) {

@@ -5,7 +5,7 @@ import dev.tidemark.replica.PartitionFollower;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** A follower in the care of a fetcher, and what the leader's session knows of it. */
+/** A fetcher's state for one follower, including the position that the leader's session holds. */
 final class FetchedFollower {
   private static final long FIRST_BACKOFF_MS = 5;
   private static final int MAX_DOUBLINGS = 20;
@@ -13,13 +13,13 @@ final class FetchedFollower {
   final PartitionFollower follower;
   final PartitionKey key;
 
-  /** The position that the session at the leader holds; null when it is not in the session. */
+  /** The position last sent to the leader; null if the partition is not in the session. */
   @Nullable FetchPosition told;
 
-  /** Something was asked or is waited for that ends by an event of its own. */
+  /** Whether a backoff or a ListOffsets request is pending, whose completion resumes the follower. */
   boolean resting;
 
-  /** Which question for offsets an answer or a timer is about. */
+  /** Identifies the current ListOffsets request to responses and timers. */
   long questionNumber;
 
   /** Consecutive responses from a leader that has not applied its election yet. */
@@ -30,7 +30,7 @@ final class FetchedFollower {
     this.key = PartitionKey.of(follower.log().id());
   }
 
-  /** True when the leader has to be told where it is; a new high watermark alone can wait. */
+  /** Whether the position must be sent to the leader. A change of only the high watermark can wait. */
   boolean hasNews() {
     FetchPosition known = told;
     if (known == null) {

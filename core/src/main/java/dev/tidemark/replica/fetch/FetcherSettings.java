@@ -1,14 +1,14 @@
 package dev.tidemark.replica.fetch;
 
 /**
- * How followers fetch.
+ * The config of a replica fetcher.
  *
  * @param maxWaitMs {@code replica.fetch.wait.max.ms}: how long a leader may wait for data
- * @param minBytes {@code replica.fetch.min.bytes}: it need not wait for more
- * @param maxBytes {@code replica.fetch.response.max.bytes}: of one answer, but for a first batch
- * @param partitionMaxBytes {@code replica.fetch.max.bytes}: of one partition, likewise
- * @param backoffMs {@code replica.fetch.backoff.ms}: the pause after something went wrong
- * @param timeoutMs {@code replica.socket.timeout.ms}: an answer that takes longer is given up
+ * @param minBytes {@code replica.fetch.min.bytes}: how much data ends that wait
+ * @param maxBytes {@code replica.fetch.response.max.bytes}: the limit per response, which a first batch may exceed
+ * @param partitionMaxBytes {@code replica.fetch.max.bytes}: the same limit per partition
+ * @param backoffMs {@code replica.fetch.backoff.ms}: the backoff after an error
+ * @param timeoutMs {@code replica.socket.timeout.ms}: the request timeout
  */
 public record FetcherSettings(
     int maxWaitMs,

@@ -26,14 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches for all followers of one shard from one broker that leads them: one fetch in flight, the
- * next one leaves when its answer has been taken in. Its cost goes by what changed, not by how many
- * partitions there are. Owned by the shard.
+ * Fetches from one leader broker for all of a shard's followers of that broker. One request is in flight at a time, and the next is sent once the response has been processed. The cost of a fetch depends on the number of changed partitions, not on the total. Owned by the shard.
  *
- * <p>A follower that cannot go on leaves the session until it can, so that the leader does not send
- * the same again: after an error for a while, while it asks for offsets, while it syncs, while its
- * quota is used up. Syncs take a moment only, and the leader is told of their end by the next
- * fetch; so while one runs no fetch goes out that would wait at the leader for data.
+ * <p>A follower that cannot proceed leaves the session, so that the leader does not resend the same data. That applies during a backoff, a ListOffsets request, a sync or throttling. Syncs are short, and the next fetch reports their completion, so no fetch that would wait at the leader is sent while one is running.
  */
 public final class FollowerFetcher {
   private static final Logger LOG = LoggerFactory.getLogger(FollowerFetcher.class);
@@ -48,7 +43,7 @@ public final class FollowerFetcher {
   private final HeldFollowers held;
   private Timers.@Nullable Timer timeout;
 
-  /** Which fetch an answer or a timer is about. */
+  /** Identifies the current fetch to responses and timers. */
   private long fetchNumber;
 
   private boolean inFlight;
@@ -56,7 +51,7 @@ public final class FollowerFetcher {
   private boolean sessionLostBefore;
   private boolean stopped;
 
-  /** Begins without followers. */
+  /** Creates a fetcher without followers. */
   public FollowerFetcher(
       int leaderId,
       FetcherSettings settings,
@@ -80,12 +75,12 @@ public final class FollowerFetcher {
     return followers.isEmpty();
   }
 
-  /** Fetches for a follower of this leader from now on. */
+  /** Starts fetching for a follower of this leader. */
   public void add(PartitionFollower follower) {
     add(List.of(follower));
   }
 
-  /** Fetches for these followers of this leader from now on. */
+  /** Starts fetching for several followers of this leader. */
   public void add(List<PartitionFollower> some) {
     some.forEach(this::take);
     proceed();
@@ -101,7 +96,7 @@ public final class FollowerFetcher {
     settle(added, follower.step());
   }
 
-  /** Fetches for it no more: it follows somebody else, or its role has ended. */
+  /** Stops fetching for a follower whose leader has changed or whose role has ended. */
   public void remove(PartitionFollower follower) {
     FetchedFollower found = followers.get(PartitionKey.of(follower.log().id()));
     if (found != null && found.follower == follower) {
@@ -152,7 +147,7 @@ public final class FollowerFetcher {
     }
   }
 
-  /** The followers whose quota is used up are not fetched for. */
+  /** Removes the throttled followers from the session when the quota is exceeded. */
   private void holdBack() {
     if (held.begins()) {
       session.wanted().stream().filter(held::takes).forEach(session::forget);
@@ -184,7 +179,7 @@ public final class FollowerFetcher {
   private void onTimeout(long number) {
     if (number == fetchNumber && inFlight) {
       connection.drop();
-      onFailure("no answer for " + settings.timeoutMs() + " ms");
+      onFailure("no response within " + settings.timeoutMs() + " ms");
     }
   }
 
@@ -197,7 +192,7 @@ public final class FollowerFetcher {
 
   private void onFailure(String why) {
     LOG.warn(
-        "Fetch from broker {} failed: {}; again in {} ms", leaderId, why, settings.backoffMs());
+        "Fetch from broker {} failed: {}; retrying in {} ms", leaderId, why, settings.backoffMs());
     endFetch();
     session.restart();
     pause();
@@ -221,7 +216,7 @@ public final class FollowerFetcher {
             });
   }
 
-  // --- hearing ---
+  // --- responses ---
 
   private void onReply(long number, Errors error, @Nullable FetchResponseData response) {
     if (number != fetchNumber || !inFlight) {
@@ -245,7 +240,7 @@ public final class FollowerFetcher {
       onFailure(error.message());
       return;
     }
-    LOG.info("Fetch session at broker {} begins anew: {}", leaderId, error);
+    LOG.info("Starting a new fetch session with broker {}: {}", leaderId, error);
     sessionLostBefore = true;
     endFetch();
     session.lost();
@@ -300,7 +295,7 @@ public final class FollowerFetcher {
     return step == FollowerStep.FETCH ? FollowerStep.BACK_OFF : step;
   }
 
-  // --- what each needs ---
+  // --- follower steps ---
 
   private void settle(FetchedFollower one, FollowerStep step) {
     if (step != FollowerStep.AWAIT_SYNC) {
@@ -319,7 +314,7 @@ public final class FollowerFetcher {
       case BACK_OFF -> backOff(one);
       case ASK_OFFSETS -> askOffsets(one);
       default -> {
-        // It waits for metadata or its quota, or is at its end: whoever owns it comes back.
+        // The follower waits for metadata or its quota, or has stopped. A callback resumes it.
       }
     }
   }

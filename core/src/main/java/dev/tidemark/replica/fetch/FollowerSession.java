@@ -17,11 +17,7 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.requests.FetchMetadata;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The follower's side of an incremental fetch session (KIP-227): the leader remembers what was
- * asked, so a request names only partitions whose position changed or that are not wanted any more.
- * A leader without room for a session gets all of them each time.
- */
+/** The follower's side of an incremental fetch session (KIP-227). The leader caches the requested partitions, so a request lists only those whose position changed or that were removed. If the leader creates no session, every request lists all partitions. */
 final class FollowerSession {
   private final int partitionMaxBytes;
   private final Map<PartitionKey, FetchedFollower> wanted = new LinkedHashMap<>();
@@ -38,17 +34,17 @@ final class FollowerSession {
     return wanted.isEmpty();
   }
 
-  /** All that are wanted, in the order in which they came. */
+  /** The partitions to fetch, in the order in which they were added. */
   List<FetchedFollower> wanted() {
     return List.copyOf(wanted.values());
   }
 
-  /** True when the leader's session does not yet know all that it should. */
+  /** Whether any position has yet to be sent to the leader. */
   boolean hasNews() {
     return !news.isEmpty();
   }
 
-  /** Fetches for this follower from now on, from where it is now. */
+  /** Adds a follower to the session, or updates its position. */
   void want(FetchedFollower follower) {
     wanted.put(follower.key, follower);
     unwanted.remove(follower.key);
@@ -57,7 +53,7 @@ final class FollowerSession {
     }
   }
 
-  /** Fetches for it no more, until it is wanted again. */
+  /** Removes a follower from the session. */
   void forget(FetchedFollower follower) {
     if (wanted.remove(follower.key) != null && follower.told != null) {
       unwanted.put(follower.key, follower.follower.log().id());
@@ -66,23 +62,23 @@ final class FollowerSession {
     follower.told = null;
   }
 
-  /** The one that an answer is about; null when it is not wanted any more. */
+  /** The follower for a partition of a response; null if it has left the session. */
   @Nullable FetchedFollower find(Uuid topicId, int partition) {
     FetchedFollower found = wanted.get(new PartitionKey(topicId, partition));
     return found == null || found.told == null ? null : found;
   }
 
-  /** Fills in the next request; with its answer or its end the session goes on. */
+  /** Fills in the next request. The session advances when that request completes or fails. */
   void fill(FetchRequestData request) {
     if (request.replicaState().replicaEpoch() != brokerEpoch) {
       brokerEpoch = request.replicaState().replicaEpoch();
-      restart(); // what the leader remembers of another registration lets nobody into an ISR
+      restart(); // positions cached under an old broker epoch cannot bring a follower into the ISR
     }
     request.setSessionId(next.sessionId()).setSessionEpoch(next.epoch());
     Map<Uuid, FetchTopic> topics = new LinkedHashMap<>();
     for (FetchedFollower one : next.isFull() ? wanted.values() : news) {
       if (one.follower.step() != FollowerStep.FETCH) {
-        continue; // its settings changed meanwhile; it calls for attention
+        continue; // its config has changed meanwhile; its step listener will run
       }
       FetchPosition position = one.follower.position();
       one.told = position;
@@ -124,7 +120,7 @@ final class FollowerSession {
     return topics;
   }
 
-  /** A request was answered without an error of the whole. */
+  /** Advances the session after a response without a top-level error. */
   void onAnswered(FetchResponseData response) {
     if (response.sessionId() == FetchMetadata.INVALID_SESSION_ID) {
       restart();
@@ -136,7 +132,7 @@ final class FollowerSession {
     }
   }
 
-  /** Nobody knows what the leader knows: the next request names all. */
+  /** Makes the next request a full one, because the state of the leader's session is unknown. */
   void restart() {
     next =
         next.sessionId() == FetchMetadata.INVALID_SESSION_ID
@@ -146,7 +142,7 @@ final class FollowerSession {
     news.addAll(wanted.values());
   }
 
-  /** The leader knows no such session. */
+  /** The leader does not know this session. */
   void lost() {
     restart();
     next = FetchMetadata.INITIAL;

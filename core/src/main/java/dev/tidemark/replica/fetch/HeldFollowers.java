@@ -9,11 +9,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The followers that a fetcher leaves out of its fetches while their quota is used up. A timer ends
- * that when the quota is free, and from time to time before, for it may have been changed. Owned by
- * the shard.
- */
+/** The followers that a fetcher omits from its requests while the quota is exceeded. A timer releases them when the throttle time ends, or earlier to check whether the quota has changed. Owned by the shard. */
 final class HeldFollowers {
   private final FollowerThrottle throttle;
   private final ReplicaContext context;
@@ -23,9 +19,11 @@ final class HeldFollowers {
   private Timers.@Nullable Timer timer;
 
   /**
-   * @param lookAgainMs so long followers are held at most before it is looked at anew, at least 1
-   * @param whenFree takes those that are held no more
-   */
+ * Creates an empty set.
+ *
+ * @param lookAgainMs the longest wait before the quota is checked again, at least 1
+ * @param whenFree receives the released followers
+ */
   HeldFollowers(
       FollowerThrottle throttle,
       ReplicaContext context,
@@ -37,12 +35,12 @@ final class HeldFollowers {
     this.whenFree = whenFree;
   }
 
-  /** Counts what was fetched for a follower. */
+  /** Counts the bytes fetched for a follower. */
   void record(FetchedFollower one, long bytes) {
     throttle.record(one.follower, context.clock().monotonicMs(), bytes);
   }
 
-  /** True when the quota is found used up now, and was not before: all are to be looked at. */
+  /** Starts throttling if the quota is newly exceeded. Returns true if so; the caller must then check all followers. */
   boolean begins() {
     if (timer != null) {
       return false;
@@ -54,7 +52,7 @@ final class HeldFollowers {
     return freeInMs > 0;
   }
 
-  /** True of a follower that has to wait, which is handed back later. */
+  /** Returns true if the follower must wait, in which case it is released later. */
   boolean takes(FetchedFollower one) {
     boolean waits = timer != null && throttle.holds(one.follower);
     if (waits) {

@@ -5,32 +5,29 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The way to one broker that leads partitions. Answers come on the caller's shard, later than the
- * call, each at most once. Not promised: that an answer comes at all.
- */
+/** A connection to one leader broker. Each callback runs at most once, on the caller's shard, after the call has returned. It may never run. */
 public interface LeaderConnection {
-  /** Sends a fetch; connects if need be. */
+  /** Sends a Fetch request, connecting first if necessary. */
   void fetch(FetchRequestData request, FetchReply reply);
 
-  /** Asks where a partition's log starts and ends there (ListOffsets as a replica). */
+  /** Gets a partition's log start and end offsets from the leader (ListOffsets as a replica). */
   void askOffsets(OffsetsQuestion question, OffsetsReply reply);
 
-  /** Drops the connection: an answer that is still to come is not wanted any more. */
+  /** Closes the connection and abandons any outstanding response. */
   void drop();
 
-  /** Hears the end of a fetch. */
+  /** Receives the outcome of a fetch. */
   @FunctionalInterface
   interface FetchReply {
     /**
-     * Buffers in the response may be used within the call only.
-     *
-     * @param response null if and only if there is an {@code error}, one of transport
-     */
+ * Buffers in the response are valid only during the call.
+ *
+ * @param response null if and only if {@code error} reports a transport error
+ */
     void onReply(Errors error, @Nullable FetchResponseData response);
   }
 
-  /** Hears a leader's offsets. */
+  /** Receives a leader's log start and end offsets. */
   @FunctionalInterface
   interface OffsetsReply {
     /** With an {@code error} the offsets are -1. */

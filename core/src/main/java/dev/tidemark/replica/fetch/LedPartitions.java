@@ -5,11 +5,11 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** The partitions of a shard, as followers ask for them. */
+/** Looks up a shard's partition leaders for follower fetches. */
 public interface LedPartitions {
-  /** The leader of a partition if it is here, or null. */
+  /** The partition's leader role, or null if this shard does not lead it. */
   @Nullable PartitionLeader find(Uuid topicId, int partition);
 
-  /** Why {@link #find} found nothing for a follower that knows a leader epoch. */
+  /** The error for a follower with this leader epoch when {@link #find} returns null. */
   Errors missing(Uuid topicId, int partition, int leaderEpoch);
 }

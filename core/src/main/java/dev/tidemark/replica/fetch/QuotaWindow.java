@@ -1,7 +1,7 @@
 package dev.tidemark.replica.fetch;
 
 /**
- * The time over which a quota is measured: so many spans, the newest one under way.
+ * The window over which a quota is measured. It consists of several spans, of which the newest is still open.
  *
  * @param spans {@code replication.quota.window.num}, at least 1
  * @param spanMs {@code replication.quota.window.size.seconds} in milliseconds, at least 1
@@ -11,16 +11,16 @@ public record QuotaWindow(int spans, long spanMs) {
 
   public QuotaWindow {
     if (spans < 1 || spanMs < 1) {
-      throw new IllegalArgumentException("A quota needs a window, not " + spans + " x " + spanMs);
+      throw new IllegalArgumentException("The quota window must not be empty: " + spans + " x " + spanMs);
     }
   }
 
-  /** Kafka's. */
+  /** Kafka's defaults. */
   public static QuotaWindow defaults() {
     return DEFAULTS;
   }
 
-  /** What began so long ago does not count any more. */
+  /** The age at which a span expires. */
   long lengthMs() {
     return spans * spanMs;
   }

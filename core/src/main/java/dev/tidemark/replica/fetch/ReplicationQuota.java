@@ -2,14 +2,9 @@ package dev.tidemark.replica.fetch;
 
 import java.util.ArrayDeque;
 
-/**
- * An upper bound for bytes per second, measured as Kafka measures it (KIP-73): all bytes of the
- * window over the time since its oldest span began, but at least the time of one span. It is used
- * up when the bytes are more than that time allows. Bytes are counted after they were let through,
- * so it may be exceeded for a while; the average holds. Shared by the data shards, told the time.
- */
+/** A limit on bytes per second, measured as in Kafka (KIP-73): the bytes in the window, divided by the time since its oldest span started, but at least by one span. Bytes are counted after the transfer, so the rate can exceed the limit temporarily, but not on average. Shared by the data shards; callers pass the time. */
 final class ReplicationQuota {
-  /** No bound. */
+  /** No limit. */
   static final long UNBOUNDED = Long.MAX_VALUE;
 
   private static final class Span {
@@ -30,12 +25,12 @@ final class ReplicationQuota {
     this.window = window;
   }
 
-  /** Sets the bound, 0 or more; what was counted before counts on. */
+  /** Sets the limit, 0 or more. Bytes that were already recorded still count. */
   synchronized void bytesPerSecond(long bound) {
     bytesPerSecond = bound;
   }
 
-  /** Counts bytes that were let through. */
+  /** Counts transferred bytes. */
   synchronized void record(long nowMs, long bytes) {
     expire(nowMs);
     Span newest = spans.peekLast();
@@ -56,19 +51,19 @@ final class ReplicationQuota {
     }
   }
 
-  /** True while nothing more is to be let through. */
+  /** Whether transfers must wait. */
   boolean isUsedUp(long nowMs) {
     return bytesPerSecond != UNBOUNDED && freeInMs(nowMs) > 0;
   }
 
-  /** How long it is used up if nothing more is counted: 0 when it is not. */
+  /** How long the quota stays exceeded if no more bytes are recorded; 0 if it is not exceeded. */
   synchronized long freeInMs(long nowMs) {
     if (bytesPerSecond == UNBOUNDED) {
       return 0;
     }
     expire(nowMs);
     long bytes = totalBytes;
-    long fromMs = nowMs; // from then on the span looked at is the oldest
+    long fromMs = nowMs; // the time from which the current span is the oldest
     for (Span oldest : spans) {
       long neededMs = neededMs(bytes);
       if (neededMs <= window.spanMs()) {
@@ -83,7 +78,7 @@ final class ReplicationQuota {
     return fromMs - nowMs;
   }
 
-  /** The time in which the bound allows so many bytes. */
+  /** The time that this many bytes take at the limit. */
   private long neededMs(long bytes) {
     if (bytes == 0) {
       return 0;

@@ -4,17 +4,13 @@ import dev.tidemark.log.LogId;
 import java.util.HashMap;
 import java.util.Map;
 
-/**
- * One of the two throttles of a broker (KIP-73): a quota for what it sends to followers, or for
- * what its followers fetch, and the partitions that are under it. Without a bound or without
- * partitions it does nothing. Owned by the data shard, told the time.
- */
+/** A broker's leader or follower replication throttle (KIP-73): a quota, and the partitions that it applies to. It has no effect without a limit or without partitions. Owned by the data shard; callers pass the time. */
 public final class ReplicationThrottle {
   private final ReplicationQuota quota;
   private final Map<String, ThrottledReplicas> byTopic = new HashMap<>();
   private long changes;
 
-  /** Without a bound. */
+  /** Creates a throttle without a limit. */
   public ReplicationThrottle(QuotaWindow window) {
     this(new ReplicationQuota(window));
   }
@@ -28,13 +24,13 @@ public final class ReplicationThrottle {
     return new ReplicationThrottle(quota);
   }
 
-  /** Sets the bound, 0 or more; {@code Long.MAX_VALUE} is none. */
+  /** Sets the limit, 0 or more; {@code Long.MAX_VALUE} removes it. */
   public void bytesPerSecond(long bound) {
     quota.bytesPerSecond(bound);
     changes++;
   }
 
-  /** Which partitions of a topic are under it from now on. */
+  /** Sets the throttled partitions of a topic. */
   public void replicas(String topic, ThrottledReplicas replicas) {
     if (replicas.isEmpty()) {
       byTopic.remove(topic);
@@ -44,31 +40,31 @@ public final class ReplicationThrottle {
     changes++;
   }
 
-  /** How often it was set anew. */
+  /** The number of config changes so far. */
   long changes() {
     return changes;
   }
 
-  /** True of a partition that is under it. */
+  /** Whether the throttle applies to the partition. */
   boolean covers(LogId id) {
     if (byTopic.isEmpty()) {
-      return false; // as nearly always
+      return false; // the common case
     }
     ThrottledReplicas replicas = byTopic.get(id.topic());
     return replicas != null && replicas.contains(id.partition());
   }
 
-  /** Counts what a partition under it has sent or fetched. */
+  /** Counts the bytes that a throttled partition has sent or fetched. */
   void record(long nowMs, long bytes) {
     quota.record(nowMs, bytes);
   }
 
-  /** True while partitions under it have to wait. */
+  /** Whether throttled partitions must wait. */
   boolean isUsedUp(long nowMs) {
     return quota.isUsedUp(nowMs);
   }
 
-  /** How long they have to, 0 when they need not. */
+  /** How long throttled partitions must wait; 0 if the quota is not exceeded. */
   long freeInMs(long nowMs) {
     return quota.freeInMs(nowMs);
   }

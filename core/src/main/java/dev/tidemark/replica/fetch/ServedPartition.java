@@ -18,16 +18,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A partition in a follower's session: what it asked last, and what it was told last. */
+/** A partition in a follower's fetch session at the leader: its latest request, and the state last sent to the follower. */
 final class ServedPartition implements LeaderObserver {
   private static final Logger LOG = LoggerFactory.getLogger(ServedPartition.class);
 
-  /** Who answers for it. */
+  /** The session that sends the partition's responses. */
   interface Owner {
-    /** There is something to answer at once. */
+    /** The partition has a change that must be sent immediately. */
     void onNews(ServedPartition partition);
 
-    /** There is something that may wait for other news to ride on. */
+    /** The partition has a change that can wait to be sent with others. */
     void onMinorNews(ServedPartition partition);
   }
 
@@ -44,10 +44,10 @@ final class ServedPartition implements LeaderObserver {
   private boolean loading;
   private int loads;
 
-  /** Among those that may have something to answer. */
+  /** Whether the partition is in the session's queue of changed partitions. */
   boolean queued;
 
-  /** Among those whose records wait for a quota. */
+  /** Whether the partition's records are waiting for the quota. */
   boolean withheld;
 
   ServedPartition(PartitionKey key, FollowerFetch asked, LedPartitions source, Owner owner) {
@@ -57,10 +57,7 @@ final class ServedPartition implements LeaderObserver {
     this.owner = owner;
   }
 
-  /**
-   * The follower asks, and tells where it is: it may have dropped what it was told before, an error
-   * or a high watermark, since it has heard of a new epoch meanwhile.
-   */
+  /** Applies a new request for the partition. It resets the state last sent, because a follower that has seen a new epoch may have discarded an earlier error or high watermark. */
   void ask(FollowerFetch question) {
     asked = question;
     loads = 0;
@@ -86,7 +83,7 @@ final class ServedPartition implements LeaderObserver {
     }
   }
 
-  /** Hears of nothing any more. */
+  /** Stops observing the leader. */
   void detach() {
     if (leader != null) {
       leader.removeObserver(this);
@@ -109,7 +106,7 @@ final class ServedPartition implements LeaderObserver {
   @Override
   public void onLowWatermark(PartitionLeader partition) {
     if (withheld && isInSync(partition)) {
-      owner.onNews(this); // it has joined the ISR, where nothing is withheld
+      owner.onNews(this); // the follower has joined the ISR, which is never throttled
     }
     if (partition.log().logStartOffset() != toldLogStartOffset) {
       owner.onMinorNews(this);
@@ -133,20 +130,20 @@ final class ServedPartition implements LeaderObserver {
     return partition.inSyncReplicas().contains(asked.replicaId());
   }
 
-  // --- answering ---
+  // --- responses ---
 
-  /** True when its leader's part of the traffic counts for the throttle. */
+  /** Whether the partition's bytes count against the leader throttle. */
   boolean isUnder(ReplicationThrottle throttle) {
     return leader != null && throttle.covers(leader.log().id());
   }
 
-  /** True when its records wait while the throttle is used up: not those for a follower in sync. */
+  /** Whether the records must wait while the quota is exceeded. An in-sync follower never waits. */
   boolean waitsFor(ReplicationThrottle throttle) {
     attach();
     return leader != null && throttle.covers(leader.log().id()) && !isInSync(leader);
   }
 
-  /** Whether its records can be read without waiting for the disk; plans their loading if not. */
+  /** Whether the records can be read without waiting for the disk. If not, plans their loading. */
   Prefetch.Ready plan(Prefetch prefetch) {
     attach();
     if (leader == null || loads >= Prefetch.MAX_ROUNDS) {
@@ -168,7 +165,7 @@ final class ServedPartition implements LeaderObserver {
     owner.onNews(this);
   }
 
-  /** What there is to answer now. Whoever gets it sends or {@linkplain #release releases} it. */
+  /** Reads the partition's current response. The caller must send or {@linkplain #release release} it. */
   PartitionData read(int maxBytes, boolean atLeastOneBatch) {
     attach();
     if (leader == null) {
@@ -241,7 +238,7 @@ final class ServedPartition implements LeaderObserver {
                 .setEndOffset(diverging.endOffsetExclusive()));
   }
 
-  /** True when an answer must not wait: records, an error that was not told, a divergence. */
+  /** Whether the response must be sent immediately, as for records, a new error or a divergence. */
   boolean isNews(PartitionData data) {
     return FetchResponse.recordsSize(data) > 0
         || responseRequested
@@ -250,14 +247,14 @@ final class ServedPartition implements LeaderObserver {
         || FetchResponse.isDivergingEpoch(data);
   }
 
-  /** True when an answer tells something that was not told before. */
+  /** Whether the response has a high watermark or log start offset that has not been sent yet. */
   boolean isMinorNews(PartitionData data) {
     return data.errorCode() == Errors.NONE.code()
         && (data.highWatermark() != toldHighWatermark
             || data.logStartOffset() != toldLogStartOffset);
   }
 
-  /** It is sent. */
+  /** Records the state that is being sent to the follower. */
   void noteTold(PartitionData data) {
     responseRequested = false;
     toldError = data.errorCode();
@@ -268,7 +265,7 @@ final class ServedPartition implements LeaderObserver {
     }
   }
 
-  /** True when the log has more than was sent in {@code data}. */
+  /** Whether {@code data} has no records although the log has some beyond the fetch offset. */
   boolean hasMoreThan(PartitionData data) {
     return leader != null
         && data.errorCode() == Errors.NONE.code()

@@ -26,18 +26,12 @@ import org.apache.kafka.common.requests.FetchResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's side of one follower broker's fetches from a shard: its incremental session and the
- * fetch that waits for news. A partition is looked at only when its follower told something new or
- * something happened to it, so a fetch costs what changed, however many partitions there are.
+ * The leader's side of one follower's incremental fetch session with a shard, including the Fetch request that is waiting. A partition is read only if the follower sent a new position or the partition changed, so the cost of a fetch does not depend on the number of partitions.
  *
- * <p>A waiting fetch is answered at the end of the event that brings data, so that what one event
- * appends to many partitions goes out in one answer. A high watermark alone waits a moment for data
- * to ride on. What is under a throttle that is used up is told without its records, which follow as
- * soon as the quota is free. Records outside the page cache follow when they are loaded, and do not
- * hold up other partitions. Owned by the shard.
+ * <p>A waiting request completes at the end of the event that appends data, so that one event's appends to many partitions share one response. A change of only the high watermark lingers briefly for data. While the quota is exceeded, a throttled partition is sent without its records, which follow when the throttle time ends. Records outside the page cache follow once they are loaded, and do not delay other partitions. Owned by the shard.
  */
 public final class ServedSession implements ServedPartition.Owner {
-  /** Takes an answer over, records included. */
+  /** Receives a response and takes ownership of its records. */
   @FunctionalInterface
   public interface Answer {
     void send(FetchResponseData response);
@@ -69,10 +63,10 @@ public final class ServedSession implements ServedPartition.Owner {
   private long reads;
 
   /**
-   * A session without partitions; its follower's first fetch fills it.
-   *
-   * @param throttle of what this broker sends to followers
-   */
+ * Creates an empty session, which the follower's first request fills.
+ *
+ * @param throttle the leader replication throttle
+ */
   public ServedSession(
       LedPartitions source,
       ServingSettings settings,
@@ -86,14 +80,14 @@ public final class ServedSession implements ServedPartition.Owner {
     this.timers = context.timers();
   }
 
-  /** How often a partition was looked at so far. */
+  /** The number of partition reads so far. */
   public long reads() {
     return reads;
   }
 
-  /** Takes in a follower's fetch; {@code to} gets the answer once, maybe within this call. */
+  /** Handles a follower's Fetch request. {@code callback} receives the response once, possibly before this method returns. */
   public void onFetch(FetchRequestData request, Answer to) {
-    endWait(); // a follower has one fetch in flight: the one before is not wanted any more
+    endWait(); // a follower has one fetch in flight, so it has abandoned the previous one
     Errors refused = open(request);
     if (refused != Errors.NONE) {
       to.send(new FetchResponseData().setErrorCode(refused.code()));
@@ -190,7 +184,7 @@ public final class ServedSession implements ServedPartition.Owner {
     withheld.clear();
   }
 
-  /** Its follower has begun another one: a fetch that waits here, or still comes, is refused. */
+  /** The follower has started another session. A waiting or later request in this one is rejected. */
   public void supersede() {
     Answer waits = answer;
     close();
@@ -199,7 +193,7 @@ public final class ServedSession implements ServedPartition.Owner {
     }
   }
 
-  /** The follower's connection is gone, or the broker stops: nothing is answered any more. */
+  /** Closes the session without responding, after a disconnect or on shutdown. */
   public void close() {
     endWait();
     forgetAll();
@@ -262,7 +256,7 @@ public final class ServedSession implements ServedPartition.Owner {
     }
   }
 
-  // --- answering ---
+  // --- responses ---
 
   private void answerNow() {
     FetchRequestData request = waiting;
@@ -271,7 +265,7 @@ public final class ServedSession implements ServedPartition.Owner {
     }
   }
 
-  /** Answers if there is enough; otherwise it waits, if it does not yet. */
+  /** Responds if there is enough data. Otherwise starts or continues the wait. */
   private void answerIfEnough() {
     FetchRequestData request = waiting;
     if (request == null) {
@@ -322,7 +316,7 @@ public final class ServedSession implements ServedPartition.Owner {
     return bytes > 0 && bytes >= request.minBytes();
   }
 
-  /** Reads what changed, in the order in which it did; what has nothing to tell is left out. */
+  /** Reads the changed partitions in the order of their changes, omitting those with nothing to send. */
   private List<Part> gather(FetchRequestData request) {
     List<Part> parts = new ArrayList<>();
     long nowMs = context.clock().monotonicMs();
@@ -336,7 +330,7 @@ public final class ServedSession implements ServedPartition.Owner {
       ServedPartition partition = changed.remove();
       partition.queued = false;
       if (partitions.get(partition.key) != partition) {
-        continue; // forgotten meanwhile
+        continue; // removed from the session meanwhile
       }
       reads++;
       withheld.remove(partition);
@@ -354,7 +348,7 @@ public final class ServedSession implements ServedPartition.Owner {
       } else if (waits && partition.hasMoreThan(data)) {
         withheld.add(partition);
       } else if (partition.hasMoreThan(data)) {
-        mark(partition); // there was no room: first next time
+        mark(partition); // the response was full, so this partition goes first next time
       }
     }
     if (!prefetch.isEmpty()) {

@@ -1,11 +1,10 @@
 package dev.tidemark.replica.fetch;
 
 /**
- * How a leader serves followers.
+ * The leader's config for follower fetch sessions.
  *
- * @param highWatermarkLingerMs {@code tidemark.replica.hw.linger.ms}: so long a new high watermark
- *     waits for data to ride on. Answering at once for it would double the fetches (KAFKA-9731)
- * @param maxBytes {@code fetch.max.bytes}: no answer is larger, but for a first batch
+ * @param highWatermarkLingerMs {@code tidemark.replica.hw.linger.ms}: how long a new high watermark waits for data to be sent with. Responding immediately would double the number of fetches (KAFKA-9731)
+ * @param maxBytes {@code fetch.max.bytes}: the limit per response, which a first batch may exceed
  */
 public record ServingSettings(long highWatermarkLingerMs, int maxBytes) {
   private static final ServingSettings DEFAULTS = new ServingSettings(20, 55 << 20);

@@ -12,7 +12,7 @@ public final class ThrottledReplicas {
 
   private static final ThrottledReplicas ALL = new ThrottledReplicas(true, new BitSet());
 
-  /** More partitions than a topic can have; what a list says of one beyond it is void. */
+  /** More partitions than a topic can have. Entries above this are ignored. */
   private static final int MAX_PARTITION = 1 << 20;
 
   private final boolean all;
@@ -23,10 +23,7 @@ public final class ThrottledReplicas {
     this.partitions = partitions;
   }
 
-  /**
-   * Those on {@code brokerId}. The controller takes only lists of the right form; what has another
-   * one all the same stands for no partition.
-   */
+  /** Returns the throttled partitions on {@code brokerId}. The controller validates the format; any malformed entry is ignored. */
   public static ThrottledReplicas parse(String list, int brokerId) {
     BitSet partitions = new BitSet();
     for (String element : list.split(",", -1)) {

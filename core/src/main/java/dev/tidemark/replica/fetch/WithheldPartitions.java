@@ -6,11 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/**
- * The partitions of a session that have records for a follower outside the ISR, which wait because
- * the quota of their leader is used up (KIP-73). Nobody looks at them until it is free, so that a
- * fetch costs no more for them.
- */
+/** The partitions of a session whose records for an out-of-sync follower are waiting because the leader quota is exceeded (KIP-73). They are not read until the throttle time ends, so they add no cost to a fetch. */
 final class WithheldPartitions {
   private final ReplicationThrottle throttle;
   private final Set<ServedPartition> partitions = new LinkedHashSet<>();
@@ -39,7 +35,7 @@ final class WithheldPartitions {
     }
   }
 
-  /** Hands over those that may go on, in the order in which they came. */
+  /** Releases all partitions, in insertion order, once the quota allows it or the throttle config has changed. */
   void release(long nowMs, Consumer<ServedPartition> to) {
     if (partitions.isEmpty() || (throttle.isUsedUp(nowMs) && throttle.changes() == seenChanges)) {
       return;

@@ -1,4 +1,4 @@
-/** How followers fetch from the broker that leads their partitions. */
+/** The follower's and the leader's side of replica fetch sessions. */
 @NullMarked
 package dev.tidemark.replica.fetch;
 

@@ -14,15 +14,12 @@ import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.server.common.serialization.RecordSerde;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * Makes a raft client with an own message queue, memory and source of chance. Kafka keeps the
- * constructor that takes them to its own package, so this one class lies in it.
- */
+/** Creates a Raft client with a custom message queue, memory pool and random number generator. This class is in Kafka's package because the constructor that accepts them is package-private. */
 @NullMarked
 public final class SeededRaftClient {
   private SeededRaftClient() {}
 
-  /** A client that is yet to be initialised. */
+  /** Creates a client without initializing it. */
   public static <T> KafkaRaftClient<T> create(
       int nodeId,
       Uuid directoryId,
@@ -63,18 +60,18 @@ public final class SeededRaftClient {
         config);
   }
 
-  /** Where the leader that the client knows is called on a listener; empty when it is unknown. */
+  /** The current leader's address on a listener; empty if it is unknown. */
   public static Optional<InetSocketAddress> leaderAddress(
       KafkaRaftClient<?> client, ListenerName listener) {
     return client.quorum().leaderEndpoints().address(listener);
   }
 
-  /** Whether the client's newest voter set consists of itself. */
+  /** Whether this node is the only member of the latest voter set. */
   public static boolean isOnlyVoter(KafkaRaftClient<?> client) {
     return client.quorum().isOnlyVoter();
   }
 
-  /** Whether the client's newest voter set has this node with this directory. */
+  /** Whether the latest voter set contains this node with this directory id. */
   public static boolean isVoter(KafkaRaftClient<?> client, int nodeId, Uuid directoryId) {
     return client.quorum().isVoter(ReplicaKey.of(nodeId, directoryId));
   }

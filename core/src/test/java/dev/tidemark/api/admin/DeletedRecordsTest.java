@@ -12,13 +12,13 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** DeleteRecords frees the space of what it removed also where nobody writes any more. */
+/** DeleteRecords frees disk space even on partitions that receive no more writes. */
 class DeletedRecordsTest {
   private static final List<String> TOPICS = List.of("events", "compacted", "kept-for-ever");
   private static final int RECORDS = 20;
   private static final long IDLE_MS = 40_000;
 
-  /** Retention looks every five minutes, and files that count no more stay a moment. */
+  /** Retention runs every five minutes, and obsolete files are deleted after a delay. */
   private static final long ONE_LOOK_MS = 310_000;
 
   private final VirtualDisk disk = new VirtualDisk(1);

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What clients ask of the cluster as a whole. */
+/** Cluster-wide admin requests: features, elections, reassignments and the quorum. */
 class ClusterRequestsTest {
   private SimBroker node = SimBroker.create(Map.of());
 

@@ -34,7 +34,7 @@ class FetchSessionsTest {
     }
   }
 
-  /** Counts up: ids are easy to read in failures. */
+  /** Counts up, so that session ids are easy to read in failures. */
   private static final class Counting implements Randomness {
     private int next = 100;
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Reads of the partitions that a fetch session remembers. */
+/** Reads of the partitions that a fetch session caches. */
 class IncrementalFetchTest {
   private static final int BETTER_REPLICA = 2;
   private static final short SESSION_VERSION = 17;

@@ -19,7 +19,7 @@ import org.apache.kafka.common.requests.FetchResponse;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A fetch of more partitions than a shard reads in one event, and what happens between those. */
+/** A fetch of more partitions than a shard reads in one event, and changes between those events. */
 class LargeFetchTest {
   private static final int FILLERS = 1_100;
   private static final int WAIT_MS = 10_000;
@@ -60,7 +60,7 @@ class LargeFetchTest {
     return IntStream.range(0, count).allMatch(i -> node.runNext());
   }
 
-  /** The offsets that the response has of the first and of the last partition. */
+  /** Returns the offsets in the response for the first and the last partition. */
   private List<List<Long>> offsets(SimExchange fetch) {
     runEvents(Integer.MAX_VALUE);
     List<PartitionData> parts = SimFetch.parts(fetch.answer(FetchResponse.class));

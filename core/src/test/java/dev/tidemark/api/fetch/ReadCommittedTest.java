@@ -20,7 +20,7 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What readers of committed records see of transactions, as a coordinator would write them. */
+/** How read_committed consumers see transactions. The tests write the markers as a coordinator would. */
 class ReadCommittedTest {
   private static final String TOPIC = "events";
   private static final long FIRST = 7;

@@ -14,7 +14,7 @@ import org.apache.kafka.common.message.JoinGroupResponseData.JoinGroupResponseMe
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** Groups whose members agree on their partitions among themselves. */
+/** The classic group protocol, in which the group's leader assigns the partitions. */
 class ClassicGroupTest {
   private static final short BEFORE_MEMBER_IDS = 3;
   private static final short NOW = 9;
@@ -50,7 +50,7 @@ class ClassicGroupTest {
     assertThat(groups.state()).isEqualTo("Stable");
   }
 
-  /** Rejoins at once and is alone; the generation is the next one. */
+  /** Asserts that the remaining member rejoins at once and leads the next generation alone. */
   private void takesOver(JoinGroupResponseData left) {
     assertThat(groups.heartbeat(left)).isEqualTo(Errors.REBALANCE_IN_PROGRESS);
     JoinGroupResponseData alone = joined(groups.join(left.memberId()));
@@ -140,7 +140,7 @@ class ClassicGroupTest {
     assertThat(assigned(decided)).isEqualTo("0");
     for (long passedMs = 0; passedMs < REBALANCE_MS; passedMs += 5_000) {
       groups.heartbeat(leader);
-      groups.heartbeat(other); // it lives, and never asks what it got
+      groups.heartbeat(other); // the member heartbeats but never sends SyncGroup
       groups.advance(5_000);
     }
     groups.advance(1);

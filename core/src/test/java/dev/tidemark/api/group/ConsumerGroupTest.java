@@ -19,7 +19,7 @@ import org.apache.kafka.common.requests.OffsetCommitRequest;
 import org.apache.kafka.common.requests.OffsetCommitResponse;
 import org.junit.jupiter.api.Test;
 
-/** Groups whose members get their partitions from the broker (KIP-848). */
+/** The consumer group protocol (KIP-848), in which the broker assigns the partitions. */
 class ConsumerGroupTest {
   private static final long INTERVAL_MS = 5_000;
   private static final long SESSION_MS = 45_000;
@@ -30,7 +30,7 @@ class ConsumerGroupTest {
     return new ConsumerMember(groups, "c");
   }
 
-  /** All send heartbeats until nothing has changed for some rounds. */
+  /** Sends heartbeats for all members until nothing has changed for several rounds. */
   private void settle(ConsumerMember... members) {
     for (int round = 0; round < 8; round++) {
       for (ConsumerMember member : members) {

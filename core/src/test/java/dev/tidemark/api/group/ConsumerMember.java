@@ -10,10 +10,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ConsumerGroupHeartbeatRequest;
 import org.apache.kafka.common.requests.ConsumerGroupHeartbeatResponse;
 
-/**
- * A member of a group of the new protocol (KIP-848) that reads "orders": it takes what it is given
- * and tells with its next heartbeat what it has.
- */
+/** A KIP-848 group member that subscribes to "orders". It accepts each assignment and acknowledges it in its next heartbeat. */
 final class ConsumerMember {
   private static final int LEAVES = -1;
   private static int count;
@@ -37,7 +34,7 @@ final class ConsumerMember {
     return epoch;
   }
 
-  /** As one who has forgotten, or never learned, which epoch it has. */
+  /** Overrides the member epoch, to act as a member with a stale one. */
   void epoch(int other) {
     epoch = other;
   }
@@ -46,7 +43,7 @@ final class ConsumerMember {
     return List.copyOf(partitions);
   }
 
-  /** Joins with the first one; goes on with the epoch and the partitions of the answer. */
+  /** Sends a heartbeat and adopts the epoch and assignment of the response. The first heartbeat joins. */
   Errors heartbeat() {
     ConsumerGroupHeartbeatResponseData answer = beat(epoch);
     Errors error = Errors.forCode(answer.errorCode());

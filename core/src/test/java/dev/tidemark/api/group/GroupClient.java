@@ -57,7 +57,7 @@ import org.apache.kafka.common.requests.SyncGroupResponse;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitValue;
 
-/** What consumers ask of the group "g", and a topic "orders" of two partitions for them. */
+/** Sends consumers' requests for the group "g", on a broker with a two-partition topic "orders". */
 final class GroupClient {
   static final long INITIAL_DELAY_MS = 3_000;
   static final int SESSION_MS = 10_000;
@@ -70,7 +70,7 @@ final class GroupClient {
           "group.initial.rebalance.delay.ms",
           "" + INITIAL_DELAY_MS);
 
-  /** The partition of group "g". */
+  /** The offsets partition of group "g". */
   private static final int OFFSETS_PARTITION = "g".hashCode() % 4;
 
   private SimBroker node;
@@ -90,7 +90,7 @@ final class GroupClient {
     return node;
   }
 
-  /** A new run on what the one before has left. */
+  /** Restarts the broker on its existing files. */
   void restart() {
     node = node.killedAndStarted();
   }
@@ -105,7 +105,6 @@ final class GroupClient {
     node.faults().failUnder(readable ? null : "/data/__consumer_offsets");
   }
 
-  /** Lets time pass. */
   void advance(long ms) {
     node.advanceMs(ms);
   }
@@ -201,7 +200,7 @@ final class GroupClient {
     return ((JoinGroupResponse) join.answer()).data();
   }
 
-  /** Joins as one who has to ask for an id first; the answer comes when the group is complete. */
+  /** Joins as a new member, which first requests a member id. The response comes when the rebalance completes. */
   SimExchange joinAnew() {
     JoinGroupResponseData first = joined(join(""));
     assertThat(Errors.forCode(first.errorCode())).isEqualTo(Errors.MEMBER_ID_REQUIRED);
@@ -216,7 +215,7 @@ final class GroupClient {
     return joined(join);
   }
 
-  /** Syncs as the leader does: of each member id and its assignment in turn; none as others do. */
+  /** Sends SyncGroup. The leader passes alternating member ids and assignments; other members pass none. */
   SimExchange sync(JoinGroupResponseData member, String... assignments) {
     SyncGroupRequestData data =
         new SyncGroupRequestData()
@@ -235,7 +234,7 @@ final class GroupClient {
     return node.send(new SyncGroupRequest(data, ApiKeys.SYNC_GROUP.latestVersion()));
   }
 
-  /** What a sync was answered: the assignment, or the error. */
+  /** Returns the assignment in a SyncGroup response, or its error. */
   static String assigned(SimExchange sync) {
     SyncGroupResponse answer = (SyncGroupResponse) sync.answer();
     Errors error = Errors.forCode(answer.data().errorCode());
@@ -349,7 +348,7 @@ final class GroupClient {
         .group("g");
   }
 
-  /** What is committed for the first partition, asked by the topic's name. */
+  /** Fetches the committed offset of the first partition by the topic's name. */
   OffsetFetchResponseGroup fetch(String topic) {
     return fetch((short) 9, List.of(byName(topic)));
   }

@@ -10,7 +10,7 @@ import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** The coordinator of all groups: where it is, and how it starts and stops. */
+/** Discovery, startup and shutdown of the group coordinator. */
 class GroupCoordinatorTest {
   private final GroupClient groups = new GroupClient();
 

@@ -59,7 +59,7 @@ class ManyOffsetsTest {
     return node.post(new DeleteGroupsRequest.Builder(data).build());
   }
 
-  /** The most records that one event appends to the offsets topic until the response. */
+  /** Returns the most records that one event appended to the offsets topic before the response. */
   private long largestAppend(SimExchange exchange) {
     var log = node.leader("__consumer_offsets").log();
     long largest = 0;

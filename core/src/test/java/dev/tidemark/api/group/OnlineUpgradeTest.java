@@ -22,7 +22,7 @@ class OnlineUpgradeTest {
   private final GroupClient groups = new GroupClient();
   private final ConsumerMember consumer = new ConsumerMember(groups, "g");
 
-  /** In a version that needs no second request for a member id. */
+  /** Uses a version that needs no second request for a member id. */
   private static JoinGroupRequest classicJoin(String memberId, String... protocols) {
     byte[] subscription =
         Utils.toArray(ConsumerProtocol.serializeSubscription(new Subscription(List.of("orders"))));

@@ -21,7 +21,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Retries of idempotent producers through a broker: acknowledged when, with which offset. */
+/** When a broker acknowledges an idempotent producer's retry, and with which offset. */
 class IdempotentProducerTest {
   private static final String TOPIC = "events";
   private static final String[] SYNCS_FIRST = {"flush.messages", "1"};
@@ -98,7 +98,7 @@ class IdempotentProducerTest {
       assertRefused(retry, Errors.KAFKA_STORAGE_ERROR);
 
       broker.advanceMs(SOON_MS);
-      broker.hold(PartitionLeader.SYNCS); // what is acknowledged now needs no more of them
+      broker.hold(PartitionLeader.SYNCS); // the following acknowledgments need no further sync
       assertAcknowledged(client().send(TOPIC, batch(0)), 0);
       assertThat(stored()).containsExactly(0L);
       broker = broker.afterPowerLoss(seed);
@@ -114,7 +114,7 @@ class IdempotentProducerTest {
       client().create(TOPIC, SYNCS_FIRST);
       assertAcknowledged(client().send(TOPIC, batch(0)), 0);
       if (seed % 2 == 0) {
-        broker.advanceMs(61_000); // a checkpoint, which tells of the log
+        broker.advanceMs(61_000); // a checkpoint that lists the log
       }
       broker.hold(PartitionLeader.SYNCS);
       assertThat(client().send(TOPIC, batch(1)).isAnswered()).isFalse();

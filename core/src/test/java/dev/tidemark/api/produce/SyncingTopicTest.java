@@ -14,7 +14,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** {@code flush.messages=1} in a whole broker. */
+/** {@code flush.messages=1} on a complete broker. */
 class SyncingTopicTest {
   private static final String TOPIC = "events";
   private static final int POWER_LOSSES = 8;
@@ -36,7 +36,7 @@ class SyncingTopicTest {
     assertThat(client().alter(TOPIC, "flush.messages", "1")).isEqualTo(Errors.NONE);
   }
 
-  /** A record that is appended and waits for its sync. */
+  /** Sends a record that is appended and then waits for its sync. */
   private SimExchange sendUnsynced() {
     broker.hold(PartitionLeader.SYNCS);
     SimExchange sent = client().send(TOPIC, Batches.plain(clock.wallMs(), "v"));

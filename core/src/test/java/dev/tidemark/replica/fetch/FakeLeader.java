@@ -76,7 +76,7 @@ final class FakeLeader implements LeaderConnection {
         .toList();
   }
 
-  /** The partitions that the last request takes out of the session. */
+  /** The partitions that the last request removes from the session. */
   List<Integer> forgotten() {
     return last().forgottenTopicsData().stream()
         .flatMap(topic -> topic.partitions().stream())
@@ -87,7 +87,7 @@ final class FakeLeader implements LeaderConnection {
     sessionId = 0;
   }
 
-  /** Answers the oldest fetch as a broker does. */
+  /** Responds to the oldest fetch as a broker does. */
   void answer() throws Exception {
     Fetch next = fetches.remove();
     next.reply().onReply(Errors.NONE, respond(next.request()));

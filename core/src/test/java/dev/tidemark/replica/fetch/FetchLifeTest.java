@@ -14,10 +14,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/**
- * Lives of both sides of a fetch session: answers that are late or lost, partitions that come and
- * go, new epochs that one side hears of first, log starts that move, syncs that take their time.
- */
+/** Seeded histories of both sides of a fetch session: late or lost responses, partitions that are added and removed, new epochs that one side sees first, moving log start offsets and slow syncs. */
 class FetchLifeTest {
   private static final long ROUNDS = Long.getLong("tidemark.rounds", 1);
   private static final long FIRST_SEED = Long.getLong("tidemark.seed", 0);
@@ -87,7 +84,7 @@ class FetchLifeTest {
       } else if (kind < 90) {
         wire.cut = random.chance(50);
       } else if (kind < 92) {
-        session.close(); // the connection breaks, and nobody tells the follower
+        session.close(); // the connection breaks without the follower noticing
       } else if (kind < 95) {
         lead(partition);
       } else if (kind < 97) {
@@ -103,7 +100,7 @@ class FetchLifeTest {
       }
     }
 
-    /** What is under the throttles changes, or who waits when they are used up. */
+    /** Changes the throttled partitions, the rates, and the ISR, which exempts a follower. */
     private void throttle(int partition) {
       List<Integer> isr = random.chance(50) ? List.of(1) : TwoBrokers.REPLICAS;
       brokers.commitIsr(partition, isr);
@@ -124,7 +121,7 @@ class FetchLifeTest {
       }
     }
 
-    /** The leader hears of a new epoch first. */
+    /** The leader sees a new epoch first. */
     private void lead(int partition) {
       int epoch = ++epochs[partition];
       brokers
@@ -134,7 +131,7 @@ class FetchLifeTest {
               new CommittedPartition(1, epoch, epoch, TwoBrokers.REPLICAS, TwoBrokers.REPLICAS));
     }
 
-    /** The follower hears of an epoch that the leader may know, or not yet. */
+    /** The follower sees an epoch that the leader may not know yet. */
     private void follow(int partition) {
       if (random.chance(30)) {
         brokers.followers.get(partition).onLeader(1, ++epochs[partition]);

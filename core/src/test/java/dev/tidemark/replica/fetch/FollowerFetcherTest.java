@@ -202,7 +202,7 @@ class FollowerFetcherTest {
     timers.advanceMs(SETTINGS.backoffMs());
     leader.answer();
     assertThat(leader.questions).hasSize(2);
-    leader.answerOffsets(); // of the first one, far too late
+    leader.answerOffsets(); // the response to the first request, far too late
     assertThat(followers.get(0).log().logStartOffset()).isZero();
     leader.answerOffsets();
     assertThat(followers.get(0).log().logStartOffset()).isEqualTo(4);

@@ -18,7 +18,7 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** Both sides of a fetch session, with bytes and time between them. */
+/** Both sides of a fetch session, with serialization and latency between them. */
 class ServedSessionTest {
   private static final long LINGER_MS = ServingSettings.defaults().highWatermarkLingerMs();
   private static final long ROUND_TRIP_MS = 2 * Wire.LATENCY_MS;
@@ -90,7 +90,7 @@ class ServedSessionTest {
     assertThat(brokers.followers.get(0).highWatermark()).isEqualTo(1);
   }
 
-  /** The answer that told it was dropped, since it was to a question of the epoch before. */
+  /** The follower dropped the first response with it, because the request was from the previous epoch. */
   @Test
   void aHighWatermarkThatCameWithANewEpochIsToldAgain() throws Exception {
     start(1);
@@ -105,7 +105,7 @@ class ServedSessionTest {
     assertThat(brokers.followers.get(0).highWatermark()).isEqualTo(1);
   }
 
-  /** The same for an error, without which the follower would wait for ever. */
+  /** Without the repeated error, the follower would wait forever. */
   @Test
   void anErrorThatCameWithANewEpochIsToldAgain() throws Exception {
     start(1);

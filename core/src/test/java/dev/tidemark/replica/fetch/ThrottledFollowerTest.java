@@ -8,12 +8,12 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What followers ask for when their quota is used up (KIP-73). */
+/** Followers' fetches when their quota is exceeded (KIP-73). */
 class ThrottledFollowerTest {
   private static final List<Integer> LEADER_ONLY = List.of(1);
   private static final long BACKOFF_MS = 10_000;
 
-  /** One batch of the tests for each partition and fetch. */
+  /** Each fetch gets one test batch per partition. */
   private static final FetcherSettings SETTINGS =
       new FetcherSettings(500, 1, 10 << 20, 2_000, BACKOFF_MS, 30_000);
 
@@ -47,7 +47,7 @@ class ThrottledFollowerTest {
     brokers.fetchThrottle.replicas("events", ThrottledReplicas.parse(list, 2));
   }
 
-  /** The follower gets the first of two batches, and its quota is used up for 3 s. */
+  /** Fetches the first of two batches, which exceeds the follower's quota for 3 s. */
   private void useUp(int partition) throws Exception {
     brokers.produce(partition, "x".repeat(3_000));
     brokers.produce(partition, "rest");
@@ -138,7 +138,7 @@ class ThrottledFollowerTest {
     brokers.produce(1, "x".repeat(3_000));
     brokers.produce(1, "y".repeat(3_000));
     useUp(0);
-    other.answer(); // was asked before
+    other.answer(); // this fetch was sent earlier
     assertThat(brokers.end(1)).isEqualTo(1);
     assertThat(other.fetches).isEmpty();
   }

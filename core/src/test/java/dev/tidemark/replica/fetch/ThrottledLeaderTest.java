@@ -13,11 +13,11 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.junit.jupiter.api.Test;
 
-/** What a leader sends to a follower outside the ISR when its quota is used up (KIP-73). */
+/** A leader's responses to a follower outside the ISR when its quota is exceeded (KIP-73). */
 class ThrottledLeaderTest {
   private static final List<Integer> LEADER_ONLY = List.of(1);
 
-  /** So long that no fetch ends by it within a test. */
+  /** Long enough that no fetch times out within a test. */
   private static final int LONG_MS = 20_000;
 
   private final TwoBrokers brokers = new TwoBrokers();
@@ -57,13 +57,13 @@ class ThrottledLeaderTest {
     timers.advanceMs(10);
   }
 
-  /** Sends so much of partition 0 that the quota is used up for the 2 s that follow, at least. */
+  /** Sends enough of a partition to exceed the quota for at least the next 2 s. */
   private int useUp(int partition) throws Exception {
     brokers.leaderThrottle.bytesPerSecond(1_000);
     brokers.produce(partition, "x".repeat(3_000));
     timers.advanceMs(Wire.LATENCY_MS);
     assertThat(brokers.end(partition)).isEqualTo(1);
-    timers.advanceMs(100); // the high watermark is told
+    timers.advanceMs(100); // the high watermark is sent
     return wire.responses.stream().mapToInt(ThrottledLeaderTest::size).sum();
   }
 

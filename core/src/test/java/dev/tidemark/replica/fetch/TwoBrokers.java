@@ -47,7 +47,7 @@ final class TwoBrokers {
   final ReplicationThrottle leaderThrottle = new ReplicationThrottle(QuotaWindow.defaults());
   final ReplicationThrottle fetchThrottle = new ReplicationThrottle(QuotaWindow.defaults());
 
-  /** Who is in the ISR; a partition that is not listed has all of {@link #REPLICAS} there. */
+  /** The ISR by partition. An unlisted partition has all of {@link #REPLICAS}. */
   private final Map<Integer, List<Integer>> inSync = new TreeMap<>();
 
   LogSettings followerSettings = LogSettings.defaults();
@@ -83,13 +83,13 @@ final class TwoBrokers {
         1 << 20);
   }
 
-  /** What holds for the followers on broker 2, whose metadata are as new as the leader's. */
+  /** The throttle of the followers on broker 2, whose metadata is as recent as the leader's. */
   FollowerThrottle followerThrottle() {
     return new FollowerThrottle(
         fetchThrottle, id -> inSync.getOrDefault(id.partition(), REPLICAS).contains(2));
   }
 
-  /** The ISR of a partition, of which all hear at once. */
+  /** Commits a partition's ISR, which both brokers apply at once. */
   void commitIsr(int partition, List<Integer> isr) {
     inSync.put(partition, isr);
     PartitionLeader leader = leaders.get(partition);
@@ -109,7 +109,7 @@ final class TwoBrokers {
         clock);
   }
 
-  /** The next partition: with a leader, and a follower whom nobody fetches for yet. */
+  /** Adds the next partition, with a leader and a follower that no fetcher has yet. */
   PartitionFollower addPartition() throws IOException {
     int partition = followers.size();
     CommittedPartition committed = new CommittedPartition(1, 0, 0, REPLICAS, REPLICAS);

@@ -16,7 +16,7 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
 
-/** Carries fetches to a session at the leader, as bytes, and takes a while each way. */
+/** Carries serialized fetches to the leader's session and back, with latency in each direction. */
 final class Wire implements LeaderConnection {
   static final long LATENCY_MS = 1;
   private static final short VERSION = ApiKeys.FETCH.latestVersion();
@@ -28,7 +28,7 @@ final class Wire implements LeaderConnection {
   final List<FetchResponseData> responses = new ArrayList<>();
   boolean cut;
 
-  /** What every way takes longer than usual. */
+  /** Additional latency in each direction. */
   long delayMs;
 
   Wire(TwoBrokers brokers, ServedSession session) {

@@ -20,10 +20,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 
-/**
- * Runs the dashboard's actions, one at a time. Reads and writes are relayed beside them, since a
- * write may wait for a later action.
- */
+/** Runs the dashboard's actions, one at a time. Reads and writes are relayed asynchronously, since a write may wait for a later action. */
 public final class DevActions implements DevControls {
   private final DevBrokers brokers;
   private final Map<String, String> adminConfigs;
@@ -31,7 +28,7 @@ public final class DevActions implements DevControls {
   private final Executor worker =
       Executors.newSingleThreadExecutor(new DefaultThreadFactory("dev-actions", true));
 
-  /** {@code adminConfigs} are the security configs of a client that may do everything. */
+  /** {@code adminConfigs} are the security configs of a super user's client. */
   public DevActions(DevBrokers brokers, Map<String, String> adminConfigs) {
     this.adminConfigs = adminConfigs;
     this.brokers = brokers;

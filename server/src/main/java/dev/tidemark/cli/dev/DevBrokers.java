@@ -11,12 +11,12 @@ public interface DevBrokers {
   /** How many of the first brokers are voters. */
   int voters();
 
-  /** Empty while that broker is killed. */
+  /** Returns the broker, or empty while it is killed. */
   Optional<BrokerProcess> running(int id);
 
-  /** Ends a broker as a crash would; without effect if it is down. */
+  /** Kills a broker as a crash would. Does nothing if it is down. */
   void kill(int id) throws IOException, InterruptedException;
 
-  /** Starts a killed broker on its old ports; without effect if it runs. */
+  /** Restarts a killed broker on its old ports. Does nothing if it is running. */
   void restart(int id) throws IOException, InterruptedException;
 }

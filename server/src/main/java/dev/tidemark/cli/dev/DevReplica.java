@@ -17,7 +17,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Controls one replica of a development broker. Calls block. */
 record DevReplica(BrokerProcess broker, TopicPartition partition) {
-  /** A leader without news does not respond, and a step must not stay open for a later record. */
+  /** A leader without new data holds the Fetch, and the step must not stay open for a later record. */
   private static final long STEP_TIMEOUT_MS = 2_000;
 
   private static final long POLL_MS = 20;

@@ -13,10 +13,7 @@ import java.net.http.HttpResponse;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
 
-/**
- * Sends the page's request to the HTTP API of a broker in this process, which the Origin check
- * keeps the page from doing itself.
- */
+/** Relays a dashboard request to the HTTP API of a broker in this process. The Origin check prevents the page from sending it directly. */
 final class RecordRelay {
   private static final HttpClient CLIENT = HttpClient.newHttpClient();
 

@@ -24,7 +24,7 @@ final class Arrivals {
     lastMs = nowMs;
   }
 
-  /** Forgets the gaps of the clients' startup. */
+  /** Discards the gaps measured during client startup. */
   synchronized void resetGap() {
     longestGapMs = 0;
   }

@@ -12,7 +12,7 @@ import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 
-/** A temporary topic with one partition per acks setting, both on the same replicas. */
+/** A temporary topic with one partition per acks value, both on the same replicas. */
 record CanaryTopic(ClusterCalls calls, String name) {
   private static final int TIMEOUT_MS = 15_000;
 

@@ -92,7 +92,7 @@ public final class FailoverPlan {
     return plan;
   }
 
-  /** Returns the moves that are possible, whatever blocks others. */
+  /** Returns the moves that are possible, even if others are blocked. */
   public List<Move> moves() {
     return survey.controller() == null ? List.of() : moves;
   }

@@ -22,12 +22,12 @@ import org.apache.kafka.common.TopicPartition;
 /** Runs one failover of a canary topic under load. It never stops a broker itself. */
 public final class Rehearsal {
   /**
-   * What to rehearse.
-   *
-   * @param replicas the canary's brokers, its leader first
-   * @param steady how long the load runs before the failover, and after the recovery
-   * @param timeout the limit of each wait
-   */
+ * The parameters of a rehearsal.
+ *
+ * @param replicas the canary's brokers, its leader first
+ * @param steady how long the load runs before the failover, and after the recovery
+ * @param timeout the timeout of each wait
+ */
   public record Options(
       List<Integer> replicas,
       boolean waitForKill,
@@ -130,7 +130,7 @@ public final class Rehearsal {
         loads.stream().map(load -> load.result(fromMs, endMs)).toList());
   }
 
-  /** Returns when the new leader was observed. */
+  /** Runs a planned failover, and returns the time at which the new leader was observed. */
   private long move() throws IOException, InterruptedException {
     Survey survey = Survey.take(calls);
     List<FailoverPlan.Move> moves = new ArrayList<>();

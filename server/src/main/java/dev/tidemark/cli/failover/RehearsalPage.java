@@ -33,7 +33,6 @@ public final class RehearsalPage {
 
   private RehearsalPage() {}
 
-  /** Returns the page. */
   public static String render(RehearsalReport report) {
     StringBuilder page =
         new StringBuilder(HEAD)

@@ -4,7 +4,7 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * What a rehearsal measured. Component names are JSON fields.
+ * The results of a rehearsal. Component names are JSON fields.
  *
  * @param kind {@code planned-move} if the leader handed over its whole log, else {@code crash}
  * @param electedAtMs when the new leader was observed, counted from the start of the timelines
@@ -20,13 +20,13 @@ public record RehearsalReport(
     int bucketMs,
     List<Result> results) {
   /**
-   * The result for one acks setting.
-   *
-   * @param failed writes that ended in an error
-   * @param lost acknowledged records that are not in the log
-   * @param writerGapMs the longest time between two acknowledgements
-   * @param readerGapMs the longest time between two records read
-   */
+ * The result for one acks value.
+ *
+ * @param failed writes that ended in an error
+ * @param lost acknowledged records that are not in the log
+ * @param writerGapMs the longest time between two acknowledgments
+ * @param readerGapMs the longest time between two records read
+ */
   public record Result(
       String acks,
       int acknowledged,

@@ -17,7 +17,7 @@ import java.util.Map;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 
-/** Estimates how fast a follower could replicate. One that is in sync shows only the write rate. */
+/** Estimates how fast a follower could replicate. An in-sync follower's measured rate is only the write rate. */
 public final class ApplyCapacity {
   private static final int MAX_FETCHES = 64;
   private static final long MAX_PROBE_NS = 1_000_000_000;
@@ -66,10 +66,7 @@ public final class ApplyCapacity {
     return covered && rate != null ? Double.parseDouble(rate) : Double.POSITIVE_INFINITY;
   }
 
-  /**
-   * Reads the start of the largest log as a follower does, one fetch at a time, in bytes per
-   * second.
-   */
+  /** Measures bytes per second by reading the start of the largest log one Fetch at a time, as a follower does. */
   double fetchRate(List<ReplicaStatus> leaders) throws IOException {
     ReplicaStatus largest =
         Collections.max(leaders, Comparator.comparingLong(ReplicaStatus::sizeBytes));

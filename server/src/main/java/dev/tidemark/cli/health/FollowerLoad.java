@@ -106,7 +106,6 @@ public final class FollowerLoad {
         : (now.totalBytes() - before.totalBytes()) / seconds;
   }
 
-  /** Returns the broker's id. */
   public int broker() {
     return broker;
   }

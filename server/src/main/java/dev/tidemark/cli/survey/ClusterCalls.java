@@ -61,7 +61,7 @@ public final class ClusterCalls {
     preferred = new Node(-1, host, port);
   }
 
-  /** For requests whose version the caller chooses. */
+  /** Returns the caller, for requests that need a specific version. */
   public Caller caller() {
     return caller;
   }
@@ -105,9 +105,7 @@ public final class ClusterCalls {
     return preferred;
   }
 
-  /**
-   * Sends a request that is safe to repeat to the broker that responded last, or else to another.
-   */
+  /** Sends an idempotent request to the broker that responded last, and falls back to the others. */
   public ApiMessage any(ApiMessage request, int timeoutMs) throws IOException {
     Node first = preferred;
     List<Node> candidates = new ArrayList<>(List.of(first));
@@ -172,9 +170,7 @@ public final class ClusterCalls {
     return brokers;
   }
 
-  /**
-   * Returns the partitions of those topics that exist, or of all for null, without reassignments.
-   */
+  /** Returns the partitions of the given topics that exist, or of all topics for null, without reassignments. */
   public SortedMap<TopicPartition, PartitionFacts> partitions(@Nullable Collection<String> topics)
       throws IOException {
     MetadataRequestData request = metadataRequest(topics);

@@ -13,7 +13,7 @@ import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.requests.DescribeQuorumRequest;
 
 /**
- * What only the active controller knows.
+ * The quorum state and reassignments, from the active controller.
  *
  * @param laggingVoters the voters that have stopped fetching the metadata log
  * @param reassignments the replicas being added, for each partition that is being reassigned

@@ -24,10 +24,7 @@ import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
 
-/**
- * A transaction that is open in a partition although no coordinator will end it. It holds the last
- * stable offset at {@code startOffset} for good.
- */
+/** A transaction that is open in a partition although no coordinator will end it. It holds the last stable offset at {@code startOffset} indefinitely. */
 public record HangingTransaction(
     String topic,
     int partition,
@@ -43,13 +40,10 @@ public record HangingTransaction(
   }
 
   /**
-   * Finds them without waiting for a timeout. A coordinator knows a partition from before its first
-   * record until after its marker. So a transaction hangs if it is open both before and after a
-   * moment at which no coordinator knows it.
-   *
-   * @throws IOException if a leader or coordinator does not respond, or ACLs hide what it knows,
-   *     which leaves the answer open
-   */
+ * Finds hanging transactions without waiting for a timeout. A coordinator tracks a partition from before the transaction's first record until after its marker. So a transaction is hanging if it is open both before and after a moment at which no coordinator tracks it.
+ *
+ * @throws IOException if a leader or coordinator does not respond, or ACLs hide topics or transactions
+ */
   public static List<HangingTransaction> findAll(ClusterCalls calls, Survey survey)
       throws IOException {
     List<HangingTransaction> suspects = open(calls, survey);

@@ -21,10 +21,7 @@ public final class HiddenTopics {
 
   private HiddenTopics() {}
 
-  /**
-   * Apache Kafka and earlier releases do not say. There, the topics that {@code brokers} host are
-   * tried, which misses those whose brokers are all down.
-   */
+  /** Returns whether any topic is hidden. Apache Kafka and earlier releases do not report that, so this falls back to describing the topics that {@code brokers} host. The fallback misses topics whose brokers are all down. */
   public static boolean exist(ClusterCalls calls, List<Node> brokers) throws IOException {
     Optional<Boolean> said = ask(calls);
     if (said.isPresent() || !calls.hasAuthorizer(calls.preferred())) {
@@ -41,7 +38,7 @@ public final class HiddenTopics {
         .anyMatch(topic -> topic.errorCode() == Errors.TOPIC_AUTHORIZATION_FAILED.code());
   }
 
-  /** One request, which needs no permission. */
+  /** Returns whether the broker reports hidden topics. Sends one request, which needs no permission. */
   public static boolean areReported(ClusterCalls calls) throws IOException {
     return ask(calls).orElse(false);
   }
@@ -62,7 +59,7 @@ public final class HiddenTopics {
       return ((DescribeLogDirsResponseData) calls.call(broker, request, ClusterCalls.TIMEOUT_MS))
           .results();
     } catch (IOException e) {
-      return List.of(); // like a broker that is down
+      return List.of(); // treated like a broker that is down
     }
   }
 }

@@ -43,7 +43,7 @@ public record Survey(
     @Nullable ControllerReport controller,
     boolean hidesTopics) {
 
-  /** Asks all brokers at once, so that hung ones cost one timeout together. */
+  /** Queries all brokers in parallel, so that hung brokers cost only one timeout together. */
   public static Survey take(ClusterCalls calls) throws IOException {
     List<Node> brokers = calls.brokers();
     Map<Integer, CompletableFuture<BrokerReport>> pending = new TreeMap<>();
@@ -64,7 +64,7 @@ public record Survey(
                 Objects.toString(requireNonNull(e.getCause()).getMessage(), "connection closed"));
           }
         });
-    // A broker without a lease may be cut off, and have old metadata.
+    // A broker without a lease may be isolated and have stale metadata.
     reports.values().stream()
         .filter(one -> one.snapshot() != null && one.snapshot().serving())
         .findFirst()
@@ -148,7 +148,7 @@ public record Survey(
     return reports.values().stream().map(BrokerReport::snapshot).filter(Objects::nonNull).toList();
   }
 
-  /** Returns what the leaders' own comparisons have found. */
+  /** Returns the differences that the leaders' own comparisons have found. */
   public List<ReplicaDifference> differences() {
     return snapshots().stream().flatMap(one -> one.differences().stream()).toList();
   }

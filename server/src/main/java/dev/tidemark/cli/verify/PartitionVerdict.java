@@ -5,13 +5,12 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What {@code verify} found in one partition. Component names are JSON fields; end offsets are
- * exclusive.
+ * The result of {@code verify} for one partition. Component names are JSON fields; end offsets are exclusive.
  *
  * @param status the worst of its problems
- * @param brokers those whose replicas were read
+ * @param brokers the brokers whose replicas were read
  * @param comparedOffsets offsets that two or more replicas have, with equal checksums
- * @param compactedOffsets offsets that were checked on each replica but that compaction made differ
+ * @param compactedOffsets offsets that were checked on each replica but differ because of compaction
  */
 public record PartitionVerdict(
     String topic,

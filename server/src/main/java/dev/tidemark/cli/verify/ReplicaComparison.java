@@ -19,10 +19,7 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * Compares the replicas of one partition, window by window.
  *
- * <p>A window is a range that each of its replicas has committed and not deleted. The first replica
- * ends it with one scan, and the others scan up to there. Appends do not matter, as the comparison
- * ends at the high watermarks that it began with. If retention overtakes a window, the window is
- * formed again. In a compacted topic, only the offsets after the last compacted one must be equal.
+ * <p>A window is an offset range that each of its replicas has committed and not deleted. One scan of the first replica determines its end, and the other replicas scan up to there. Appends do not matter, as the comparison ends at the initial high watermarks. If retention deletes part of a window, the window is computed again. In a compacted topic, only the offsets after the last compacted one must be equal.
  */
 public final class ReplicaComparison {
   /** Further problems of a partition are left out. */
@@ -70,10 +67,7 @@ public final class ReplicaComparison {
     report(new Problem(Status.INCOMPLETE, List.of(brokerId), startOffset, endOffset, reason));
   }
 
-  /**
-   * Records what the partition's leader has found. It also sees through compaction, and aborted
-   * transactions.
-   */
+  /** Records a difference that the leader has found. The leader's comparison also covers compacted ranges and aborted transactions. */
   public void add(ReplicaDifference difference) {
     if (difference.state() != ReplicaDifference.State.REPAIRED) {
       Status status =
@@ -109,7 +103,7 @@ public final class ReplicaComparison {
         List.copyOf(problems));
   }
 
-  /** Returns where the next window begins. */
+  /** Returns the start offset of the next window. */
   private long compareWindow(long from) throws InterruptedException {
     long to = endOffset;
     List<Integer> members = new ArrayList<>();
@@ -203,7 +197,7 @@ public final class ReplicaComparison {
     return sum;
   }
 
-  /** Bounds only ever narrow, which ends the comparison however the logs change. */
+  /** Bounds only narrow, so the comparison terminates however the logs change. */
   private static Bounds narrow(Bounds old, RangeCheck check) {
     return new Bounds(
         Math.max(old.startOffset(), check.logStartOffset()),

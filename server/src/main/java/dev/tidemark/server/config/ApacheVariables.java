@@ -39,10 +39,10 @@ public final class ApacheVariables {
   private final List<String> warnings;
 
   /**
-   * Takes its variables; throws {@link InvalidConfigException}.
-   *
-   * @param root the file system's root
-   */
+ * Takes these variables out of {@code variables}; throws {@link InvalidConfigException}.
+ *
+ * @param root the file system's root
+ */
   public ApacheVariables(Variables variables, Path root, List<String> warnings) {
     this.warnings = warnings;
     Path secrets = root.resolve(SECRETS);
@@ -108,7 +108,7 @@ public final class ApacheVariables {
     return read;
   }
 
-  /** For a node that has no use for {@link #tlsConfigs}. */
+  /** Warns about the TLS variables on a node that does not use {@link #tlsConfigs}. */
   public void warnThatTlsIsOff() {
     for (ConfigEntry entry : configs.values()) {
       warnings.add(entry.origin() + " is ignored: no listener of this node is SSL or SASL_SSL.");
@@ -120,11 +120,7 @@ public final class ApacheVariables {
     return Collections.unmodifiableMap(systemProperties);
   }
 
-  /**
-   * Listens on all addresses at the advertised ports, as the images do. The images always do so
-   * without {@code KAFKA_LISTENERS}; here it must not widen what a file chose, nor move the default
-   * listener away from behind a port mapping.
-   */
+  /** Listens on all addresses at the advertised ports, as the images do whenever {@code KAFKA_LISTENERS} is unset. Unlike there, this never widens the listeners of a config file, nor moves the default listener, which may be behind a port mapping. */
   public static void deriveListeners(Map<String, ConfigEntry> all) {
     ConfigEntry advertised = all.get("advertised.listeners");
     ConfigEntry listeners = all.get("listeners");

@@ -70,10 +70,10 @@ public final class BitnamiVariables {
   }
 
   /**
-   * Takes its variables.
-   *
-   * @param root the file system's root
-   */
+ * Takes these variables out of {@code variables}.
+ *
+ * @param root the file system's root
+ */
   public BitnamiVariables(Variables variables, Path root) {
     this.root = root;
     this.clients = new Users(variables, "KAFKA_CLIENT_USERS", "KAFKA_CLIENT_PASSWORDS");
@@ -137,7 +137,7 @@ public final class BitnamiVariables {
           (clients.passwords.isEmpty()
                   ? SINGULAR_USER + " (for KAFKA_CLIENT_USERS)"
                   : clients.variable)
-              + " asks for a login, but no listener for clients uses SASL. Make one SASL_SSL or SASL_PLAINTEXT in KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP, or remove the variable.");
+              + " requires authentication, but no client listener uses SASL. Make one SASL_SSL or SASL_PLAINTEXT in KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP, or remove the variable.");
     }
   }
 

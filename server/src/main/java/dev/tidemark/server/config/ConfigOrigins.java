@@ -8,30 +8,30 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Rewrites an error about keys in the terms of what the user typed. */
+/** Adds to a config error where the user set each key, and hides resolved secrets. */
 public final class ConfigOrigins {
   private final Map<String, ConfigEntry> entries;
   private final Map<String, Map<String, String>> placeholders = new HashMap<>();
   private final Map<String, String> notes = new HashMap<>();
 
-  /** Follows changes of {@code entries}. */
+  /** Keeps {@code entries} as a live view. */
   public ConfigOrigins(Map<String, ConfigEntry> entries) {
     this.entries = entries;
   }
 
-  /** An error about {@code key} shows the placeholder in place of its value. */
+  /** Makes errors about {@code key} show the placeholder instead of its value. */
   public void hide(String key, String value, String placeholder) {
     if (!value.isBlank()) {
       placeholders.computeIfAbsent(key, same -> new HashMap<>()).put(value.strip(), placeholder);
     }
   }
 
-  /** Records why the placeholder of {@code key} is still there. */
+  /** Records why the placeholder of {@code key} is unresolved. */
   public void note(String key, String problem) {
     notes.put(key, problem);
   }
 
-  /** What is recorded about a key also holds under its corrected spelling. */
+  /** Copies the records of a key to its corrected spelling. */
   public void respell(String key, String spelled) {
     notes.computeIfAbsent(spelled, same -> notes.get(key));
     placeholders.computeIfAbsent(spelled, same -> placeholders.get(key));

@@ -24,7 +24,7 @@ public final class ConfigProviders implements AutoCloseable {
   private final List<String> names;
   private final Map<String, ConfigProvider> loaded = new HashMap<>();
 
-  /** Takes the providers' own keys from among {@code configs}. */
+  /** Reads the providers' own keys from {@code configs}. */
   public ConfigProviders(Map<String, String> configs) {
     this.configs = new HashMap<>(configs);
     this.names = list(configs.getOrDefault(Placeholders.PROVIDERS_KEY, ""));

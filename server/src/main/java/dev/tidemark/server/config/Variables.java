@@ -10,9 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The {@code KAFKA_*} variables. Those that an image's scripts read are taken; the rest are keys.
- */
+/** The {@code KAFKA_*} variables. Those that an image's scripts interpret are taken out; the rest are config keys. */
 public final class Variables {
   private final SortedMap<String, String> rest = new TreeMap<>();
 
@@ -32,7 +30,7 @@ public final class Variables {
     return value == null || value.isBlank() ? null : new ConfigEntry(value.strip(), name);
   }
 
-  /** The same, unless {@code NAME_FILE} names a file with the value. */
+  /** Like {@link #take}, but reads the value from the file that {@code NAME_FILE} names, if that is set. */
   @Nullable ConfigEntry takeOrRead(String name) {
     ConfigEntry direct = take(name);
     ConfigEntry file = take(name + "_FILE");

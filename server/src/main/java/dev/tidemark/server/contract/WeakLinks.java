@@ -157,7 +157,7 @@ final class WeakLinks {
       add(
           Severity.WARNING,
           "unbounded-staleness",
-          "A follower that is cut off keeps serving its old log.",
+          "A disconnected follower keeps serving its old log.",
           "Set a staleness bound.",
           set(ReadConfig.MAX_STALENESS_MS + "=1000"));
     }

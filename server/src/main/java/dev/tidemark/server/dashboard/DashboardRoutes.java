@@ -148,7 +148,7 @@ public final class DashboardRoutes {
     DevControls dev = controls.get().orElseThrow(HttpError::notFound);
     if (!hasToken(call, dev)) {
       throw HttpError.forbidden(
-          "The controls need the token of this start. Open the address that 'tidemark dev' printed.");
+          "The controls need this run's token. Open the address that 'tidemark dev' printed.");
     }
     return dev.run(call, parameters);
   }

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** The dashboard's buttons. Only {@code tidemark dev} provides them. */
 public interface DevControls {
-  /** The secret of this start, which each action must present. */
+  /** The secret of this run, which each action must present. */
   String token();
 
   /** Starts an action without blocking. */

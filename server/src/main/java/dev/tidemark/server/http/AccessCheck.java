@@ -3,10 +3,7 @@ package dev.tidemark.server.http;
 import java.net.InetSocketAddress;
 import java.util.regex.Pattern;
 
-/**
- * Keeps other machines away from records unless they authenticate, and other web sites always: a
- * browser adds its user's credentials to their requests.
- */
+/** Denies other machines access to records unless they authenticate. Other web sites are always denied, because a browser adds its user's credentials to their requests. */
 final class AccessCheck {
   private static final Pattern LOOPBACK_NAME =
       Pattern.compile("(?i)localhost|127(\\.\\d{1,3}){3}|\\[(::1|0:0:0:0:0:0:0:1)]");

@@ -11,15 +11,9 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
 
-/**
- * How brokers learn each other's HTTP address: each registers a listener that serves records as one
- * more endpoint. Kafka clients see only endpoints of the listener that they use.
- */
+/** The HTTP addresses of brokers. A broker whose HTTP listener serves records registers it as an additional endpoint. Kafka clients see only endpoints of the listener that they use. */
 public final class HttpAddresses {
-  /**
-   * In lower case, it cannot clash with a Kafka listener and sorts after them; a 0.1.0 controller
-   * may probe the first.
-   */
+  /** Lower case, so that it cannot clash with a Kafka listener and sorts after them: a 0.1.0 controller may probe the first endpoint. */
   private static final String ENDPOINT = "tidemark.http";
 
   private HttpAddresses() {}

@@ -60,7 +60,7 @@ public final class HttpCall {
       throw HttpError.invalid(
           "An HTTP/1.1 request has exactly one Host header; this one has " + hosts + ".");
     }
-    // It would be stored whole as one record, which no sender of that type means.
+    // Such a body would be stored whole as one record, which its sender cannot intend.
     if (head.headers()
         .get("Content-Type", "")
         .strip()
@@ -137,9 +137,7 @@ public final class HttpCall {
     return ((InetSocketAddress) peer).getAddress();
   }
 
-  /**
-   * What the caller may do; null without an authorizer. On the shard of {@link Broker#permissions}.
-   */
+  /** Returns the caller's permissions; null without an authorizer. Call on the shard of {@link Broker#permissions}. */
   public @Nullable Permissions permissionsAt(Broker broker) {
     return broker.permissions(
         Objects.requireNonNullElse(principal, KafkaPrincipal.ANONYMOUS),

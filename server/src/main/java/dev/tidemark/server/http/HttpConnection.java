@@ -37,7 +37,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
   private static final int MAX_PIPELINED_REQUESTS = 64;
 
-  /** Reading pauses while a request waits, so only what one read has brought can pile up. */
+  /** Reading pauses while a request waits, so only the bytes of one read can accumulate. */
   private static final int MAX_WAITING_BYTES = 256 << 10;
 
   /** Each state has a time limit that the peer cannot extend by sending or reading a little. */
@@ -46,7 +46,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     RECEIVING(10),
     HANDLING(120),
     SENDING(30),
-    /** Discards input, because closing with unread bytes could reset the response away. */
+    /** Discards input, because closing with unread bytes sends a reset, which could drop the response. */
     CLOSING(2),
     CLOSED(0);
     private final int limitSeconds;
@@ -82,7 +82,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     ticker = channel.eventLoop().scheduleWithFixedDelay(this::tick, 1, 1, TimeUnit.SECONDS);
   }
 
-  /** Whether closing it abandons no work. A login counts as none, since anybody can attempt one. */
+  /** Whether closing the connection abandons no work. A login does not count, since anybody can attempt one. */
   boolean isDispensable() {
     return state != State.HANDLING || (call != null && call.isAuthenticating());
   }
@@ -204,7 +204,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Reads no further meanwhile, so that unauthenticated clients cannot fill the body memory. */
+  /** Pauses reading meanwhile, so that unauthenticated clients cannot fill the body memory. */
   private void authenticate(HttpCall current, HttpRequest head) {
     transitionTo(State.HANDLING);
     var unused =
@@ -225,7 +225,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                 channel.eventLoop());
   }
 
-  /** Its connection ends, or pipelined attempts would hold it for one failure delay each. */
+  /** A failed login closes the connection, or pipelined attempts would hold it for one failure delay each. */
   private static boolean isRejectedLogin(HttpReply reply) {
     return reply.status().equals(HttpResponseStatus.UNAUTHORIZED);
   }
@@ -274,7 +274,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** A request that is being handled keeps its place, so that reconnecting cannot pile up work. */
+  /** A connection keeps its slot while its request is handled, so that reconnecting cannot pile up work. */
   @Override
   public void channelInactive(ChannelHandlerContext context) {
     if (isDispensable()) {

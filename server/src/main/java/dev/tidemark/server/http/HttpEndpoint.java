@@ -59,8 +59,8 @@ public final class HttpEndpoint {
       router = routes.get();
     }
     if (connections.size() >= MAX_CONNECTIONS) {
-      // Silent or unauthenticated peers must not lock out a health check. Of equals, the oldest
-      // goes.
+      // Silent or unauthenticated peers must not lock out a health check. On a tie, the oldest is
+      // closed.
       connections.stream()
           .filter(HttpConnection::isDispensable)
           .max(Comparator.comparingInt(HttpConnection::secondsInState))

@@ -45,10 +45,7 @@ public final class HttpSecurity {
     this.authorizing = authorizing;
   }
 
-  /**
-   * Whether HTTP must know its callers. One listener that does is enough: a PLAINTEXT listener
-   * beside it may be on a private network, with {@code User:ANONYMOUS} as a super user.
-   */
+  /** Whether HTTP requires authentication. One authenticating listener is enough: a PLAINTEXT listener beside it may be on a private network, with {@code User:ANONYMOUS} as a super user. */
   private static boolean anyListenerAuthenticates(BrokerConfig config) {
     ListenerConfig all = config.allListeners();
     return (config.usesHttps() && requiresCertificate(config, SecurityConfigs.HTTP_LISTENER))

@@ -46,16 +46,14 @@ public final class LocalBroker {
     broker = serving;
   }
 
-  /**
-   * Runs {@code operation} on the data shard; it completes the future that it gets, there or later.
-   */
+  /** Runs {@code operation} on the data shard. The operation completes the given future, immediately or later. */
   public <T> CompletableFuture<T> call(
       long timeoutMs, BiConsumer<Broker, CompletableFuture<T>> operation) {
     return call(
         timeoutMs, operation, message -> HttpError.unavailable(Errors.REQUEST_TIMED_OUT, message));
   }
 
-  /** The same for an operation that must not be repeated blindly after a timeout. */
+  /** Like {@code call}, for an operation that must not be retried blindly after a timeout. */
   public <T> CompletableFuture<T> write(
       long timeoutMs, BiConsumer<Broker, CompletableFuture<T>> operation) {
     return call(

@@ -21,7 +21,7 @@ final class MemoryBudget {
     private long bytes;
     private boolean closed;
 
-    /** Counts only what others hold against the limit, so that a request alone always succeeds. */
+    /** Counts only other requests' memory against the limit, so that a single request always succeeds. */
     synchronized void reserve(int more) {
       if (closed || (bytes + more > FREE_BYTES && usedBytes.get() - bytes > limitBytes)) {
         throw new HttpError(

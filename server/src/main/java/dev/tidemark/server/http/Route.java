@@ -20,11 +20,11 @@ public record Route(
   public enum Access {
     /** Anyone, with any headers and query: monitors reach a node under many names. */
     OPEN,
-    /** The same, but on loopback not under a name that a web site can own. */
+    /** Like {@link #OPEN}, but a loopback listener rejects host names that a web site can own. */
     PRIVATE_NAME,
     /** Requests that pass the Host and Origin checks. */
     SAME_ORIGIN,
-    /** The same, and only if the listener authenticates or is bound to a loopback address. */
+    /** Like {@link #SAME_ORIGIN}, and only if the listener authenticates or is bound to a loopback address. */
     LOOPBACK
   }
 
@@ -42,7 +42,7 @@ public record Route(
     return new Route("GET", List.of(path.split("/", -1)), List.of(query), access, rule, handler);
   }
 
-  /** Without authentication, everything that writes is for loopback only. */
+  /** Without authentication, every route that writes is loopback only. */
   public static Route post(String path, RouteRule rule, Handler handler, String... query) {
     return new Route(
         "POST", List.of(path.split("/", -1)), List.of(query), Access.LOOPBACK, rule, handler);

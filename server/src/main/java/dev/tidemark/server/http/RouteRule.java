@@ -8,9 +8,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** The permission that a route requires: the one that Kafka's protocol requires for the same. */
+/** The permission that a route requires, which is that of the equivalent Kafka request. */
 public final class RouteRule {
-  /** Needs no credentials. For what reveals nothing of topics, groups or users. */
+  /** Needs no credentials. For routes that reveal nothing about topics, groups or users. */
   public static final RouteRule PUBLIC =
       new RouteRule(AclOperation.UNKNOWN, ResourceType.UNKNOWN, parameters -> "");
 
@@ -41,7 +41,7 @@ public final class RouteRule {
     require(caller, operation, type, name.apply(parameters));
   }
 
-  /** The same for a permission that only a handler knows to be needed. */
+  /** Throws a 403 error unless the caller has a permission that depends on the handler's state. */
   public static void require(
       Permissions caller, AclOperation operation, ResourceType type, String name) {
     Errors error = caller.check(operation, type, name);

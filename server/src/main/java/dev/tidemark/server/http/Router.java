@@ -41,7 +41,7 @@ public final class Router {
     return security.requiresAuthentication() && !call.isAuthenticated() && call.hasBody();
   }
 
-  /** Gives the response if the caller is rejected. */
+  /** Completes with the error response if the caller is rejected. */
   CompletableFuture<Optional<HttpReply>> authenticate(HttpCall call) {
     return security
         .authenticate(call)
@@ -56,7 +56,7 @@ public final class Router {
         .thenApply(
             reply -> {
               if (call.method()
-                  .equals("GET")) { // a write has happened, and its small response must go out
+                  .equals("GET")) { // after a write, the small response must be sent
                 call.reserve(reply.body().length);
               }
               return reply;

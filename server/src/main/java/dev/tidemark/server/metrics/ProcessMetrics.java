@@ -8,10 +8,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
 import java.util.List;
 
-/**
- * Version, CPU, memory and threads. The Prometheus client's own JVM collector uses other names than
- * those released here.
- */
+/** Metrics for the version, CPU, memory and threads. The Prometheus client's JVM collector is not used, because its names differ from the released ones. */
 final class ProcessMetrics {
   private ProcessMetrics() {}
 

@@ -69,9 +69,7 @@ public final class ReplicationMetrics {
     }
   }
 
-  /**
-   * A scrape calls no other broker, so the coordinator knows the lag only where it has a replica.
-   */
+  /** A scrape calls no other broker, so the coordinator reports lag only for partitions that it hosts. */
   private static void addGroups(Scrape scrape, ReplicationSnapshot snapshot) {
     Map<TopicPartition, Long> highWatermarks = new HashMap<>();
     snapshot
@@ -90,10 +88,7 @@ public final class ReplicationMetrics {
     }
   }
 
-  /**
-   * Adds each node's distance to the end of the metadata log, which only the active controller
-   * knows.
-   */
+  /** Adds each node's lag behind the end of the metadata log, which only the active controller has. */
   public static void addQuorumLag(Scrape scrape, DescribeQuorumResponseData.PartitionData quorum) {
     long end =
         quorum.currentVoters().stream()
@@ -117,7 +112,7 @@ public final class ReplicationMetrics {
             });
   }
 
-  /** Each sample repeats its labels. The digest keeps ids with the same beginning apart. */
+  /** Shortens a long id, because each sample repeats its labels. The digest distinguishes ids with the same prefix. */
   static String shorten(String id) {
     // An id that looks like a shortened one is shortened too, since no two labels may be equal.
     if (id.length() <= MAX_LABEL_CHARS && !SHORTENED.matcher(id).find()) {

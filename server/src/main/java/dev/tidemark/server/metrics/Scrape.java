@@ -32,9 +32,7 @@ public final class Scrape implements MetricVisitor {
   private List<String> lastPairs = List.of();
   private Labels lastLabels = Labels.EMPTY;
 
-  /**
-   * Begins with the process's own metrics, which also loads the library before a shard adds any.
-   */
+  /** Adds the process metrics first, which also loads the library before a shard uses it. */
   public Scrape() {
     ProcessMetrics.addTo(this);
   }

@@ -117,7 +117,7 @@ final class RecordsJson {
     return true;
   }
 
-  /** Batches and each producer's aborted transactions both come in the order of their offsets. */
+  /** Relies on batches and each producer's aborted transactions being in offset order. */
   private boolean isAborted(MutableRecordBatch batch) {
     ArrayDeque<AbortedTxn> aborted = abortedByProducer.get(batch.producerId());
     if (aborted == null) {

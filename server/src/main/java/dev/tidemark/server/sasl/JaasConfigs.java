@@ -16,10 +16,7 @@ import javax.security.auth.login.Configuration;
 import org.apache.kafka.common.security.JaasContext;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Loads JAAS configs, and says which source is wrong and how. The parsers' own messages are never
- * passed on, since they quote the text at fault, which may be a password.
- */
+/** Loads JAAS configs, and reports which source is invalid and why. The parsers' own messages are never passed on, since they quote the offending text, which may be a password. */
 public final class JaasConfigs {
   static final String FILE_PROPERTY = "java.security.auth.login.config";
 
@@ -64,7 +61,7 @@ public final class JaasConfigs {
     return "The JAAS file " + file + " (-D" + FILE_PROPERTY + ")";
   }
 
-  /** The JDK takes a byte order mark for a part of the first word, and reads only from a URL. */
+  /** Works around a byte order mark, which the JDK treats as part of the first word. The JDK reads only from a URL, hence the copy. */
   private static void prepare(String file) {
     if (file.matches("\\w+:.*") || file.contains("${")) {
       return; // the JDK resolves URLs and system properties
@@ -91,7 +88,7 @@ public final class JaasConfigs {
         Files.delete(copy);
       }
     } catch (NoSuchAlgorithmException e) {
-      throw new SecurityException(e.getCause()); // as the JDK reports a syntax error otherwise
+      throw new SecurityException(e.getCause()); // as the JDK reports other syntax errors
     } catch (IOException e) {
       throw new InvalidConfigException(
           named(file) + " has a byte order mark: save it as UTF-8 without one.");
@@ -122,7 +119,7 @@ public final class JaasConfigs {
       return "ends too early: each login module and each entry's closing brace need a semicolon";
     }
     if (message.contains("expand")) {
-      return "has a placeholder ${...} that is no system property; config providers do not apply there";
+      return "has a placeholder ${...} that is not a system property; config providers do not apply there";
     }
     if (message.contains("Could not find a")) {
       return "has no entry " + entry;

@@ -25,11 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Validates tokens with Kafka's JWT validator (KIP-768). It stands in for Kafka's own handler,
- * which logs every rejected token with a stack trace and never stops the thread that refreshes the
- * keys.
- */
+/** Validates tokens with Kafka's JWT validator (KIP-768). It replaces Kafka's own handler, which logs every rejected token with a stack trace and never stops the thread that refreshes the keys. */
 final class JwksCallbackHandler implements AuthenticateCallbackHandler {
   private static final Logger LOG = LoggerFactory.getLogger(JwksCallbackHandler.class);
   private static final long LOG_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
@@ -81,10 +77,10 @@ final class JwksCallbackHandler implements AuthenticateCallbackHandler {
     return true;
   }
 
-  /** In our own words, since the library's quote the token. */
+  /** Avoids the library's messages, which quote the token. */
   private static String reason(JwtValidatorException rejection) {
     if (!(rejection.getCause() instanceof InvalidJwtException invalid)) {
-      return "it is no JWT, or its subject or scope claim is not usable";
+      return "it is not a JWT, or its subject or scope claim is not usable";
     }
     if (invalid.getCause() instanceof UnresolvableKeyException) {
       return "the JWKS has no key for it";

@@ -29,7 +29,7 @@ import org.apache.kafka.common.security.scram.internals.ScramSaslServer;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.image.ScramImage;
 
-/** The servers of kafka-clients for one listener's mechanisms, with their callback handlers. */
+/** Creates kafka-clients' SASL servers for one listener's mechanisms, and owns their callback handlers. */
 public final class ListenerMechanisms implements SaslMechanisms, AutoCloseable {
   private final ListenerSaslConfig config;
   private final Map<String, Mechanism> mechanisms = new LinkedHashMap<>();
@@ -96,7 +96,7 @@ public final class ListenerMechanisms implements SaslMechanisms, AutoCloseable {
         : new ScramCallbackHandler(name, credentials);
   }
 
-  /** Unlike in Kafka, only PLAIN's users require a JAAS config. */
+  /** Unlike in Kafka, a JAAS config is required only for PLAIN, whose users it lists. */
   private List<AppConfigurationEntry> jaasEntries(
       String name, AuthenticateCallbackHandler handler) {
     String module = ListenerSaslConfig.loginModule(name);
@@ -148,7 +148,7 @@ public final class ListenerMechanisms implements SaslMechanisms, AutoCloseable {
     mechanisms.values().forEach(mechanism -> mechanism.handler().close());
   }
 
-  /** Names a client's bug that would otherwise look like a wrong password. */
+  /** Reports a known client bug that would otherwise look like a wrong password. */
   private static final class ExplainingScramServer extends ScramSaslServer {
     ExplainingScramServer(String mechanism, AuthenticateCallbackHandler handler)
         throws NoSuchAlgorithmException {

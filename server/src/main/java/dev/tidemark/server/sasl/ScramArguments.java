@@ -41,7 +41,7 @@ public final class ScramArguments {
   private static ApiMessageAndVersion parse(String argument) throws GeneralSecurityException {
     if (argument.lines().count() > 1) {
       throw new IllegalArgumentException(
-          "it has a line end. If a config provider reads a file, write that with printf, not echo");
+          "it contains a line break. If a config provider reads a file, write that file with printf, not echo");
     }
     Matcher whole = ARGUMENT.matcher(argument);
     if (!whole.matches()) {

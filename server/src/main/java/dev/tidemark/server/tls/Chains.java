@@ -25,7 +25,7 @@ final class Chains {
 
   private Chains() {}
 
-  /** The key's certificate, then each one's issuer. Of several copies a valid one is chosen. */
+  /** Returns the key's certificate, followed by each certificate's issuer. Among duplicates, a valid one is preferred. */
   static List<X509Certificate> order(PrivateKey key, List<X509Certificate> certificates) {
     List<X509Certificate> rest = new ArrayList<>(certificates);
     X509Certificate next = best(rest.stream().filter(one -> belongs(key, one)));
@@ -64,7 +64,7 @@ final class Chains {
     }
   }
 
-  /** Without a match the node would start, and every client would report a bad signature. */
+  /** Whether the key matches the certificate. With a mismatch the node would start, and every client would report a bad signature. */
   static boolean belongs(PrivateKey key, X509Certificate certificate) {
     if (key instanceof RSAKey own) {
       return certificate.getPublicKey() instanceof RSAKey other
@@ -117,7 +117,7 @@ final class Chains {
     }
   }
 
-  /** Null while the certificate is valid. */
+  /** Returns why the certificate is not valid at this time, or null if it is valid. */
   static @Nullable String whyInvalid(X509Certificate certificate) {
     Instant now = Instant.now();
     Instant start = certificate.getNotBefore().toInstant();

@@ -42,13 +42,13 @@ import org.jspecify.annotations.Nullable;
  * and chains that Kafka rejects, and rejects stores with which no handshake can succeed.
  */
 public final class CheckedEngineFactory extends DefaultSslEngineFactory {
-  /** Of a store that is only in memory. */
+  /** For a store that exists only in memory. */
   private static final char[] NO_PASSWORD = {};
 
   private Map<String, ?> configs = Map.of();
   private @Nullable KeyStore pemKeys;
 
-  /** Made by Kafka. */
+  /** Instantiated by Kafka. */
   public CheckedEngineFactory() {}
 
   /** Makes a client with these configs use this factory, unless they name one. */
@@ -149,7 +149,7 @@ public final class CheckedEngineFactory extends DefaultSslEngineFactory {
     Chains.requireValidIssuers(chainOf(store), this::isRoot);
   }
 
-  /** Of several keys, the chain of the one that is valid longest; empty without any. */
+  /** Returns the chain of the key that is valid longest; empty if the store has no key. */
   static List<X509Certificate> chainOf(@Nullable KeyStore store) {
     if (store == null) {
       return List.of();
@@ -176,7 +176,7 @@ public final class CheckedEngineFactory extends DefaultSslEngineFactory {
         .anyMatch(root -> root.getSubjectX500Principal().equals(subject));
   }
 
-  /** Whether there is a trust store, and it accepts the own chain from a server. */
+  /** Whether there is a trust store, and it accepts this key store's chain as a server's. */
   boolean trustsItself() {
     List<X509Certificate> chain = chainOf(keystore());
     if (truststore() == null || chain.isEmpty()) {

@@ -37,7 +37,7 @@ public final class ListenerTls {
 
   public static final long HANDSHAKE_TIMEOUT_MS = 10_000;
 
-  /** Beyond it the oldest is closed, so that silent peers cannot lock others out. */
+  /** Above this many handshakes the oldest is closed, so that silent peers cannot lock others out. */
   static final int MAX_HANDSHAKES = 512;
 
   private static final int THREAD_IDLE_SECONDS = 10;
@@ -102,12 +102,11 @@ public final class ListenerTls {
   }
 
   /**
-   * Secures a channel that this listener accepted.
-   *
-   * @param onSecured gets the mapped name in the client's certificate, before any input is passed
-   *     on
-   * @param onFailure hears why TLS failed; the channel is closed then
-   */
+ * Secures a channel that this listener accepted.
+ *
+ * @param onSecured receives the mapped name in the client's certificate, before any input is passed on
+ * @param onFailure receives the reason if TLS fails; the channel is then closed
+ */
   public void accept(
       Channel channel, Consumer<Optional<String>> onSecured, Consumer<String> onFailure) {
     evictIfFull();
@@ -179,12 +178,12 @@ public final class ListenerTls {
         .start(timeoutMs);
   }
 
-  /** Reads the files and providers again. Blocks. New connections use what has changed. */
+  /** Rereads the files and config providers; blocks. Changes apply to new connections. */
   synchronized void reloadIfChanged() {
     Map<String, Object> configs;
     try {
       configs = TlsCredentials.parse(texts);
-    } catch (InvalidConfigException e) { // a provider has lost its value
+    } catch (InvalidConfigException e) { // a provider cannot resolve its value
       if (isNew(List.of(String.valueOf(e.getMessage())))) {
         logRejected(e.getMessage());
       }

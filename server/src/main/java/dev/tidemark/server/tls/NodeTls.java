@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The TLS of all listeners that a node has or calls, reloaded when their files change. */
+/** The TLS state of all listeners that a node serves or connects to, reloaded when their files change. */
 public final class NodeTls {
   private static final Logger LOG = LoggerFactory.getLogger(NodeTls.class);
   private static final String CLIENT_AUTH = "ssl.client.auth";
@@ -37,7 +37,8 @@ public final class NodeTls {
             (name, protocol) -> {
               if (ListenerProtocols.usesTls(protocol)) {
                 Map<String, String> texts = security.ofListener(name);
-                // As in Kafka, SASL_SSL asks for certificates only if the listener's own key does.
+                // As in Kafka, SASL_SSL requests client certificates only with the
+                // listener-prefixed key.
                 if (ListenerProtocols.usesSasl(protocol)
                     && !security.all().containsKey(SecurityConfigs.prefixOf(name) + CLIENT_AUTH)) {
                   texts.remove(CLIENT_AUTH);
@@ -89,7 +90,7 @@ public final class NodeTls {
     return http;
   }
 
-  /** Looks for changed files in the shard's background for as long as the shard runs. */
+  /** Checks for changed files in the shard's background for as long as the shard runs. */
   public void watch(Shard shard) {
     if ((http != null || !listeners.isEmpty()) && reloadIntervalMs > 0) {
       shard.execute(() -> shard.timers().schedule(reloadIntervalMs, () -> reload(shard)));

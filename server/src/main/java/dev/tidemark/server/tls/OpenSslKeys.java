@@ -45,7 +45,7 @@ final class OpenSslKeys {
         .build(password.toCharArray());
   }
 
-  /** Making it loads hundreds of classes, so only an encrypted PKCS#8 key does, and once. */
+  /** Creating the provider loads hundreds of classes, so it is done lazily, for encrypted PKCS#8 keys only. */
   private static final class Ciphers {
     static final Provider PROVIDER = new BouncyCastleProvider();
   }

@@ -64,7 +64,7 @@ final class PemText {
     }
     if (text.split("-BEGIN", -1).length - 1 > blocks.size()) {
       throw new UnusableStoreException(
-          source + " has a PEM block without its END line; it may be cut off");
+          source + " has a PEM block without its END line; it may be truncated");
     }
   }
 
@@ -89,7 +89,7 @@ final class PemText {
     return new PemText(key + " (" + location + ")", text.toString());
   }
 
-  /** At least one, without repeats. */
+  /** Returns the distinct certificates; there is at least one. */
   List<X509Certificate> certificates() {
     List<X509Certificate> certificates = new ArrayList<>();
     for (Block block : blocks) {
@@ -114,7 +114,7 @@ final class PemText {
     return certificates.stream().distinct().toList();
   }
 
-  /** The only private key. A password that it does not need is ignored. */
+  /** Returns the only private key. The password is ignored if the key is not encrypted. */
   PrivateKey privateKey(@Nullable String password) {
     List<Block> keys = blocks.stream().filter(one -> one.label().endsWith("PRIVATE KEY")).toList();
     if (keys.size() != 1) {

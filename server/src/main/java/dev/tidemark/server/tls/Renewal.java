@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 import org.jspecify.annotations.Nullable;
 
-/** Finds what peers relied on in a listener's stores, and would miss in the renewed ones. */
+/** Checks that a listener's renewed stores keep the properties that peers rely on. */
 final class Renewal {
   private static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
   private static final int DNS_NAME = 2;
@@ -22,10 +22,10 @@ final class Renewal {
   private Renewal() {}
 
   /**
-   * The cause and the remedy; null if the new stores can be used.
-   *
-   * @param host the listener's advertised host, or empty
-   */
+ * Returns the cause and the remedy, or null if the new stores can be used.
+ *
+ * @param host the listener's advertised host, or empty
+ */
   static @Nullable String whyRejected(
       TlsCredentials before, TlsCredentials after, Map<String, Object> configs, String host) {
     String oldSubject = before.certificate().map(TlsCredentials::subject).orElse("none");
@@ -75,7 +75,7 @@ final class Renewal {
     return usages == null || usages[0];
   }
 
-  /** As Java's clients check: an address needs an IP entry, and the CN counts without DNS names. */
+  /** Matches the host as Java's clients do: an address needs an IP entry, and the CN counts only without DNS names. */
   private static boolean names(X509Certificate certificate, String host)
       throws CertificateParsingException {
     byte[] address = NetUtil.createByteArrayFromIpAddressString(host);

@@ -26,7 +26,7 @@ import org.apache.kafka.common.security.auth.SslEngineFactory;
 import org.apache.kafka.common.security.ssl.SslFactory;
 import org.jspecify.annotations.Nullable;
 
-/** One listener's key store and trust store as they were at one moment, checked. Immutable. */
+/** A validated, immutable snapshot of one listener's key store and trust store. */
 final class TlsCredentials {
   private static final List<String> FILE_KEYS =
       List.of(SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG, SslConfigs.SSL_TRUSTSTORE_LOCATION_CONFIG);
@@ -37,12 +37,12 @@ final class TlsCredentials {
   private final @Nullable X509Certificate certificate;
   private final boolean trustedItself;
 
-  /** What a node does with a listener. */
+  /** How a node uses a listener. */
   enum Use {
-    /** It only connects to it on other nodes, and may do without a certificate. */
+    /** The node only connects to this listener on other nodes, so a certificate is optional. */
     CALL,
     SERVE,
-    /** Its peers use the same configs, so it must trust its own certificate. */
+    /** The node's peers use the same configs, so it must trust its own certificate. */
     INTER_BROKER
   }
 
@@ -115,7 +115,7 @@ final class TlsCredentials {
     return configs.get(key) instanceof String location ? PemText.files(location) : List.of();
   }
 
-  /** Changes with the PEM text, and when a file is rewritten or replaced, also through a link. */
+  /** Returns a fingerprint that changes with the PEM text, and when a file is rewritten or replaced, even through a link. */
   static List<Object> fileVersions(Map<String, Object> configs) {
     List<Object> versions = new ArrayList<>();
     Placeholders.PEM_KEYS.forEach(key -> versions.add(configs.getOrDefault(key, "")));
@@ -135,7 +135,7 @@ final class TlsCredentials {
     return versions;
   }
 
-  /** Whether the trust store accepted the own chain when they were loaded. */
+  /** Whether the trust store accepted the key store's chain when they were loaded. */
   boolean trustedItself() {
     return trustedItself;
   }

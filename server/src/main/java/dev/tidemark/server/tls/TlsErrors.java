@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 
-/** Adds the remedy to the JDK's messages, which have no types to tell the causes apart. */
+/** Adds remedies to the JDK's TLS errors. It matches on message text, because the exception types do not distinguish the causes. */
 public final class TlsErrors {
   private static final int MAX_MESSAGE_CHARS = 300;
 
-  /** The first entry with a phrase of the message applies. */
+  /** The first entry with a phrase that occurs in the message applies. */
   private static final List<Remedy> REMEDIES =
       List.of(
           new Remedy(
@@ -57,7 +57,7 @@ public final class TlsErrors {
 
   private TlsErrors() {}
 
-  /** Why a handshake or a record failed, and what to do; one line that ends with a full stop. */
+  /** Returns the cause and remedy of a failed handshake or record, as one line that ends with a period. */
   public static String ofConnection(Throwable failure) {
     StringBuilder messages = new StringBuilder();
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
@@ -76,7 +76,7 @@ public final class TlsErrors {
             .orElse("");
   }
 
-  /** Why a key store or trust store cannot be loaded, and what to do. */
+  /** Returns the cause and remedy for a key store or trust store that cannot be loaded. */
   public static String ofLoading(Throwable failure) {
     StringBuilder text = new StringBuilder();
     String remedy =
@@ -109,7 +109,7 @@ public final class TlsErrors {
     return oneLine(root);
   }
 
-  /** The message can quote what a peer sent. */
+  /** Sanitizes the message, which can quote what a peer sent. */
   private static String oneLine(Throwable failure) {
     String message =
         Objects.toString(failure.getMessage(), failure.getClass().getSimpleName())

@@ -27,7 +27,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
   /** Input beyond this stays in the socket until the handshake has ended. */
   private static final int MAX_INPUT_BYTES = 64 << 10;
 
-  /** How long a close waits for a peer that does not take the close_notify alert. */
+  /** How long a close waits for a peer that does not read the close_notify alert. */
   private static final long CLOSE_TIMEOUT_MS = 100;
 
   /** Bounds a handshake that keeps making progress. */
@@ -46,10 +46,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
   private boolean secured;
   private boolean failed;
 
-  /**
-   * @param onFailure hears once why TLS failed, also after the handshake; the channel is closed
-   *     then. A peer that merely disconnects is no failure.
-   */
+  /** @param onFailure called at most once with the reason if TLS fails, even after the handshake; the channel is then closed. A peer that merely disconnects is not a failure. */
   TlsHandshake(
       Channel channel,
       SSLEngine engine,
@@ -93,8 +90,9 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
 
   private void delegate(Runnable task) {
     if (secured && !engine.getSession().getProtocol().equals("TLSv1.3")) {
-      // As in Kafka: it would bypass the limits on handshakes, and could change the principal.
-      channel.eventLoop().execute(() -> fail("the peer renegotiates, which is not supported."));
+      // Rejected as in Kafka: renegotiation would bypass the handshake limits, and could change the
+      // principal.
+      channel.eventLoop().execute(() -> fail("the peer attempted renegotiation, which is not supported."));
       return;
     }
     stopWaiting();

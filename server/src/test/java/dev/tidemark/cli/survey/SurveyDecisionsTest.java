@@ -24,7 +24,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.junit.jupiter.api.Test;
 
-/** Decisions on states that are hard to hold still in a real cluster. */
+/** Decisions on states that are hard to reproduce in a real cluster. */
 class SurveyDecisionsTest {
   private static final TopicPartition PARTITION = new TopicPartition("t", 0);
   private static final List<Integer> IDS = List.of(1, 2, 3, 4);

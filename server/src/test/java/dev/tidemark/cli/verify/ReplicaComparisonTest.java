@@ -14,7 +14,7 @@ import java.util.function.IntConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
-/** Logs that change at chosen moments of a comparison. VerifyIT has real ones. */
+/** Fake logs that change at chosen moments of a comparison. VerifyIT uses real ones. */
 class ReplicaComparisonTest {
   private static final class Replica {
     final TreeMap<Long, Long> checksums = new TreeMap<>();

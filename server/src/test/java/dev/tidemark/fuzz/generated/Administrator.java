@@ -42,13 +42,13 @@ import org.apache.kafka.common.resource.ResourceType;
 final class Administrator {
   static final String NAME = "admin";
 
-  /** May do anything with the topics that begin with t, and with all groups and transactions. */
+  /** A user who may do anything with topics that start with t, and with all groups and transactions. */
   static final String TENANT = "tenant";
 
   private static final String OWN_TOPIC = "own";
   private static final int MAX_WAIT_S = 60;
 
-  /** No label is so long, whatever the names are. */
+  /** Longer than any label, whatever the names are. */
   private static final int MAX_METRIC_LINE_BYTES = 2_000;
 
   private final VirtualNode node;
@@ -91,7 +91,7 @@ final class Administrator {
     node.advanceMs(500);
   }
 
-  /** Creates topics of one partition, named by a t and their number. */
+  /** Creates single-partition topics named t0, t1 and so on, starting at {@code first}. */
   void createNumbered(int first, int count) {
     CreateTopicsRequestData topics = new CreateTopicsRequestData().setTimeoutMs(60_000);
     for (int i = first; i < first + count; i++) {

@@ -16,10 +16,7 @@ import org.apache.kafka.common.protocol.types.BoundField;
 import org.apache.kafka.common.protocol.types.Struct;
 import org.apache.kafka.common.requests.ResponseHeader;
 
-/**
- * The life of one node under generated requests. It depends only on its seed. Each episode draws a
- * few APIs, so that their requests meet each other's effects.
- */
+/** One node's run under generated requests, determined by its seed. Each episode draws only a few APIs, so that their requests interact. */
 final class Episode {
   static final int REQUESTS = 250;
 
@@ -33,12 +30,12 @@ final class Episode {
   private static final long HEAP_SLACK_BYTES = 2 << 20;
   private static final long HEAP_PER_PARTITION = 32 << 10;
 
-  /** The virtual disk has two copies, each with room to grow. */
+  /** The virtual disk keeps two copies, each with spare capacity. */
   private static final long HEAP_PER_STORED_BYTE = 10;
 
   private static final long SESSION_BYTES_PER_PARTITION = 200;
 
-  /** They wait for as long as their own timeouts say, which may be weeks. */
+  /** These wait as long as their own timeouts say, which may be weeks. */
   private static final Set<ApiKeys> MAY_WAIT =
       Set.of(ApiKeys.FETCH, ApiKeys.JOIN_GROUP, ApiKeys.SYNC_GROUP);
 
@@ -86,7 +83,7 @@ final class Episode {
             !user.equals("anyone"), any(List.of(1, 3), random), random.nextBoolean());
   }
 
-  /** An API is drawn the more often, the more fields or config keys it has. */
+  /** Weights each API by its number of fields and config keys. */
   private static List<ApiKeys> weightedApis() {
     List<ApiKeys> apis = new ArrayList<>();
     for (ApiKeys api : ApiKeys.values()) {
@@ -107,7 +104,7 @@ final class Episode {
     return sent;
   }
 
-  /** What the episode was doing; callable on any thread. */
+  /** The episode's latest action. Safe to call on any thread. */
   String latest() {
     return "%s on %s, after %d requests, at %s".formatted(user, setup, sent, latest);
   }
@@ -169,7 +166,7 @@ final class Episode {
     }
   }
 
-  /** What a node may have in memory: what it has stored, partitions, sessions and members. */
+  /** The heap that a node may use: for stored data, partitions, sessions and members. */
   private long explainedBytes() {
     return HEAP_PER_STORED_BYTE * (node.disk().usedBytes() + memberBytes)
         + HEAP_PER_PARTITION * node.partitions()

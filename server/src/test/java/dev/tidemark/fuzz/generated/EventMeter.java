@@ -8,10 +8,7 @@ import dev.tidemark.env.Timers;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 
-/**
- * Finds the longest event of a {@link VirtualNode}, in CPU time of its thread. Background work runs
- * on that thread too, but holds no shard in a server, so it does not count.
- */
+/** Finds the longest event of a {@link VirtualNode}, in CPU time of its thread. Background work runs on that thread too, but does not count, because it blocks no shard in a real server. */
 final class EventMeter {
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
@@ -32,7 +29,7 @@ final class EventMeter {
     return ms;
   }
 
-  /** The same shard, with its background work left out of the measurement. */
+  /** Wraps a shard so that its background work is excluded from the measurement. */
   Shard watch(Shard shard) {
     return new Watched(shard);
   }

@@ -1,6 +1,6 @@
 package dev.tidemark.fuzz.generated;
 
-/** A property that does not hold. */
+/** A violated property. */
 final class Finding extends AssertionError {
   private static final long serialVersionUID = 1L;
 

@@ -16,7 +16,7 @@ final class GeneratedRequests {
   private static final long MAX_EPISODE_CPU_MS = 30_000;
   private static final int MAX_FAILURES = 5;
 
-  /** A long run goes on after more failures, so that one kind does not hide the others. */
+  /** A long run tolerates more failures, so that one kind does not hide the others. */
   private static final int REQUESTS_PER_FAILURE = 2_000;
 
   private static final int MAX_CHARS = 400;
@@ -30,7 +30,7 @@ final class GeneratedRequests {
 
   /** The arguments are the first seed and the number of requests. */
   public static void main(String[] args) throws InterruptedException {
-    // The options for stacks apply to new threads.
+    // The stack size option applies only to new threads.
     Thread runner = new Thread(() -> run(Long.parseLong(args[0]), Integer.parseInt(args[1])));
     runner.setUncaughtExceptionHandler((thread, failure) -> fail(failure));
     ScheduledExecutorService watchdog = Executors.newSingleThreadScheduledExecutor();

@@ -58,10 +58,7 @@ final class HeavyRequests {
   /** {@code user} sends {@code request}. */
   record Heavy(String user, ApiMessage request) {}
 
-  /**
-   * By what they do, in the order to send them. The node has the topics t0, t1 and so on. The
-   * tenant sends what it may, since a super user's permissions take no search among the ACLs.
-   */
+  /** Returns the requests by description, in sending order. The node must have the topics t0, t1 and so on. The tenant sends every request that it may, since authorizing a super user searches no ACLs. */
   static Map<String, Heavy> all(TopicsImage topics, int run) {
     Map<String, Heavy> all = new LinkedHashMap<>();
     BiConsumer<String, ApiMessage> admin =

@@ -9,7 +9,7 @@ import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** A request that the client only has to retry is no error in the broker's log. */
+/** A request that the client only has to retry is not logged as an error. */
 class LoadingCoordinatorTest {
   @Test
   void deleteGroupsWhileTheOffsetsAreLoading() throws IOException {

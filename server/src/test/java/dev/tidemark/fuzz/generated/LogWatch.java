@@ -8,7 +8,7 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
-/** Takes the place of the process's log: no request may cause an error or a stack trace there. */
+/** Replaces the process's log handlers, and checks that no request causes an error or a stack trace. */
 final class LogWatch extends Handler {
   private LogRecord first;
   private BooleanSupplier areReplicasRemoved = () -> false;
@@ -28,7 +28,7 @@ final class LogWatch extends Handler {
     areReplicasRemoved = condition;
   }
 
-  /** Throws for the first such line since the last call. */
+  /** Throws for the first error or stack trace since the last call. */
   void check() {
     LogRecord found = take();
     if (found != null) {

@@ -9,11 +9,11 @@ import java.util.TreeMap;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * A request that is ordinary but for a few fields, so that it gets past the first validation.
+ * A request that is ordinary except for a few fields, so that it passes the first validation.
  *
  * @param arrays the twists of arrays, by path
- * @param values the twists of values and of arrays' elements, by path
- * @param seed of all other choices; requests of the same plan differ only in their fresh names
+ * @param values the twists of values and of array elements, by path
+ * @param seed the seed of all other choices; requests of the same plan differ only in their fresh names
  */
 record Plan(
     ApiKeys api, short version, Map<String, Twist> arrays, Map<String, Twist> values, long seed) {

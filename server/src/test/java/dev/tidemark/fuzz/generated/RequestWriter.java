@@ -20,7 +20,7 @@ import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuild
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 
-/** Writes the frame of a plan. Kafka's own writers would refuse invalid text. */
+/** Writes the frame of a plan. Kafka's own writers would reject invalid text. */
 final class RequestWriter {
   /** Arrays end early when the frame has reached this size. */
   private static final int MAX_BYTES = 3 << 19;
@@ -146,7 +146,7 @@ final class RequestWriter {
     } else if (bulk.path().startsWith(field.path())) {
       entries(field, 1, null);
     } else if (field.nullable() && !field.isIn("Partitions")) {
-      length(-1, false); // which asks for everything
+      length(-1, false); // null requests everything
     } else {
       entries(field, MOSTLY_EMPTY.contains(field.name()) ? 0 : 1, null);
     }

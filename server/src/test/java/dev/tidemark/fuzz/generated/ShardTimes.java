@@ -26,7 +26,7 @@ final class ShardTimes {
   static final int TOPICS = 20_000;
   private static final int TOPICS_PER_REQUEST = 10_000;
 
-  /** Just below the limits, also for entries that have one or two entries within them. */
+  /** Just below the limits, also for entries with one or two nested entries. */
   private static final List<Integer> SIZES =
       List.of(63_000, 31_000, 24_900, 21_000, 10_000, 4_900, 2_400, 1_600, 990, 256, 128);
 
@@ -69,7 +69,7 @@ final class ShardTimes {
           .forEach((what, request) -> times.printSuccessful(what + suffix, request));
     }
     List<ApiKeys> apis = new ArrayList<>(List.of(ApiKeys.values()));
-    apis.sort(Comparator.comparing(api -> api == ApiKeys.DELETE_TOPICS)); // the others need them
+    apis.sort(Comparator.comparing(api -> api == ApiKeys.DELETE_TOPICS)); // the other APIs need the topics
     for (ApiKeys api : apis) {
       if (api.hasValidVersion()
           && !Episode.isAbsent(api)
@@ -113,7 +113,7 @@ final class ShardTimes {
     return cases;
   }
 
-  /** The latest one, and the latest that names topics by name alone. */
+  /** The latest version, and the latest that identifies topics by name only. */
   private static SortedSet<Short> versions(ApiKeys api) {
     TreeSet<Short> versions = new TreeSet<>(List.of(api.latestVersion(false)));
     for (short version = versions.last(); version >= api.oldestVersion(); version--) {

@@ -12,7 +12,7 @@ enum Twist {
   MANY,
   LONG_ASCII,
   LONG_UNICODE,
-  /** Near the longest string, and in part not ASCII. */
+  /** Near the maximum string length, and partly non-ASCII. */
   LONGEST,
   INVALID_UTF8,
   CONTROL_CHARACTERS,

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 
-/** A whole node whose shards run on the calling thread, in virtual time. */
+/** A complete node whose shards run on the calling thread, in virtual time. */
 final class VirtualNode {
   static final String CLUSTER_ID = "cluster";
   static final long START_MS = 1_000_000;
@@ -204,7 +204,7 @@ final class VirtualNode {
     return registration == null ? -1 : registration.epoch();
   }
 
-  /** True if the broker is unregistered, fenced, or said to lack a replica's directory. */
+  /** Whether the broker is unregistered, fenced, or reported to lack a replica's directory. */
   boolean hasRemovedReplicas() {
     BrokerRegistration registration = image().cluster().broker(1);
     return registration == null

@@ -81,7 +81,7 @@ class OpenSslFilesTest {
             "ssl.client.auth", "required"));
   }
 
-  /** This use includes a handshake with itself, which needs the whole chain. */
+  /** Loading includes a handshake with itself, which needs the whole chain. */
   private static ListenerTls load(Map<String, String> configs) {
     return new ListenerTls("TLS", "127.0.0.1", configs, TlsCredentials.Use.INTER_BROKER);
   }

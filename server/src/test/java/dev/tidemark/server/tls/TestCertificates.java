@@ -94,7 +94,7 @@ public final class TestCertificates {
     return configs;
   }
 
-  /** What Kafka's client makes of these configs. */
+  /** The context that Kafka's client builds from these configs. */
   public static SSLContext context(Map<String, String> configs) {
     DefaultSslEngineFactory factory = new DefaultSslEngineFactory();
     factory.configure(BrokerSecurityConfigs.CONFIG_DEF.parse(configs));

@@ -18,7 +18,7 @@ public final class AbortFilter {
   private final Deque<AbortedTransaction> listed;
   private final Set<Long> aborting = new HashSet<>();
 
-  /** Takes the list in the order of the response, which some clients rely on. */
+  /** Keeps the aborted transactions in the response's order, which some clients rely on. */
   public AbortFilter(FetchResponseData.PartitionData data) {
     List<AbortedTransaction> aborted = data.abortedTransactions();
     this.listed = new ArrayDeque<>(aborted == null ? List.of() : aborted);

@@ -2,24 +2,24 @@ package dev.tidemark.sim.check;
 
 import java.util.Locale;
 
-/** What clients must not see of a log, by the names that Jepsen's tests of such systems use. */
+/** The anomalies that clients must not observe, with the names from Jepsen's Kafka tests. */
 public enum Anomaly {
-  /** Two records were told for one offset. */
+  /** Two different records were reported at one offset. */
   INCONSISTENT_OFFSETS,
-  /** A record is at two offsets. */
+  /** A record is stored at two offsets. */
   DUPLICATE,
-  /** A record was acknowledged, and is not there. */
+  /** An acknowledged record is missing. */
   LOST_WRITE,
-  /** A reader was not given a record between two others. */
+  /** A consumer skipped a record. */
   POLL_SKIP,
-  /** A reader was given an earlier record than the one before. */
+  /** A consumer received an earlier record than the previous one. */
   NONMONOTONIC_POLL,
-  /** A writer's later record has an earlier offset. */
+  /** A producer's later record has an earlier offset. */
   NONMONOTONIC_SEND,
-  /** A record is there, and no reader was given it. */
+  /** A stored record was never delivered to a consumer. */
   UNSEEN;
 
-  /** As reports name it: lower case, with dashes. */
+  /** As in reports: lower case, with dashes. */
   public String word() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }

@@ -15,7 +15,7 @@ import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 
-/** Judges whether every topic works around a broker that does not return. */
+/** Checks that every topic stays available without a broker that does not return. */
 public final class Availability {
   private final SimulatedCluster cluster;
   private final ClusterChecks checks;
@@ -25,7 +25,7 @@ public final class Availability {
   /** By partition, the offset that the high watermark has to reach. */
   private final Map<TopicPartition, Long> targets = new HashMap<>();
 
-  /** The cluster may have to do without one of {@code suspects}. */
+  /** The cluster may have to operate without one of {@code suspects}. */
   public Availability(
       SimulatedCluster cluster,
       ClusterChecks checks,
@@ -37,7 +37,7 @@ public final class Availability {
     this.isAfterOutage = isAfterOutage;
   }
 
-  /** Partitions without a serving leader, or that commit nothing though enough replicas remain. */
+  /** Returns the partitions that have no serving leader, or commit nothing although enough replicas remain. */
   public List<String> unavailable() {
     List<String> unavailable = new ArrayList<>();
     for (TopicImage topic : new TreeMap<>(checks.image().topics().topicsByName()).values()) {
@@ -60,7 +60,7 @@ public final class Availability {
     return unavailable;
   }
 
-  /** Its only replica is gone, or after an outage without syncs only that one may be complete. */
+  /** A partition may be offline if all its replicas are suspects, or if after an outage without syncs only a suspect may have the complete log. */
   private boolean isExcused(String topic, PartitionRegistration state) {
     return Arrays.stream(state.replicas).allMatch(suspects::contains)
         || (topic.equals(ClusterChecks.LOOSE_TOPIC)

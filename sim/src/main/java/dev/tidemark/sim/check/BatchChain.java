@@ -11,10 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The whole batches in the segments of a log, as they lie on a disk. It is read on from where it
- * was left, so that looking at a log again costs what has come since.
- */
+/** Scans the complete batches in a log's segments on disk. Each scan resumes where the last one stopped, so it reads only new batches. */
 final class BatchChain {
   private static final String SEGMENT = ".log";
 
@@ -29,15 +26,15 @@ final class BatchChain {
     this(false);
   }
 
-  /** With {@code readsRecords} a batch whose records do not fit its CRC is another batch. */
+  /** With {@code readsRecords}, a batch that fails its CRC gets a different identity. */
   BatchChain(boolean readsRecords) {
     this.readsRecords = readsRecords;
   }
 
-  /** What tells one batch from another. */
+  /** The identity of a batch. */
   record Link(long baseOffset, long lastOffset, int leaderEpoch, int crc) {}
 
-  /** Reads on as far as batches end below an offset; lists the folder only for the next segment. */
+  /** Reads the new batches that end below {@code offset}. Lists the directory only to find the next segment. */
   void readBelow(long offset, Directory folder, Consumer<Link> reader) throws IOException {
     Predicate<Link> below =
         batch -> {
@@ -56,13 +53,13 @@ final class BatchChain {
     }
   }
 
-  /** Reads on until the end, or until {@code reader} refuses a batch, which then comes again. */
+  /** Reads to the end, or until {@code reader} rejects a batch, which the next scan then repeats. */
   void readOn(Directory folder, Predicate<Link> reader) throws IOException {
     List<String> segments =
         folder.list().stream().filter(name -> name.endsWith(SEGMENT)).sorted().toList();
     int at = segment == null ? 0 : segments.indexOf(segment);
     if (at < 0) {
-      at = 0; // it was deleted: what follows is told again
+      at = 0; // the segment was deleted: restart at the first one
       position = 0;
     }
     for (; at < segments.size(); at++) {

@@ -5,7 +5,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
-/** Judges consecutive batches from a replica, in a response or in its files, by the model. */
+/** Checks a replica's consecutive batches, from a response or from its files, against the model. */
 final class BatchSequence {
   private final CommittedLog model;
   private final Violations violations;
@@ -50,7 +50,7 @@ final class BatchSequence {
     return source;
   }
 
-  /** The replica has nothing before this offset. */
+  /** Skips to an offset, and checks that the skipped records may be missing. */
   void skipTo(long offset) {
     for (CommittedBatch skipped : model.between(nextOffset, offset)) {
       skipped.records().stream()
@@ -68,7 +68,7 @@ final class BatchSequence {
       } else if (!records.get(next++).equals(committed) && !model.mayBeForged(committed.offset())) {
         add(
             Invariant.LOG_MATCHING,
-            "has another record at offset %d than was committed".formatted(committed.offset()));
+            "has a record at offset %d that differs from the committed one".formatted(committed.offset()));
       }
     }
   }

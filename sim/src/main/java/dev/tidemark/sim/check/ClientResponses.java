@@ -26,20 +26,17 @@ import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Judges what brokers respond to any client by the model, for every topic and request version. It
- * reads the wire, so a workload needs no checks of its own.
- */
+/** Checks the brokers' responses to all clients against the model, for every topic and request version. It taps the wire, so a workload needs no checks of its own. */
 public final class ClientResponses implements Consumer<SentFrame> {
   private static final Set<ApiKeys> JUDGED =
       EnumSet.of(ApiKeys.PRODUCE, ApiKeys.FETCH, ApiKeys.LIST_OFFSETS, ApiKeys.DELETE_RECORDS);
 
-  /** Finds models. */
+  /** Looks up the model of a partition. */
   interface Models {
-    /** Of the topic that has the name now, or the id if that is not zero. */
+    /** The model for the topic that currently has this name, or this id if it is not zero. */
     @Nullable CommittedLog current(String topic, Uuid topicId, int partition);
 
-    /** Of the replica that a host has open, which may belong to a deleted topic. */
+    /** The model for the replica that a host has open, which may belong to a deleted topic. */
     @Nullable CommittedLog onHost(String host, String topic, Uuid topicId, int partition);
 
     /** The topic's {@code tidemark.read.max.staleness.ms}; negative without one. */
@@ -48,7 +45,7 @@ public final class ClientResponses implements Consumer<SentFrame> {
 
   private record Key(int connection, int correlationId) {}
 
-  /** {@code endOffsets} were committed when it was sent. */
+  /** {@code endOffsets} are the committed end offsets when the request was sent. */
   private record Request(
       RequestHeader header, ApiMessage data, long sentAtMs, Map<CommittedLog, Long> endOffsets) {}
 
@@ -84,7 +81,7 @@ public final class ClientResponses implements Consumer<SentFrame> {
     }
   }
 
-  /** True if its response is to be judged. */
+  /** Returns true if the request's response must be checked. */
   private boolean onRequest(Request request) {
     if (request.data instanceof FetchRequestData fetch) {
       if (FetchRequest.replicaId(fetch) >= 0) {
@@ -130,7 +127,7 @@ public final class ClientResponses implements Consumer<SentFrame> {
     }
   }
 
-  /** To be called after a broker's event, once the model has what that event committed. */
+  /** Call after a broker's event, once the model has the records that the event committed. */
   void judge(String host) {
     if (!unjudged.isEmpty()) {
       unjudged.stream().filter(one -> one.host.equals(host)).forEach(this::judge);
@@ -138,7 +135,7 @@ public final class ClientResponses implements Consumer<SentFrame> {
     }
   }
 
-  /** A process has ended within an event. */
+  /** Drops a host's unchecked responses, such as when its process ended within an event. */
   void forget(String host) {
     unjudged.removeIf(one -> one.host.equals(host));
   }
@@ -226,7 +223,7 @@ public final class ClientResponses implements Consumer<SentFrame> {
     CommittedLog model = models.onHost(exchange.host, topic, topicId, partition);
     if (model != null) {
       Request request = exchange.request;
-      // What was committed then may have been lost since.
+      // Records that were committed at the time of the request may have been lost since.
       long endOffset = model.hasLostRecords() ? 0 : request.endOffsets.getOrDefault(model, 0L);
       check.accept(
           new ResponseRules(

@@ -35,14 +35,9 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Looks into all brokers after each of their events. What it compares is what has changed since, so
- * that an event costs a few comparisons for each replica on its node.
- */
+/** Checks the invariants on each broker after each of its events. Only changes are compared, so an event costs a few comparisons per replica on its node. */
 public final class ClusterChecks implements NodeWatch, Committed {
-  /**
-   * Faults go beyond what this topic promises: it may lose what was committed, but not silently.
-   */
+  /** A topic that the faults can make lose committed records, though never silently. */
   public static final String LOOSE_TOPIC = "froth";
 
   private static final String METADATA = "__cluster_metadata-0";
@@ -66,7 +61,6 @@ public final class ClusterChecks implements NodeWatch, Committed {
   private final Set<LogId> electedByOperator = new HashSet<>();
   private final List<LostTailEntry> goneTails = new ArrayList<>();
 
-  /** Checks that have seen nothing yet. */
   public ClusterChecks(Violations violations, TransactionHistory transactions) {
     this.transactions = transactions;
     this.violations = violations;
@@ -79,12 +73,12 @@ public final class ClusterChecks implements NodeWatch, Committed {
     this.metadataLogs = new MatchingLogs(METADATA, violations);
   }
 
-  /** The replicas of a node, in the order in which it tells them. */
+  /** Tracks a node's replicas, in the node's iteration order. */
   private final class NodeTrack {
     private final ClusterNode node;
     private final List<ReplicaTrack> replicas = new ArrayList<>();
 
-    /** The partition epoch that the node knew when it closed a replica. */
+    /** The partition epoch in the node's metadata when it closed a replica. */
     private final Map<LogId, Integer> closedAtEpochs = new HashMap<>();
 
     private int next;
@@ -134,7 +128,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
       replicas.get(next++).look(ClusterChecks.this, node.id(), mayServe);
     }
 
-    /** A node with old metadata acts on an unassignment long after it was committed. */
+    /** A node with stale metadata acts on an unassignment long after it was committed. */
     private boolean wasUnassignedWhileClosed(LogId id) {
       Integer epoch = closedAtEpochs.remove(id);
       return epoch != null
@@ -145,7 +139,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
                           && !Replicas.contains(state.replicas, node.id()));
     }
 
-    /** Clients address a partition by name, also across a deletion of its topic. */
+    /** Clients address a partition by name, even across a deletion of its topic. */
     @Nullable ReplicaTrack findByName(LogId id) {
       return replicas.stream()
           .filter(one -> one.log.id().folderName().equals(id.folderName()))
@@ -190,7 +184,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
     }
   }
 
-  /** Looks at the nodes and at what they respond from now on. */
+  /** Starts observing the nodes and their responses. */
   public void watch(SimulatedCluster cluster) {
     for (ClusterNode node : cluster.all()) {
       byHost.put(node.host(), track(node));
@@ -213,7 +207,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
     return truth;
   }
 
-  /** From now on {@code history} hears where each leader epoch of the partition starts. */
+  /** Reports the start offset of each leader epoch of the partition to {@code history}. */
   public void reportEpochs(String topic, int partition, PartitionHistory history) {
     histories.put(topic + "-" + partition, history);
   }
@@ -233,7 +227,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
     }
   }
 
-  /** An election that nobody allowed to lose records loses only those that no replica has. */
+  /** Unless unclean elections were allowed, an election may lose only records that no replica has. */
   private void requireUnavoidable(LogId id, List<CommittedBatch> lost) {
     if (lost.isEmpty() || metadata.allowsUncleanElection(id) || electedByOperator.contains(id)) {
       return;
@@ -249,7 +243,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
     }
   }
 
-  /** No fault hits the running processes of other nodes than these from now on. */
+  /** Declares that no more faults will hit the running processes of other nodes, so they must not be fenced. */
   public void expectNoFencingBut(List<Integer> suspects) {
     Map<Integer, NodeInsight> running = new HashMap<>();
     nodes.forEach(
@@ -260,7 +254,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
                 && running.get(id).equals(Objects.requireNonNull(nodes.get(id)).node.insight()));
   }
 
-  /** An operator asks for an unclean election. */
+  /** Declares that an operator requests an unclean election. */
   public void expectUncleanElection(LogId id) {
     electedByOperator.add(id);
   }
@@ -295,7 +289,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
       one.truth.closedEndOffsets.put(node.id(), one.log.logEndOffset());
       PartitionRegistration state = metadata.partition(one.log.id());
       if (state != null && CommittedMetadata.contains(state.replicas, node.id())) {
-        recovered.onEnd(node, one, losesPower); // of others the next run sets the log aside
+        recovered.onEnd(node, one, losesPower); // otherwise the restart sets the log aside
       }
     }
     track.replicas.clear();
@@ -334,7 +328,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
     truths.keySet().forEach(id -> rememberTails(node, id));
   }
 
-  /** Lost tails go with their replica. */
+  /** Saves the lost tails of a replica, which are about to be deleted with it. */
   private void rememberTails(ClusterNode node, LogId id) {
     try {
       for (Directory logDir : node.logDirectories()) {
@@ -345,7 +339,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
     }
   }
 
-  /** Compares what has been committed since between all nodes. To be called now and then. */
+  /** Compares the newly committed records across all nodes. Call periodically. */
   public void compareLogs() {
     for (NodeTrack node : nodes.values()) {
       NodeInsight insight = node.node.insight();
@@ -353,7 +347,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
         try {
           compareLogs(node, insight);
         } catch (IOException e) {
-          // A disk that cannot be read now is read the next time.
+          // An unreadable disk is read again next time.
         }
       }
     }
@@ -369,15 +363,13 @@ public final class ClusterChecks implements NodeWatch, Committed {
             PurgeMark.read(node.node.directoryOf(id.folderName()), logEndOffset).endOffset();
         purgedEndOffsets.merge(id, endOffset, Math::max);
       } catch (IOException e) {
-        // The disk fails now; an earlier look may have seen the mark.
+        // The disk is failing; an earlier call may have seen the mark.
       }
     }
     return purgedEndOffsets.getOrDefault(id, 0L);
   }
 
-  /**
-   * Checks whole logs: those that change below their ends, or else those of all in-sync replicas.
-   */
+  /** Checks the whole logs of in-sync replicas: all of them, or only compacted and transactional ones. */
   public void checkWholeLogs(boolean ofAll) {
     for (NodeTrack node : nodes.values()) {
       for (ReplicaTrack one : node.replicas) {
@@ -420,12 +412,11 @@ public final class ClusterChecks implements NodeWatch, Committed {
     return metadata.newest();
   }
 
-  /** What is not whole, for messages; empty if all is. */
+  /** Describes the partitions that are not fully in sync, for messages. */
   public List<String> notInSync() {
     return metadata.notInSync();
   }
 
-  /** What the open replicas hold now. */
   public ReplicaSurvey survey() {
     return new ReplicaSurvey(this::replicas, metadata, violations);
   }
@@ -434,7 +425,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
     return nodes.values().stream().flatMap(node -> node.replicas.stream());
   }
 
-  /** Where the records of a partition are that only a leader had, as far as is told anywhere. */
+  /** Collects the recorded losses of a partition: lost tails, and records that faults destroyed. */
   public LostRecords lost(String topic, int partition) throws IOException {
     LostRecords lost = new LostRecords(topic, partition);
     for (NodeTrack node : nodes.values()) {
@@ -478,7 +469,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
     return state == null ? -1 : state.leader;
   }
 
-  /** The nodes that are to have replicas of a partition. */
+  /** The assigned replicas of a partition. */
   public List<Integer> assigned(String topic, int partition) {
     PartitionRegistration state = state(topic, partition);
     return state == null ? List.of() : Replicas.toList(state.replicas);
@@ -489,20 +480,20 @@ public final class ClusterChecks implements NodeWatch, Committed {
     return found == null ? null : found.partitions().get(partition);
   }
 
-  // --- what has changed ---
+  // --- change notifications ---
 
   void violation(Invariant invariant, String what) {
     violations.add(invariant, what);
   }
 
-  /** A leader's high watermark has moved. */
+  /** Called when a leader's high watermark has moved. */
   void onHighWatermark(ReplicaTrack leader, int nodeId, long highWatermark) {
     if (leader.truth.advance(nodeId, leader, highWatermark)) {
       completeness.check(leader.truth, Invariant.HIGH_WATERMARK_COUNTS_ALL);
     }
   }
 
-  /** A log was opened or truncated. */
+  /** Called when a log was opened or truncated. */
   void onShorter(ReplicaTrack replica) {
     completeness.check(replica.truth, null);
   }
@@ -530,7 +521,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
     return node == null ? null : node.find(id);
   }
 
-  /** A node may answer as leader from now on. */
+  /** Called when a node becomes able to respond as the leader. */
   void onServing(ReplicaTrack leader, int nodeId) {
     for (NodeTrack other : nodes.values()) {
       ReplicaTrack replica = other.node.id() == nodeId ? null : other.findByName(leader.truth.id);
@@ -541,7 +532,7 @@ public final class ClusterChecks implements NodeWatch, Committed {
           && insight.mayServe()) {
         violations.add(
             Invariant.ONE_LEADER,
-            "%s: node %d begins to answer in leader epoch %d while node %d does in epoch %d"
+            "%s: node %d starts serving in leader epoch %d while node %d serves in epoch %d"
                 .formatted(
                     leader.truth.id,
                     nodeId,

@@ -13,10 +13,10 @@ final class CommittedBatch {
   final long baseOffset;
   final long lastOffset;
 
-  /** The transaction that it belongs to or ends. */
+  /** The transaction that the batch belongs to or ends. */
   final @Nullable TransactionSpan span;
 
-  /** In true time. */
+  /** In the scheduler's time, not a node's clock. */
   final long committedAtMs;
 
   private @Nullable List<DecodedRecord> records;

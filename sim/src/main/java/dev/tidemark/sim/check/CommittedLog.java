@@ -16,10 +16,7 @@ import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The model of a partition: every batch that a leader has committed, also after compaction and
- * retention have removed it from the replicas. Responses and replicas' files are judged by it.
- */
+/** The model of a partition: every batch that a leader has committed, even after compaction and retention have removed it from the replicas. Responses and replicas' files are checked against it. */
 final class CommittedLog {
   private final LogId id;
   private final Violations violations;
@@ -27,10 +24,10 @@ final class CommittedLog {
   private final List<TransactionSpan> spans = new ArrayList<>();
   private final Map<Long, TransactionSpan> openByProducer = new TreeMap<>();
 
-  /** Of a compacted topic: each key's last record outside open and aborted transactions. */
+  /** For a compacted topic: each key's last record outside open and aborted transactions. */
   private final Map<ByteBuffer, DecodedRecord> newestByKey = new HashMap<>();
 
-  /** By last offset, what an unclean election has taken; replicas serve it until they truncate. */
+  /** The batches lost in unclean elections, by last offset. Replicas serve them until they truncate. */
   private final Map<Long, List<CommittedBatch>> lost = new HashMap<>();
 
   private final Set<Long> forgedOffsets = new HashSet<>();
@@ -48,12 +45,12 @@ final class CommittedLog {
     return id;
   }
 
-  /** {@code listener} hears of each transaction when its marker is committed. */
+  /** Calls {@code listener} for each transaction when its marker is committed. */
   void onMarker(Consumer<TransactionSpan> listener) {
     onMarker = listener;
   }
 
-  /** Takes in what a leader has below its new high watermark. */
+  /** Adds the leader's batches below its new high watermark. */
   void commit(SegmentReader leader, long highWatermark, boolean compacts) {
     isCompacted |= compacts;
     leader.read(endOffset, highWatermark, this::add);
@@ -89,7 +86,7 @@ final class CommittedLog {
     if (!span.observe(commit)) {
       violations.add(
           commit ? Invariant.LOST_TRANSACTION : Invariant.ABORTED_READ,
-          "%s: a replica went by another outcome of %s than the marker at %d"
+          "%s: a replica acted on an outcome of %s that contradicts the marker at %d"
               .formatted(id, span, markerOffset));
     }
     if (commit && isCompacted) {
@@ -105,7 +102,7 @@ final class CommittedLog {
     }
   }
 
-  /** After an unclean election: forgets the batches that the new leader lacks, and returns them. */
+  /** After an unclean election, removes and returns the batches that the new leader lacks. */
   List<CommittedBatch> truncateTo(PartitionLog leader) {
     List<CommittedBatch> removed = new ArrayList<>();
     while (!batches.isEmpty() && !has(leader, batches.get(batches.size() - 1))) {
@@ -117,7 +114,7 @@ final class CommittedLog {
     return removed;
   }
 
-  /** A batch of a branch that an unclean election has ended. */
+  /** Adds a batch from a branch of the log that an unclean election discarded. */
   void addAsLost(RecordBatch batch) {
     if (sourceOf(batch) == null) {
       lost.computeIfAbsent(batch.lastOffset(), offset -> new ArrayList<>())
@@ -125,7 +122,7 @@ final class CommittedLog {
     }
   }
 
-  /** Whether a log has the batch or has deleted it, going by its leader epochs. */
+  /** Whether a log has the batch or has deleted it, according to its leader epochs. */
   static boolean has(PartitionLog log, CommittedBatch one) {
     long offset = one.lastOffset;
     return offset < log.logStartOffset()
@@ -180,7 +177,7 @@ final class CommittedLog {
     return endOffset;
   }
 
-  /** The end of what was committed before the millisecond began. */
+  /** The committed end offset before the given millisecond. */
   long endOffsetBefore(long ms) {
     int count = firstWhere(one -> one.committedAtMs >= ms);
     return count == 0 ? 0 : batches.get(count - 1).batch.nextOffset();
@@ -197,7 +194,7 @@ final class CommittedLog {
     return spans;
   }
 
-  /** Where the oldest transaction starts that has no marker below a high watermark. */
+  /** The first offset of the oldest transaction that has no marker below the high watermark. */
   long lastStableOffset(long highWatermark) {
     for (TransactionSpan span : spans) {
       if (span.markerOffset >= highWatermark) {
@@ -234,17 +231,17 @@ final class CommittedLog {
             || (newest.offset() == record.offset() && record.value() == null));
   }
 
-  /** A log may start at any offset up to this one. */
+  /** The highest allowed log start offset. */
   long deletableOffset() {
     return deletableOffset;
   }
 
-  /** DeleteRecords or retention covers the records below an offset. */
+  /** Records that DeleteRecords or retention covers the records below an offset. */
   void allowDeletionBelow(long offset) {
     deletableOffset = Math.max(deletableOffset, offset);
   }
 
-  /** A fault changes the value of this record in one replica, whose copies then have it too. */
+  /** Allows a fault to change this record's value in one replica, and thus in that replica's copies. */
   void allowForgery(long offset) {
     forgedOffsets.add(offset);
   }

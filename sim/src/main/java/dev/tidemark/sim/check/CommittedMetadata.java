@@ -17,10 +17,8 @@ import org.apache.kafka.metadata.LeaderRecoveryState;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The newest metadata that any node knows to be committed, which is what the controller goes by.
- */
-@SuppressWarnings("ReferenceEquality") // images share what has not changed
+/** The newest committed metadata image on any node, which is the state that the controller acts on. */
+@SuppressWarnings("ReferenceEquality") // images share their unchanged parts
 final class CommittedMetadata {
   private static final int MAX_CHANGES_PER_SECOND = 50;
 
@@ -34,7 +32,7 @@ final class CommittedMetadata {
   private MetadataImage newest = MetadataImage.EMPTY;
   private IntPredicate isHealthy = broker -> false;
 
-  /** Hears of each partition that is new or has changed. */
+  /** Notified of each new or changed partition. */
   interface Listener {
     void onPartition(LogId id, PartitionRegistration now);
   }
@@ -49,7 +47,7 @@ final class CommittedMetadata {
     return partitions.get(id);
   }
 
-  /** All states that a partition was seen in, the oldest first. */
+  /** All observed states of a partition, oldest first. */
   List<PartitionRegistration> states(LogId id) {
     return states.getOrDefault(id, List.of());
   }
@@ -74,7 +72,7 @@ final class CommittedMetadata {
     return newest;
   }
 
-  /** A node knows this much. */
+  /** Checks a node's committed image, if it is newer than any seen so far. */
   void onImage(MetadataImage image) {
     if (image.offset() <= newest.offset()) {
       return;
@@ -109,7 +107,7 @@ final class CommittedMetadata {
     }
   }
 
-  /** From now on these brokers must not be fenced. */
+  /** Sets the brokers that must not be fenced. */
   void setHealthy(IntPredicate brokers) {
     isHealthy = brokers;
   }
@@ -124,7 +122,7 @@ final class CommittedMetadata {
       if (now.leaderEpoch < before.leaderEpoch || now.partitionEpoch < before.partitionEpoch) {
         violations.add(Invariant.MONOTONIC_EPOCHS, id + " was " + before + " and is " + now);
       }
-      // Of several changes at once the ones between are not known.
+      // If the image has several changes at once, the intermediate states are unknown.
       if (now.partitionEpoch == before.partitionEpoch + 1
           && now.leader >= 0
           && now.leader != before.leader
@@ -149,7 +147,7 @@ final class CommittedMetadata {
         .toList();
   }
 
-  /** Partitions that lack a leader or replicas in sync, or are being moved. */
+  /** Describes the partitions that have no leader, are under-replicated, or are being reassigned. */
   List<String> notInSync() {
     List<String> lacking = new ArrayList<>();
     for (TopicImage topic : newest.topics().topicsByName().values()) {
@@ -167,11 +165,7 @@ final class CommittedMetadata {
     return lacking;
   }
 
-  /**
-   * A replica from outside may lead only once ISR and ELR are down to the slack; the same change
-   * may remove their last member. That its log has all committed records is {@code
-   * leader-completeness}.
-   */
+  /** A replica outside ISR and ELR may lead only once they have shrunk to the slack; the same change may remove their last member. {@code leader-completeness} checks that its log has all committed records. */
   private static boolean mayLead(
       PartitionRegistration before, PartitionRegistration now, int slack) {
     return contains(before.isr, now.leader)

@@ -20,7 +20,7 @@ record Completeness(
     @Nullable ReplicaTrack on(int nodeId, LogId id);
   }
 
-  /** {@code duringAdvance} names the violation if a high watermark has just moved. */
+  /** {@code duringAdvance} is the invariant to report if a high watermark has just moved. */
   void check(PartitionTruth truth, @Nullable Invariant duringAdvance) {
     PartitionRegistration state = metadata.partition(truth.id);
     if (state == null) {

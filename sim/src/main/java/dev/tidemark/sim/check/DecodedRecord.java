@@ -19,7 +19,7 @@ record DecodedRecord(
     @Nullable ByteBuffer value,
     List<Header> headers) {
 
-  /** None if the batch fails its CRC, since a client would reject it. */
+  /** Returns no records if the batch fails its CRC, since a client would reject it. */
   static List<DecodedRecord> of(RecordBatch batch) {
     List<DecodedRecord> records = new ArrayList<>();
     if (batch.isValid()) {
@@ -32,7 +32,7 @@ record DecodedRecord(
     return records;
   }
 
-  /** Leaves out what a broker assigns. */
+  /** Ignores the offset and timestamp, which a broker may assign. */
   boolean hasContentOf(DecodedRecord other) {
     return Objects.equals(key, other.key)
         && Objects.equals(value, other.value)

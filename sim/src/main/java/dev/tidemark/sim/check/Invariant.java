@@ -2,7 +2,7 @@ package dev.tidemark.sim.check;
 
 import java.util.Locale;
 
-/** What must hold of a cluster at any moment, by the names that reports use. */
+/** The invariants of a cluster, under the names that reports use. */
 public enum Invariant {
   /** Below its high watermark, each replica has and serves the batches that were committed. */
   LOG_MATCHING,
@@ -13,10 +13,10 @@ public enum Invariant {
   /** A log starts above a record only if DeleteRecords or retention covers it. */
   RETENTION,
 
-  /** ListOffsets gives the start, the end or the first record of a time. */
+  /** ListOffsets returns the log's start, its end, or the first record at or after a timestamp. */
   LISTED_OFFSET,
 
-  /** An error that makes a client give up or lose its position has a cause. */
+  /** A client gets a fatal error, or loses its position, only for a valid reason. */
   WRONG_ERROR,
 
   /** No broker serves a request that an ACL denies. */
@@ -24,55 +24,51 @@ public enum Invariant {
 
   /** A broker is fenced only if a fault has hit it. */
   NEEDLESS_FENCING,
-  /** A leader and each in-sync replica hold all that is committed. */
+  /** The leader and each in-sync replica have all committed records. */
   LEADER_COMPLETENESS,
-  /** So does each replica that may be elected though it is not in sync (ELR). */
+  /** Each eligible leader replica (ELR) has all committed records. */
   CANDIDATE_COMPLETENESS,
-  /**
-   * Under quorum commit, up to the slack of ISR and ELR may lack a committed record, but no more.
-   */
+  /** Under quorum commit, at most slack members of ISR and ELR lack a committed record. */
   QUORUM_COMPLETENESS,
-  /** The high watermark moves when all have a record who are in the committed ISR or ELR. */
+  /** The high watermark passes a record only once all members of the committed ISR and ELR have it. */
   HIGH_WATERMARK_COUNTS_ALL,
-  /** Within a leader epoch the high watermark never goes back. */
+  /** Within a leader epoch, the high watermark never decreases. */
   MONOTONIC_HIGH_WATERMARK,
-  /** A follower that asks with an old high watermark hears of the newer one in the next answer. */
+  /** A follower that fetches with an old high watermark gets the newer one in the next response. */
   HIGH_WATERMARK_IS_TOLD,
-  /** No replica takes more for committed than it has. */
+  /** No replica's high watermark is above its LEO. */
   HIGH_WATERMARK_WITHIN_LOG,
-  /** Replicas with equal logs know the same producers, as any of them may lead next. */
+  /** Replicas with equal logs have the same producer state, since any of them may lead next. */
   SAME_PRODUCERS,
-  /** Leader epochs and partition epochs never go back. */
+  /** Leader epochs and partition epochs never decrease. */
   MONOTONIC_EPOCHS,
-  /** Controller and leader do not keep raising a partition epoch without pause. */
+  /** The controller and the leader do not bump a partition epoch in a tight loop. */
   NO_EPOCH_STORM,
-  /** At most one node may answer as the leader of a partition at any moment. */
+  /** At most one node may respond as the leader of a partition at any moment. */
   ONE_LEADER,
-  /** What only a leader may say leaves a node only while its lease holds. */
+  /** A response that only a leader may give is sent only while the node's lease is valid. */
   ANSWER_UNDER_LEASE,
-  /** On a topic that syncs, what a replica takes for committed would survive its loss of power. */
+  /** On a topic that syncs, a replica's records below its high watermark would survive a power loss. */
   COMMITTED_IS_SYNCED,
-  /**
-   * What a follower cuts off stands in its list of lost tails, from the first offset to the last.
-   */
+  /** A follower's list of lost tails has exactly the offsets that it truncated. */
   LOST_TAIL_EXACT,
-  /** Who is elected was in the ISR or ELR, unless both are empty. */
+  /** A new leader was in the ISR or ELR, unless both are empty. */
   CLEAN_ELECTION,
-  /** What a node finds after a crash is the beginning of what it had, in whole batches. */
+  /** After a crash, a node recovers a prefix of its log, in whole batches. */
   WHOLE_PREFIX,
-  /** Nodes have the same metadata records below what they know to be committed. */
+  /** All nodes have the same metadata records below their high watermarks. */
   METADATA_MATCHING,
-  /** A voter's disk knows the epoch that it takes part in: it votes once in each. */
+  /** A voter persists its epoch, so that it votes only once in each. */
   VOTES_STAY,
-  /** Metadata that a voter has are synced before it does anything else. */
+  /** A voter syncs metadata records before it does anything else. */
   METADATA_SYNCED,
   /** No in-sync replica of a compacted topic has a deleted key. */
   LIVE_KEYS,
-  /** Brokers find a difference between replicas only where a fault has made one. */
+  /** Brokers find a difference between replicas only where a fault has caused one. */
   NO_DIFFERENCE,
-  /** A group's committed offset is never lower or gone. */
+  /** A group's committed offset never decreases or disappears. */
   COMMITTED_OFFSETS_STAY,
-  /** A read includes all that was committed before its bound, and before its stated staleness. */
+  /** A read includes all records committed before its bound, and before its stated staleness. */
   READ_FRESHNESS,
   /** A token is verified only if its record is committed, and reported lost only if it is not. */
   TOKEN_VERDICT,
@@ -80,7 +76,7 @@ public enum Invariant {
   NOTHING_SKIPPED,
   /** A read_committed consumer gets no record of an aborted transaction. */
   ABORTED_READ,
-  /** Nor of a transaction whose producer has not asked to commit. */
+  /** A read_committed consumer gets no record before its producer has requested the commit. */
   READ_BEFORE_COMMIT,
   /**
    * A transaction has one outcome in all partitions, and commits only at its producer's request.
@@ -88,7 +84,7 @@ public enum Invariant {
   TORN_TRANSACTION,
   /** The records of an acknowledged commit are stored and delivered. */
   LOST_TRANSACTION,
-  /** Every transaction ends, also if its producer is gone. */
+  /** Every transaction ends, even if its producer is gone. */
   HANGING_TRANSACTION,
   /** A producer cannot commit once a successor has its transactional id. */
   ZOMBIE_COMMIT,
@@ -101,7 +97,7 @@ public enum Invariant {
   /** Consume-transform-produce commits one output for each input that its group has consumed. */
   EXACTLY_ONCE;
 
-  /** As reports name it: lower case, with dashes. */
+  /** As in reports: lower case, with dashes. */
   public String word() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }

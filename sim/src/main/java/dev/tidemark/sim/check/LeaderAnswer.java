@@ -8,29 +8,25 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A node has answered as the leader of a partition.
+ * A response that a node sent as the leader of a partition.
  *
- * @param epoch that of its leadership
- * @param endOffset what it said of where the partition ends for readers
- * @param notBeforeNs before that moment the answer had not left the node
- * @param receivedNs at that moment it had
+ * @param epoch the node's leader epoch
+ * @param endOffset the end offset that it reported for consumers
+ * @param notBeforeNs the earliest time at which the response can have been sent
+ * @param receivedNs when the response was received
  */
 public record LeaderAnswer(
     int nodeId, int epoch, long endOffset, long notBeforeNs, long receivedNs) {
-  /** The answer says nothing about the end. */
+  /** The response has no end offset. */
   public static final long NO_END = -1;
 
-  /**
-   * What must not be, of all answers of one partition: two nodes of one epoch; one of an old epoch
-   * that left its node after one of a newer epoch was here, which makes two leaders at a time; an
-   * end that goes back.
-   */
+  /** Finds the violations among one partition's responses: two leaders in one epoch; a response of an old epoch sent after one of a newer epoch was received, which means two leaders at a time; an end offset that decreases. */
   public static List<String> violations(List<LeaderAnswer> answers) {
     List<String> violations = new ArrayList<>();
     LeaderAnswer[] sorted = answers.toArray(new LeaderAnswer[0]);
     Arrays.sort(sorted, Comparator.comparingLong(LeaderAnswer::receivedNs));
     Map<Integer, LeaderAnswer> byEpoch = new HashMap<>();
-    LeaderAnswer[] newest = new LeaderAnswer[sorted.length]; // of those up to each
+    LeaderAnswer[] newest = new LeaderAnswer[sorted.length]; // prefix maxima
     LeaderAnswer[] furthest = new LeaderAnswer[sorted.length];
     for (int i = 0; i < sorted.length; i++) {
       LeaderAnswer one = sorted[i];
@@ -42,16 +38,16 @@ public record LeaderAnswer(
       furthest[i] = i > 0 && furthest[i - 1].endOffset >= one.endOffset ? furthest[i - 1] : one;
       int before = receivedBefore(sorted, one.notBeforeNs) - 1;
       if (before >= 0 && newest[before].epoch > one.epoch) {
-        violations.add("an old leader answers after a newer one: " + newest[before] + ", " + one);
+        violations.add("an old leader responded after a newer one: " + newest[before] + ", " + one);
       }
       if (before >= 0 && one.endOffset != NO_END && furthest[before].endOffset > one.endOffset) {
-        violations.add("the end goes back: " + furthest[before] + ", " + one);
+        violations.add("the end offset decreased: " + furthest[before] + ", " + one);
       }
     }
     return violations;
   }
 
-  /** How many of them; they are received one after the other. */
+  /** Counts the responses that were received before {@code atNs}. */
   private static int receivedBefore(LeaderAnswer[] sorted, long atNs) {
     int low = 0;
     int high = sorted.length;

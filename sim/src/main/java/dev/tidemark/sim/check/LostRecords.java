@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 
-/** Where the records of a partition are told to have gone that only its leader had. */
+/** The recorded losses of a partition, which account for records that only a leader had. */
 public final class LostRecords {
 
   private final String topic;
@@ -19,7 +19,7 @@ public final class LostRecords {
   private final List<LostTailEntry> exact = new ArrayList<>();
   private final List<Range> other = new ArrayList<>();
 
-  /** Records of one epoch that a fault or a move took from a broker; the end is exclusive. */
+  /** Records of one epoch that a fault or a reassignment removed from a broker; the end is exclusive. */
   record Range(int broker, int leaderEpoch, long startOffset, long endOffset) {}
 
   public LostRecords(String topic, int partition) {
@@ -27,12 +27,12 @@ public final class LostRecords {
     this.partition = partition;
   }
 
-  /** Takes in what a node's data folder tells. */
+  /** Adds the lost tails that are listed in a node's log directory. */
   public void read(int nodeId, Directory dataFolder) throws IOException {
     exact.addAll(listed(new LogId(topic, partition, Uuid.ZERO_UUID), nodeId, dataFolder));
   }
 
-  /** The exact ones that a node's replica has, and those that earlier ones have left there. */
+  /** Returns the exact lost tails of a node's replica, including those that earlier replicas left there. */
   static List<LostTailEntry> listed(LogId id, int nodeId, Directory dataFolder) throws IOException {
     List<LostTailEntry> listed = new ArrayList<>();
     for (String name : dataFolder.list()) {
@@ -46,7 +46,7 @@ public final class LostRecords {
     return listed;
   }
 
-  /** A damaged list excuses no loss. Its entries were noted before a fault damaged it. */
+  /** A damaged list excuses no loss. Its entries were saved before the fault damaged it. */
   private static List<LostTail> readable(Directory partition) throws IOException {
     try {
       return LostTails.listedIn(partition);
@@ -55,7 +55,7 @@ public final class LostRecords {
     }
   }
 
-  /** What a node tells, or told before its folder was lost. */
+  /** Adds an entry that a node listed before its partition directory was lost. */
   void add(LostTailEntry entry) {
     if (entry.topic().equals(topic) && entry.partition() == partition) {
       exact.add(entry);
@@ -80,7 +80,7 @@ public final class LostRecords {
             .anyMatch(range -> range.startOffset <= offset && offset < range.endOffset);
   }
 
-  /** The exact ones that hold what had once been committed. */
+  /** The exact lost tails that contain committed records. */
   List<LostTailEntry> withCommitted() {
     return exact.stream().filter(one -> one.committedRecords() > 0).toList();
   }

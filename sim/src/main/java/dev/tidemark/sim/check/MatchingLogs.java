@@ -7,10 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * The metadata log as several nodes have it: below what each knows to be committed all have the
- * same batches. Each batch is read once from each node.
- */
+/** Checks that all nodes have the same metadata batches below their high watermarks. Each batch is read once from each node. */
 final class MatchingLogs {
   private final String name;
 
@@ -18,7 +15,7 @@ final class MatchingLogs {
   private final Map<Long, Seen> committed = new HashMap<>();
   private final Map<Integer, BatchChain> chains = new TreeMap<>();
 
-  /** A committed batch, and who had it first. */
+  /** A committed batch, and the first node that had it. */
   private record Seen(BatchChain.Link batch, int nodeId) {}
 
   MatchingLogs(String name, Violations violations) {
@@ -27,12 +24,12 @@ final class MatchingLogs {
     this.violations = violations;
   }
 
-  /** A node's disk may hold something else now. */
+  /** Rescans a node's log next time, because its disk may have changed. */
   void forget(int nodeId) {
     chains.remove(nodeId);
   }
 
-  /** Reads what has come since on a node. */
+  /** Checks a node's newly committed batches. */
   void look(ClusterNode node, Directory folder, long committedEndOffset) throws IOException {
     BatchChain chain = chains.computeIfAbsent(node.id(), id -> new BatchChain());
     chain.readBelow(committedEndOffset, folder, batch -> compare(node.id(), batch));

@@ -14,13 +14,16 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * What clients were told of a partition, and what must hold of it in the end: every record that was
- * acknowledged with acks=all is there exactly once, at the offset that was told, in the order in
- * which its writer sent it; what a reader saw at an offset is there; no end went back, and no two
- * nodes answered as leader in one epoch or at one time.
+ * Records what clients observed of a partition, and checks it against the final log:
+ *
+ * <ul>
+ * <li>every record acknowledged with acks=all is stored exactly once, at the acknowledged offset, in its producer's order;
+ * <li>every record that a consumer read is stored at that offset;
+ * <li>no end offset decreased, and no two nodes responded as leader in one epoch or at one time.
+ * </ul>
  */
 public final class PartitionHistory {
-  /** Of more of a kind only the number is told. */
+  /** Further anomalies of a kind are only counted. */
   private static final int MAX_TOLD = 5;
 
   private final int partition;
@@ -41,49 +44,48 @@ public final class PartitionHistory {
 
   private record Appended(int broker, int leaderEpoch, long offset) {}
 
-  /** Of a partition of which nobody has been told anything yet. */
   public PartitionHistory(int partition) {
     this(partition, violation -> {});
   }
 
-  /** The same; {@code listener} hears of each violation at once. */
+  /** {@code listener} is called for each violation immediately. */
   public PartitionHistory(int partition, Consumer<String> listener) {
     this.listener = listener;
     this.partition = partition;
   }
 
-  /** Records of this writer may come late, and behind later ones: nobody puts them in order. */
+  /** Exempts a producer without idempotence from the order check: its records may arrive late. */
   public void sentOnceBy(String writer) {
     onceWriters.add(writer);
   }
 
-  /** The cluster promised to keep a record. */
+  /** Records an acks=all acknowledgment. */
   public void acknowledged(long offset, String key) {
     acknowledgedEnd = Math.max(acknowledgedEnd, offset + 1);
     String before = acknowledged.put(offset, key);
     if (before != null) {
       anomaly(
           Anomaly.INCONSISTENT_OFFSETS,
-          "offset %d was told for %s and for %s".formatted(offset, before, key));
+          "offset %d was acknowledged for %s and for %s".formatted(offset, before, key));
     }
   }
 
-  /** The end of what is known to be committed; exclusive. */
+  /** The end offset of the records that are known to be committed; exclusive. */
   public long acknowledgedEnd() {
     return acknowledgedEnd;
   }
 
-  /** Somebody asks to delete what lies below an offset. */
+  /** Records that a client requests the deletion of the records below an offset. */
   public void mayDeleteBelow(long offset) {
     deletableBelow = Math.max(deletableBelow, offset);
   }
 
-  /** DeleteRecords has succeeded for everything below an offset. */
+  /** Records that DeleteRecords has succeeded below an offset. */
   public void deletedBelow(long offset) {
     deletedBelow = Math.max(deletedBelow, offset);
   }
 
-  /** The leader or an in-sync replica has this log start offset now. */
+  /** Checks the current log start offset of the leader or an in-sync replica. */
   public void sawLogStart(long offset) {
     if (offset < deletedBelow) {
       violation(
@@ -92,33 +94,33 @@ public final class PartitionHistory {
     }
   }
 
-  /** Whether a reader may be told that there is nothing at an offset any more. */
+  /** Whether a consumer may get OFFSET_OUT_OF_RANGE for an offset. */
   public boolean mayBeDeleted(long offset) {
     return offset < deletableBelow;
   }
 
-  /** In the end the partition begins here. */
+  /** Sets and checks the final log start offset. */
   public void beginsAt(long offset) {
     startOffset = offset;
     if (offset > deletableBelow) {
       violation(
-          "begins at %d, and nobody asked to delete more than what is below %d"
+          "starts at %d, but deletion was requested only below %d"
               .formatted(offset, deletableBelow));
     }
   }
 
-  /** The same without an offset: the record had been appended long before. */
+  /** Records an acknowledgment without an offset, for a duplicate of a record appended long before. */
   public void acknowledgedAgain(String key) {
     acknowledgedAgain.add(key);
   }
 
-  /** The leader alone has a record, as far as its writer was told (acks=1). */
+  /** Records an acknowledgment that guarantees only that the leader has the record (acks=1). */
   public void acknowledgedByLeader(int broker, long offset, String key) {
     Map.Entry<Long, Integer> epoch = epochsOf(broker).floorEntry(offset);
     byLeaderAlone.put(key, new Appended(broker, epoch == null ? -1 : epoch.getValue(), offset));
   }
 
-  /** A Produce response names no epoch, so it is taken from what the broker was seen to do. */
+  /** A Produce response has no leader epoch, so it is derived from the broker's observed epoch starts. */
   void epochStarts(int broker, int leaderEpoch, long startOffset) {
     epochsOf(broker).tailMap(startOffset).clear();
     epochsOf(broker).put(startOffset, leaderEpoch);
@@ -128,7 +130,7 @@ public final class PartitionHistory {
     return epochsByLeader.computeIfAbsent(broker, any -> new TreeMap<>());
   }
 
-  /** A reader was given a record. */
+  /** Records that a consumer received a record. */
   public void seen(long offset, String key) {
     String before = seen.putIfAbsent(offset, key);
     if (before != null && !before.equals(key)) {
@@ -138,21 +140,20 @@ public final class PartitionHistory {
     }
   }
 
-  /** A reader at {@code position} was given the record at {@code offset} next. */
+  /** Checks that a consumer at {@code position} received that offset next. */
   public void read(long position, long offset) {
     if (offset != position) {
       anomaly(
           offset > position ? Anomaly.POLL_SKIP : Anomaly.NONMONOTONIC_POLL,
-          "a reader at %d was given %d next".formatted(position, offset));
+          "a reader at %d received %d next".formatted(position, offset));
     }
   }
 
-  /** A leader has answered. */
   public void answered(LeaderAnswer answer) {
     answers.add(answer);
   }
 
-  /** A client was told what it must not be told. */
+  /** Reports a response that a client must not get. */
   public void violation(String what) {
     String line = "partition %d: %s".formatted(partition, what);
     violations.add(line);
@@ -165,22 +166,22 @@ public final class PartitionHistory {
     }
   }
 
-  /** How many records the cluster promised to keep. */
+  /** The number of records acknowledged with acks=all. */
   public int acknowledged() {
     return acknowledged.size();
   }
 
-  /** How many answers of leaders there were. */
+  /** The number of leader responses. */
   public int answers() {
     return answers.size();
   }
 
-  /** How often clients saw what they must not see, as far as is known by now. */
+  /** The counts of the anomalies found so far. */
   public Map<Anomaly, Integer> anomalies() {
     return anomalies;
   }
 
-  /** All that must not be, given what the replicas have in the end; empty if all holds. */
+  /** Checks the history against the replicas' final records, and returns all violations. */
   public List<String> verify(List<StoredRecord> records) {
     LeaderAnswer.violations(answers).forEach(this::violation);
     Map<Long, String> stored = stored(records);
@@ -195,22 +196,22 @@ public final class PartitionHistory {
     return List.copyOf(violations);
   }
 
-  /** The same when a reader has read all, and it is known what was lost that a leader alone had. */
+  /** Also checks that every record was read, and that {@code lost} accounts for each lost acks=1 record. */
   public List<String> verify(List<StoredRecord> records, LostRecords lost) {
     requireSeen(records);
     lost.withCommitted()
-        .forEach(tail -> violation("records that had been committed were cut: " + tail));
+        .forEach(tail -> violation("committed records were truncated: " + tail));
     return verifyBeyondPromise(records, lost);
   }
 
-  /** A reader has come to the end of these, so it must have been given each. */
+  /** Checks that a consumer that reached the end of the log received every record. */
   public void requireSeen(List<StoredRecord> records) {
     records.stream()
         .filter(record -> !seen.containsKey(record.offset()))
         .forEach(record -> anomaly(Anomaly.UNSEEN, record.toString()));
   }
 
-  /** Of a partition that may lose even what was committed: nothing goes without a word. */
+  /** Checks a partition that may lose even committed records: every loss must be recorded. */
   public List<String> verifyBeyondPromise(List<StoredRecord> records, LostRecords lost) {
     long next = startOffset;
     Map<Long, String> stored = new HashMap<>();
@@ -228,7 +229,7 @@ public final class PartitionHistory {
               && !key.equals(stored.get(offset))
               && !lost.accountsFor(appended.broker, appended.leaderEpoch, offset)) {
             violation(
-                "offset %d was acknowledged as %s and is gone, and no lost tail says so (broker %d, epoch %d)"
+                "offset %d was acknowledged as %s and is missing, but no lost tail lists it (broker %d, epoch %d)"
                     .formatted(offset, key, appended.broker, appended.leaderEpoch));
           }
         });
@@ -269,7 +270,7 @@ public final class PartitionHistory {
       Long before = onceWriters.contains(writer) ? null : lastOfWriter.put(writer, number);
       if (before != null && before >= number) {
         anomaly(
-            Anomaly.NONMONOTONIC_SEND, "after number " + before + " of its writer comes " + record);
+            Anomaly.NONMONOTONIC_SEND, "key number " + before + " of its writer is followed by " + record);
       }
     }
     return keys;

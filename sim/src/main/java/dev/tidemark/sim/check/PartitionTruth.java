@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A partition across its replicas: what is committed, by whom, and who may serve it. */
+/** The model of a partition across its replicas: the committed log, the leader that last committed, and the leader that may serve. */
 final class PartitionTruth {
   final LogId id;
   final CommittedLog committed;
@@ -35,18 +35,18 @@ final class PartitionTruth {
     this.committed = new CommittedLog(id, violations);
   }
 
-  /** Whether faults go beyond what the topic promises to survive. */
+  /** Whether the injected faults can make this topic lose committed records. */
   boolean mayLoseRecords() {
     return id.topic().equals(ClusterChecks.LOOSE_TOPIC);
   }
 
-  /** What is committed is not known until the winner of this election leads. */
+  /** The committed log is unknown until the winner of this election leads. */
   void onUncleanElection(int leaderEpoch) {
     awaitsUncleanLeader |= mayLoseRecords() && leaderEpoch > uncleanEpoch;
     uncleanEpoch = mayLoseRecords() ? leaderEpoch : uncleanEpoch;
   }
 
-  /** A replica leads; returns the committed batches that its election has lost. */
+  /** Called when a replica becomes the leader; returns the committed batches that its election lost. */
   List<CommittedBatch> onLeader(int leaderEpoch, PartitionLog log) {
     if (!awaitsUncleanLeader || leaderEpoch < uncleanEpoch) {
       return List.of();
@@ -55,7 +55,7 @@ final class PartitionTruth {
     return committed.truncateTo(log);
   }
 
-  /** A leader's high watermark is here; true if none was as far before. */
+  /** Applies a leader's high watermark; returns true if it extends the committed log. */
   boolean advance(int nodeId, ReplicaTrack leader, long highWatermark) {
     if (leader.leaderEpoch() < uncleanEpoch && !awaitsUncleanLeader) {
       // Alone in its old ISR, a deposed leader still moves its high watermark.
@@ -71,7 +71,7 @@ final class PartitionTruth {
     return true;
   }
 
-  /** A node may respond as the leader; null, or who has taken over from it before. */
+  /** Records that a node may respond as the leader. Returns its successor if one has already served, or null. */
   @Nullable String serve(int nodeId, int leaderEpoch) {
     if (leaderEpoch > servingEpoch) {
       servingEpoch = leaderEpoch;
@@ -80,14 +80,14 @@ final class PartitionTruth {
     return servingNode == nodeId ? null : "node " + servingNode + " in epoch " + servingEpoch;
   }
 
-  /** What a log lacks of the committed records; null if it has all. */
+  /** Describes the committed records that a log lacks; null if it has all. */
   @Nullable String missingIn(PartitionLog log) {
     long endOffset = committed.endOffset();
     if (awaitsUncleanLeader || endOffset <= log.logStartOffset()) {
       return null;
     }
     if (log.logEndOffset() < endOffset) {
-      return "ends at %d, and %s has committed up to %d"
+      return "ends at %d, but %s has committed up to %d"
           .formatted(log.logEndOffset(), by(), endOffset);
     }
     int epoch = log.epochForOffset(endOffset - 1);
@@ -98,12 +98,12 @@ final class PartitionTruth {
             .formatted(epoch, endOffset - 1, by(), lastEpoch);
   }
 
-  /** As {@link #missingIn}, for a node without an open log; null also if nothing is known. */
+  /** Like {@link #missingIn}, for a node without an open log; also null if its end offset is unknown. */
   @Nullable String missingOn(int nodeId) {
     long endOffset = committed.endOffset();
     long end = closedEndOffsets.getOrDefault(nodeId, endOffset);
     return end < endOffset && !awaitsUncleanLeader
-        ? "went down at %d, and %s has committed up to %d".formatted(end, by(), endOffset)
+        ? "went down at %d, but %s has committed up to %d".formatted(end, by(), endOffset)
         : null;
   }
 

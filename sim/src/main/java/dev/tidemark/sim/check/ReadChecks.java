@@ -9,11 +9,9 @@ import dev.tidemark.freshness.RecordResult.TokenRejected;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/**
- * Compares reads and token verdicts with true commit times. It trusts no lease and no node's clock.
- */
+/** Checks reads and token verdicts against the true commit times. It trusts no lease and no node's clock. */
 public final class ReadChecks {
-  /** When a read arrived, and the end of what was committed at that instant. */
+  /** When a read arrived, and the committed end offset at that instant. */
   public record Arrival(TopicPartition partition, long atMs, long committedEndOffset) {}
 
   private final Violations violations;

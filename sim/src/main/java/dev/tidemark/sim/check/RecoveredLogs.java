@@ -14,10 +14,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Compares each log that a node opens after a crash with what it was before: all of it after a
- * kill, and after a loss of power a beginning of it that has at least what was synced.
- */
+/** Compares each log that a node opens after a crash with its earlier contents. After a kill, the whole log must remain; after a power loss, a prefix that includes all synced batches. */
 final class RecoveredLogs {
 
   private final Violations violations;
@@ -31,10 +28,10 @@ final class RecoveredLogs {
   private record Place(int nodeId, LogId id) {}
 
   /**
-   * A log as the process saw it last.
-   *
-   * @param truncatedFrom the end offset before a truncation that is not durable; -1 without one
-   */
+ * A log as the process last saw it.
+ *
+ * @param truncatedFrom the end offset before a truncation that is not durable; -1 without one
+ */
   private record Before(
       List<BatchChain.Link> batches,
       long startOffset,
@@ -43,7 +40,7 @@ final class RecoveredLogs {
       long truncatedFrom,
       boolean lostPower) {}
 
-  /** The process of a node ends, also one that had not opened its logs yet. */
+  /** Called when a node's process ends, even if it had not opened its logs yet. */
   void onEnd(int nodeId, boolean losesPower) {
     if (losesPower) {
       ended.replaceAll(
@@ -60,7 +57,7 @@ final class RecoveredLogs {
     }
   }
 
-  /** The same for a log that is open. */
+  /** Called for each log that is open when the process ends. */
   void onEnd(ClusterNode node, ReplicaTrack replica, boolean losesPower) {
     remember(node.id(), replica, losesPower);
   }
@@ -89,7 +86,7 @@ final class RecoveredLogs {
             && follower.isTruncating());
   }
 
-  /** A replica is moved away from a node that is down, and what it alone had goes with it. */
+  /** Called when a replica with a closed log is reassigned away; its unreplicated records are lost. */
   void onMovedAway(int nodeId, LogId id) {
     Before before = ended.remove(new Place(nodeId, id));
     if (before != null) {
@@ -97,7 +94,7 @@ final class RecoveredLogs {
     }
   }
 
-  /** The same for one whose log is open. */
+  /** Called when a replica with an open log is reassigned away. */
   void onMovedAway(int nodeId, ReplicaTrack open) {
     List<BatchChain.Link> batches = batches(open.log);
     if (batches != null) {
@@ -105,17 +102,14 @@ final class RecoveredLogs {
     }
   }
 
-  /**
-   * A running node has closed a log: it moves, or it has failed and may reopen without unsynced
-   * pages.
-   */
+  /** Called when a running node closes a log, to move it or after a failure. A failed log may reopen without its unsynced pages. */
   void onClosed(int nodeId, ReplicaTrack replica) {
     if (!replica.isMovedAway) {
       remember(nodeId, replica, replica.log.failure() != null);
     }
   }
 
-  /** The disk of a node is lost, or {@code which} of its replicas. */
+  /** Called when a node loses its disk, or the replicas that match {@code which}. */
   void onDiskLost(int nodeId, Predicate<LogId> which) {
     for (Map.Entry<Place, Before> one : List.copyOf(ended.entrySet())) {
       Place place = one.getKey();
@@ -135,7 +129,7 @@ final class RecoveredLogs {
     }
   }
 
-  /** Null if the disk does not let itself be read. */
+  /** Returns null if the disk cannot be read. */
   private static @Nullable List<BatchChain.Link> batches(PartitionLog log) {
     List<BatchChain.Link> batches = new ArrayList<>();
     try {
@@ -146,10 +140,7 @@ final class RecoveredLogs {
     }
   }
 
-  /**
-   * A node has opened a log; at most an epoch marker was appended since. Recovery may complete a
-   * compaction, so only the end of a {@code compacted} log is compared.
-   */
+  /** Called after a node has opened a log; at most an epoch marker was appended since. Recovery may complete a compaction, so only the end of a {@code compacted} log is compared. */
   void onOpened(ClusterNode node, PartitionLog log, boolean compacted) {
     Before before = ended.remove(new Place(node.id(), log.id()));
     // A sync that fails during recovery loses unsynced pages that the kill had left.
@@ -167,8 +158,7 @@ final class RecoveredLogs {
     start = compacted ? Math.max(start, before.safeEndOffset) : start;
     List<BatchChain.Link> had = from(start, before.batches);
     now = from(start, now);
-    // A truncation that was not synced may be undone, which brings back what the files no longer
-    // had.
+    // An unsynced truncation may be undone, which brings the truncated batches back.
     long hadEnd = had.isEmpty() ? start : had.get(had.size() - 1).lastOffset() + 1;
     now =
         now.stream()
@@ -190,11 +180,11 @@ final class RecoveredLogs {
                   summary(before.batches),
                   before.syncedEndOffset,
                   summary(now),
-                  before.lostPower ? "loss of power" : "kill"));
+                  before.lostPower ? "power loss" : "kill"));
     }
   }
 
-  /** A leader under quorum commit appends its marker in the event in which it serves again. */
+  /** A leader under quorum commit appends its marker in the same event in which it resumes serving. */
   private static boolean endsWithOwnMarker(
       ClusterNode node, PartitionLog log, List<BatchChain.Link> had, List<BatchChain.Link> now) {
     NodeInsight insight = node.insight();
@@ -210,12 +200,12 @@ final class RecoveredLogs {
         && had.stream().allMatch(batch -> batch.leaderEpoch() < leader.leaderEpoch());
   }
 
-  /** What was deleted by request may be there or not. */
+  /** Skips the batches below the start offset, which may or may not have been deleted yet. */
   private static List<BatchChain.Link> from(long startOffset, List<BatchChain.Link> batches) {
     return batches.stream().filter(batch -> batch.lastOffset() >= startOffset).toList();
   }
 
-  /** What went with the power of a partition's replicas. */
+  /** The unreplicated records that the partition's replicas lost to faults and reassignments. */
   List<LostRecords.Range> lost(LogId id) {
     return lost.getOrDefault(id, List.of());
   }

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
-/** Compares what one open replica holds and derives from it with the model. */
+/** Compares one open replica's batches and derived state with the model. */
 final class ReplicaContents {
   private final ClusterNode node;
   private final PartitionLog log;
@@ -45,7 +45,7 @@ final class ReplicaContents {
     return log.id() + " on node " + node.id();
   }
 
-  /** What follows the new end is checked again when it is back. */
+  /** Rewinds, so that the offsets after the new end are checked again when they are rewritten. */
   void onTruncated() {
     checkedOffset = Math.min(checkedOffset, log.logEndOffset());
   }
@@ -59,20 +59,17 @@ final class ReplicaContents {
         highWatermark,
         batch -> {
           CommittedBatch unused = sequence.accept(batch);
-          // What the cleaner writes is synced before it replaces anything.
+          // The cleaner syncs its output before it replaces any segment.
           if (log.settings().syncBeforeAck() && !newBatches.isDurable()) {
             sequence.add(
                 Invariant.COMMITTED_IS_SYNCED,
-                "would lose %s with its power".formatted(CommittedBatch.describe(batch)));
+                "would lose %s in a power loss".formatted(CommittedBatch.describe(batch)));
           }
         });
     checkedOffset = sequence.nextOffset();
   }
 
-  /**
-   * Checks the whole log of an in-sync replica, with what compaction has left and its aborted
-   * index.
-   */
+  /** Checks the whole log of an in-sync replica, including the result of compaction and the aborted transaction index. */
   void checkAll(long highWatermark) {
     long start = log.logStartOffset();
     BatchSequence sequence = new BatchSequence(model, violations, this::name, start);
@@ -136,7 +133,7 @@ final class ReplicaContents {
       log.abortedTransactions(log.logStartOffset(), highWatermark)
           .forEach(one -> byMarker.put(one.lastOffset(), one));
     } catch (IOException e) {
-      return; // the disk fails now, and so would a Fetch
+      return; // a Fetch would fail on this disk too
     }
     firstOffsets.forEach(
         (span, firstOffset) -> {
@@ -154,9 +151,7 @@ final class ReplicaContents {
         });
   }
 
-  /**
-   * The LSO is the start of the oldest transaction of which the replica has records and no marker.
-   */
+  /** The LSO is the start of the oldest transaction for which the replica has records but no marker. */
   void checkStableOffset(long highWatermark) {
     long actual = log.lastStableOffset(highWatermark);
     long expected = model.lastStableOffset(highWatermark);
@@ -175,9 +170,7 @@ final class ReplicaContents {
     }
   }
 
-  /**
-   * It has the marker above its high watermark, as after a restart, or it never got the records.
-   */
+  /** The LSO may pass a transaction if the replica has its marker above the high watermark, as after a restart, or never got its records. */
   private boolean mayPass(TransactionSpan span, long stableOffset, long highWatermark) {
     List<RecordBatch> own = new ArrayList<>();
     reader()
@@ -199,9 +192,7 @@ final class ReplicaContents {
             .isPresent();
   }
 
-  /**
-   * A running replica deletes only what DeleteRecords or retention covers, here or on another one.
-   */
+  /** A running replica deletes only records that DeleteRecords or retention covers, on any replica. */
   void checkLogStart() {
     long start = log.logStartOffset();
     long allowed = model.deletableOffset();

@@ -7,11 +7,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** The bytes of all segments of a replica, one after the other, as they lie on its disk. */
+/** Reads the concatenated bytes of a replica's segments from its disk. */
 public final class ReplicaLog {
   private ReplicaLog() {}
 
-  /** The same without batches that lie below an offset. */
+  /** Reads the log without the batches below {@code startOffset}. */
   public static ByteBuffer read(Directory dataFolder, String topic, int partition, long startOffset)
       throws IOException {
     ByteBuffer all = readSegments(dataFolder, topic, partition, startOffset);
@@ -23,13 +23,13 @@ public final class ReplicaLog {
     return all.slice();
   }
 
-  /** Empty if there is no such folder. */
+  /** Reads the whole log; empty if the partition directory does not exist. */
   public static ByteBuffer read(Directory dataFolder, String topic, int partition)
       throws IOException {
     return readSegments(dataFolder, topic, partition, 0);
   }
 
-  /** A segment that lies wholly below the offset awaits its deletion, and may be damaged. */
+  /** Skips segments that lie wholly below the offset: they await deletion, and may be damaged. */
   private static ByteBuffer readSegments(
       Directory dataFolder, String topic, int partition, long startOffset) throws IOException {
     String name = topic + "-" + partition;

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.internals.Topic;
 
-/** What the open replicas of all nodes hold, for the checks at the end of a run. */
+/** Queries the open replicas of all nodes, for the checks at the end of a run. */
 public final class ReplicaSurvey {
   private final Supplier<Stream<ReplicaTrack>> all;
   private final CommittedMetadata metadata;
@@ -29,7 +29,7 @@ public final class ReplicaSurvey {
         .filter(one -> one.truth.id.topic().equals(topic) && one.truth.id.partition() == partition);
   }
 
-  /** Partitions without an in-sync or eligible replica, of which two logs have diverged. */
+  /** Partitions without an in-sync or eligible replica, in which two logs have diverged. */
   public List<LogId> offlineAndDiverged() {
     return metadata.withoutEligibleReplica().stream().filter(this::hasDiverged).toList();
   }
@@ -49,7 +49,7 @@ public final class ReplicaSurvey {
     return false;
   }
 
-  /** The latest first offset that a replica of a partition has. */
+  /** The highest log start offset among the replicas of a partition. */
   public long startOffset(String topic, int partition) {
     return replicas(topic, partition)
         .mapToLong(replica -> replica.log.logStartOffset())
@@ -73,12 +73,12 @@ public final class ReplicaSurvey {
         .orElse(0);
   }
 
-  /** Whether each replica of each partition knows that all of it is committed. */
+  /** Whether every replica's high watermark has reached its LEO. */
   public boolean isKnownToBeCommitted() {
     return all.get().allMatch(one -> one.replica.highWatermark() == one.log.logEndOffset());
   }
 
-  /** The replicas in the topics of transactions whose last stable offset is not the log's end. */
+  /** The replicas of the transactional topics whose LSO is below their LEO. */
   public List<String> unstable() {
     return Stream.concat(
             IntStream.range(0, TransactionHistory.PARTITIONS)
@@ -95,7 +95,7 @@ public final class ReplicaSurvey {
         .toList();
   }
 
-  /** To be called when all replicas of a partition have the same log. */
+  /** Call once all replicas of the partition have the same log. */
   public void compareProducers(String topic, int partition, Predicate<Long> producerIds) {
     Map<List<String>, Integer> known = new LinkedHashMap<>();
     replicas(topic, partition)

@@ -12,19 +12,19 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A replica as it was after the last event of its node. */
+/** Tracks a replica's state between the events of its node, and checks each change. */
 final class ReplicaTrack {
   final int nodeId;
   final HostedReplica replica;
   final PartitionLog log;
   final PartitionTruth truth;
 
-  /** A committed reassignment has removed it, so its node will delete the log. */
+  /** A committed reassignment has removed the replica, so its node will delete the log. */
   boolean isMovedAway;
 
   final ReplicaContents contents;
 
-  /** Reads what it commits as leader. */
+  /** Reads the batches that the replica commits as leader. */
   final SegmentReader commits;
 
   private long checkedHighWatermark = -1;
@@ -34,7 +34,7 @@ final class ReplicaTrack {
   private long highWatermark = -1;
   private long endOffset = -1;
 
-  /** The log end offset, or the one before if the last change was a truncation. */
+  /** The log end offset, or the previous one if the last change was a truncation. */
   long endBeforeTruncation = -1;
 
   private boolean serving;
@@ -52,12 +52,12 @@ final class ReplicaTrack {
     this.commits = contents.reader();
   }
 
-  /** Up to where other replicas surely have what this one has. */
+  /** The offset below which other replicas are sure to have this replica's records. */
   long safeEndOffset() {
     return truth.mayLoseRecords() ? 0 : replica.highWatermark();
   }
 
-  /** Whether it has a role and its log has not failed. */
+  /** Whether the replica has a role and its log has not failed. */
   boolean serves() {
     return replica.role() != null && log.failure() == null;
   }
@@ -66,7 +66,7 @@ final class ReplicaTrack {
     return leaderEpoch;
   }
 
-  /** Notes how it is now, and tells {@code checks} what has changed. */
+  /** Records the current state, and reports the changes to {@code checks}. */
   void look(ClusterChecks checks, int nodeId, boolean mayServe) {
     PartitionLeader leads = replica.leader();
     if (leads != null) {
@@ -77,7 +77,7 @@ final class ReplicaTrack {
     if (serves() && replica.highWatermark() > end) {
       checks.violation(
           Invariant.HIGH_WATERMARK_WITHIN_LOG,
-          "%s on node %d ends at %d, and takes what is below %d for committed"
+          "%s on node %d has the LEO %d, below its high watermark %d"
               .formatted(log.id(), nodeId, end, replica.highWatermark()));
     }
     if (serves() && (end != endOffset || replica.highWatermark() != checkedHighWatermark)) {
@@ -114,7 +114,7 @@ final class ReplicaTrack {
     if (successor != null) {
       checks.violation(
           Invariant.ONE_LEADER,
-          "%s: node %d may answer in leader epoch %d after %s could"
+          "%s: node %d may serve in leader epoch %d after %s could"
               .formatted(log.id(), nodeId, leaderEpoch, successor));
     }
   }
@@ -148,7 +148,7 @@ final class ReplicaTrack {
     if (!isListed && records > 0 && log.failure() == null) {
       checks.violation(
           Invariant.LOST_TAIL_EXACT,
-          "%s on node %d was cut from %d to %d, and lists %s"
+          "%s on node %d was truncated from %d to %d, but lists %s"
               .formatted(log.id(), nodeId, endOffset, newEndOffset, listed));
     }
   }
@@ -159,7 +159,7 @@ final class ReplicaTrack {
     if (leads.partitionEpoch() < partitionEpoch && leads == leader) {
       checks.violation(
           Invariant.MONOTONIC_EPOCHS,
-          "%s on node %d was led by partition epoch %d, and is by %d"
+          "%s on node %d: the leader's partition epoch decreased from %d to %d"
               .formatted(log.id(), nodeId, partitionEpoch, leads.partitionEpoch()));
     }
     partitionEpoch = leads.partitionEpoch();

@@ -13,10 +13,10 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one response may say about one partition.
+ * Checks one partition's part of a response.
  *
  * @param sentAtMs when the request was sent
- * @param endOffsetThen the end of what was committed at that instant
+ * @param endOffsetThen the committed end offset at that instant
  * @param maxStalenessMs the topic's bound; negative without one
  */
 record ResponseRules(
@@ -59,7 +59,7 @@ record ResponseRules(
     long unused = checkRecords(offset, isReadCommitted, data);
   }
 
-  /** A read at a consistency level obeys the rules of a Fetch, and says where to go on. */
+  /** A read at a consistency level follows the rules of a Fetch, and also returns its next offset. */
   void served(boolean isReadCommitted, Served served) {
     var data =
         new FetchResponseData.PartitionData()
@@ -77,7 +77,7 @@ record ResponseRules(
     new BatchSequence(model, violations, this::where, end).skipTo(served.nextOffset());
   }
 
-  /** Returns the offset that the consumer goes on from. */
+  /** Returns the consumer's next offset. */
   private long checkRecords(
       long offset, boolean isReadCommitted, FetchResponseData.PartitionData data) {
     long highWatermark = data.highWatermark();
@@ -131,7 +131,7 @@ record ResponseRules(
     }
   }
 
-  /** An {@code acks=all} write has succeeded. A duplicate from long ago has no offset. */
+  /** Checks a successful {@code acks=all} write. A duplicate of an old batch has no offset. */
   void acknowledged(RecordBatch sent, long baseOffset) {
     CommittedBatch committed = model.at(baseOffset);
     List<DecodedRecord> stored = committed == null ? List.of() : committed.records();
@@ -149,7 +149,7 @@ record ResponseRules(
     }
   }
 
-  /** A ListOffsets response. */
+  /** Checks a ListOffsets response. */
   void offset(long target, boolean isReadCommitted, long offset, long timestamp) {
     long visibleThen = isReadCommitted ? model.lastStableOffset(endOffsetThen) : endOffsetThen;
     boolean holds = offset <= model.endOffset();
@@ -184,7 +184,7 @@ record ResponseRules(
             .anyMatch(record -> record.offset() == offset && record.timestamp() == timestamp);
   }
 
-  /** Whether every replica must still have a record of that time or later below an offset. */
+  /** Whether every replica must still have a record with this timestamp or a later one below an offset. */
   private boolean keepsRecordFrom(long timestamp, long endOffset) {
     long start = model.deletableOffset();
     return model.between(start, endOffset).stream()

@@ -10,9 +10,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.Records;
 
-/**
- * Reads the batches in a replica's files. Reading on from the last offset costs only what is new.
- */
+/** Reads the batches in a replica's files. Continuing from the last offset reads only the new bytes. */
 final class SegmentReader {
   private static final String SUFFIX = ".log";
   private static final int NAME_DIGITS = 20;
@@ -28,7 +26,7 @@ final class SegmentReader {
     this.log = log;
   }
 
-  /** Passes on the batches whose last offsets lie in the range. Damage ends a segment. */
+  /** Passes {@code reader} the batches whose last offsets are in the range. A damaged header ends its segment. */
   void read(long startOffset, long endOffset, Consumer<RecordBatch> reader) {
     if (startOffset >= endOffset) {
       return;
@@ -64,12 +62,12 @@ final class SegmentReader {
     return "";
   }
 
-  /** Whether the batch that is being passed on would survive a power loss. */
+  /** Whether the current batch would survive a power loss. */
   boolean isDurable() {
     return disk.isDurable(log.folder().path() + "/" + segment, position, position + size);
   }
 
-  /** Returns the offset to go on from. */
+  /** Returns the next offset to read. */
   private long readSegment(
       StoredFiles files, long startOffset, long endOffset, Consumer<RecordBatch> reader) {
     BatchHeader header = new BatchHeader();

@@ -9,15 +9,15 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
- * A record as it is stored.
+ * A record in a replica's log.
  *
- * @param key as its writer named it: the writer, a dash, a number that only grows
- * @param from who wrote it, for messages
+ * @param key the writer's name, a dash, and an increasing number
+ * @param from describes the record's batch, for messages
  */
 public record StoredRecord(long offset, String key, String from) {
   private static final String MARKER = "marker-";
 
-  /** All records of a log's bytes, in their order. */
+  /** Decodes all records of a log, in order. */
   public static List<StoredRecord> of(ByteBuffer log) {
     List<StoredRecord> records = new ArrayList<>();
     for (RecordBatch batch : MemoryRecords.readableRecords(log.duplicate()).batches()) {

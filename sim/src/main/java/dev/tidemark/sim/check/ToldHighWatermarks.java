@@ -19,16 +19,13 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.image.TopicImage;
 
-/**
- * Listens to replication: a follower's high watermark trails its leader's by one round trip, not
- * until the next record. Who reads from a follower depends on that.
- */
+/** Checks on the wire that a follower's high watermark trails its leader's by one round trip, rather than until the next record. Follower reads depend on that. */
 public final class ToldHighWatermarks implements Consumer<SentFrame> {
   private final Violations violations;
   private final Map<String, ClusterNode> brokers = new HashMap<>();
   private final Map<Integer, Fetch> byConnection = new HashMap<>();
 
-  /** A fetch under way, and the partitions of which it knows less than their leader. */
+  /** An in-flight Fetch, and the partitions for which it has an older high watermark than the leader. */
   private record Fetch(RequestHeader header, List<LogId> behind) {}
 
   public ToldHighWatermarks(List<ClusterNode> nodes, Violations violations) {
@@ -85,7 +82,7 @@ public final class ToldHighWatermarks implements Consumer<SentFrame> {
     if (answer.errorCode() == Errors.NONE.code() && !fetch.behind.isEmpty()) {
       violations.add(
           Invariant.HIGH_WATERMARK_IS_TOLD,
-          "%s answers %s without a word of %s".formatted(frame.from(), frame.to(), fetch.behind));
+          "%s responded to %s without the new high watermark of %s".formatted(frame.from(), frame.to(), fetch.behind));
     }
   }
 }

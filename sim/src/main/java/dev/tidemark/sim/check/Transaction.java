@@ -4,9 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One transaction: what its producer asked for, and the outcome that all evidence must agree on.
- */
+/** One transaction: its producer's requests, and the outcome that all evidence must agree on. */
 public final class Transaction {
   private final String name;
   private final Violations violations;
@@ -16,7 +14,7 @@ public final class Transaction {
   private boolean fenced;
   private @Nullable Evidence first;
 
-  /** Who saw an outcome. */
+  /** The source of evidence for an outcome. */
   enum Witness {
     PRODUCER,
     MARKER,
@@ -39,7 +37,7 @@ public final class Transaction {
     acknowledgedKeys.addAll(keys);
   }
 
-  /** {@code afterFencing}: a successor had got a later epoch before this request was first sent. */
+  /** {@code afterFencing} is true if a successor got a later epoch before this request was first sent. */
   public void onCommitRequested(boolean afterFencing) {
     commitRequested = true;
     fenced = afterFencing;
@@ -68,7 +66,7 @@ public final class Transaction {
     } else if (committed && !commitRequested) {
       violations.add(
           witness == Witness.READER ? Invariant.READ_BEFORE_COMMIT : Invariant.TORN_TRANSACTION,
-          "nobody has asked to commit %s, but %s".formatted(name, what));
+          "no commit was requested for %s, but %s".formatted(name, what));
     }
     first = first == null ? next : first;
   }

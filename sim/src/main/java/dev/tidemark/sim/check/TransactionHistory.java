@@ -84,7 +84,7 @@ public final class TransactionHistory {
     return requireNonNull(transactions.get(name), name);
   }
 
-  /** What an application gets from a successful {@code read_committed} response. */
+  /** Checks a successful {@code read_committed} response, and returns what an application gets from it. */
   public Delivery onFetch(int nodeId, long position, FetchResponseData.PartitionData data) {
     List<String> keys = new ArrayList<>();
     AbortFilter filter = new AbortFilter(data);
@@ -155,17 +155,17 @@ public final class TransactionHistory {
     }
   }
 
-  /** Coordinators may forget an id between its transactions. */
+  /** Declares that coordinators may expire an id between its transactions. */
   public void expectIdExpiry() {
     idsExpire = true;
   }
 
-  /** A client got an error that no fault explains. */
+  /** Reports an error that no fault explains. */
   public void onUnexpected(String what) {
     violations.add(what);
   }
 
-  /** The end of what is replicated in a partition, exclusive. */
+  /** The committed end offset of a partition, exclusive. */
   public long endOffset(int partition) {
     return requireNonNull(logs.get(partition)).endOffset();
   }
@@ -192,7 +192,7 @@ public final class TransactionHistory {
         .sorted(Comparator.comparingLong(DecodedRecord::offset));
   }
 
-  /** To be called when no transaction is open and all input is consumed. */
+  /** Call once no transaction is open and all input is consumed. */
   public void verify() {
     transactions.values().forEach(Transaction::verify);
     List<String> expected = inputs().map(record -> OUTPUT + record.keyText()).toList();

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** What must not have been, in the order in which it was found; of each kind only the first. */
+/** The violations of a run, in the order found. Only the first few of each invariant are kept. */
 public final class Violations {
   private static final int MAX = 100;
   private static final int MAX_OF_A_KIND = 5;
@@ -17,18 +17,18 @@ public final class Violations {
   private final List<String> all = new ArrayList<>();
   private final Map<Invariant, Integer> counts = new EnumMap<>(Invariant.class);
 
-  /** None yet; {@code nowMs} is virtual time. */
+  /** {@code nowMs} is virtual time. */
   public Violations(LongSupplier nowMs) {
     this(nowMs, violation -> {});
   }
 
-  /** The same; {@code listener} hears of each at once. */
+  /** {@code listener} is called for each violation immediately. */
   public Violations(LongSupplier nowMs, Consumer<String> listener) {
     this.listener = listener;
     this.nowMs = nowMs;
   }
 
-  /** An invariant did not hold, as was found now. */
+  /** Adds a violation of an invariant, with the current time. */
   public void add(Invariant invariant, String what) {
     if (counts.merge(invariant, 1, Integer::sum) > MAX_OF_A_KIND) {
       return;
@@ -36,7 +36,7 @@ public final class Violations {
     add("%s at %,d ms: %s".formatted(invariant.word(), nowMs.getAsLong(), what));
   }
 
-  /** Something else must not have been. */
+  /** Adds a violation that belongs to no named invariant. */
   public void add(String what) {
     if (all.size() < MAX) {
       all.add(what);

@@ -14,10 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What a voter has said to others is on its disk: it votes once in an epoch whatever becomes of its
- * process, and metadata that it has acknowledged survive its power.
- */
+/** Checks that a voter has persisted the state that it reported to others: it votes only once per epoch across restarts, and the metadata that it has acknowledged survives a power loss. */
 final class VoterDisks {
   private static final String METADATA = "__cluster_metadata-0";
   private static final String STATE = "quorum-state";
@@ -30,14 +27,14 @@ final class VoterDisks {
     this.violations = violations;
   }
 
-  /** The process of a node ends. */
+  /** Called when a node's process ends. */
   void onEnd(ClusterNode node) {
     last.remove(node.id());
     BatchChain.Link newest = newest(node);
     if (newest == null) {
       return;
     }
-    // What a write or a sync has failed for was acknowledged to nobody.
+    // A batch whose write or sync failed was never acknowledged.
     boolean hasFailed =
         node.machine().disk().faults().hasFailedUnder(node.folder().directory(METADATA).path());
     if (!hasFailed || newest.lastOffset() <= requireNonNull(node.insight()).committed().offset()) {
@@ -52,19 +49,19 @@ final class VoterDisks {
     }
   }
 
-  /** The machine of a node that has just ended has lost its power. */
+  /** Called after a node's machine has lost power. */
   void afterPowerLoss(ClusterNode node) {
     BatchChain.Link had = last.remove(node.id());
     BatchChain.Link has = newest(node);
     if (had != null && !had.equals(has)) {
       violations.add(
           Invariant.METADATA_SYNCED,
-          "node %d had metadata up to %s, and after a loss of power up to %s"
+          "node %d had metadata up to %s, and after a power loss up to %s"
               .formatted(node.id(), had, has));
     }
   }
 
-  /** Null if there is none, or if the disk does not let itself be read. */
+  /** Returns the last metadata batch; null if there is none, or if the disk cannot be read. */
   private static BatchChain.@Nullable Link newest(ClusterNode node) {
     Directory folder = node.folder();
     List<BatchChain.Link> batches = new ArrayList<>();
@@ -84,7 +81,7 @@ final class VoterDisks {
       Matcher matcher = EPOCH.matcher(new String(file, StandardCharsets.UTF_8));
       return matcher.find() ? Integer.parseInt(matcher.group(1)) : -1;
     } catch (IOException e) {
-      return Integer.MAX_VALUE; // it cannot be read now
+      return Integer.MAX_VALUE; // unreadable, so skip the check
     }
   }
 }

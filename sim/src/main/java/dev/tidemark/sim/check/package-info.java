@@ -1,4 +1,4 @@
-/** What must hold of a run: histories of clients against what the replicas have. */
+/** The checkers of a run, which compare the clients' histories and the replicas' state with a model. */
 @NullMarked
 package dev.tidemark.sim.check;
 

@@ -10,17 +10,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The value of {@code --faults}: {@code KIND[:RATE[:MS]]}, with commas between. */
+/** Parses {@code --faults}: a comma-separated list of {@code KIND[:RATE[:MS]]}. */
 final class FaultList {
   private static final Pattern ONE =
       Pattern.compile("([^:]*)(?::(\\d{1,3})(?::([1-9]\\d{0,4}))?)?");
 
-  /** A run has to heal in a bounded time after its last fault began. */
+  /** A run has to heal within a bounded time after its last fault started. */
   private static final int MAX_DURATION_MS = 30_000;
 
   private FaultList() {}
 
-  /** Throws {@link IllegalArgumentException} with what is wrong and what is possible. */
+  /** Throws {@link IllegalArgumentException} with the problem and the valid values. */
   static Map<FaultKind, FaultShape> parse(String list) {
     Map<FaultKind, FaultShape> faults = new EnumMap<>(FaultKind.class);
     for (String given : list.split(",", -1)) {
@@ -31,7 +31,7 @@ final class FaultList {
         Matcher parts = ONE.matcher(word);
         if (!parts.matches() || number(parts.group(3), 1) > MAX_DURATION_MS) {
           throw new IllegalArgumentException(
-              "write '%s' like kill, kill:3 (rate, 0 to 999) or kill:3:500 (at most so many ms, 1 to %d)"
+              "write '%s' like kill, kill:3 (rate, 0 to 999) or kill:3:500 (maximum duration in ms, 1 to %d)"
                   .formatted(word, MAX_DURATION_MS));
         }
         faults.put(
@@ -54,6 +54,6 @@ final class FaultList {
     }
     String words =
         Stream.of(FaultKind.values()).map(FaultKind::word).collect(Collectors.joining(", "));
-    throw new IllegalArgumentException("there is no '%s', but %s".formatted(word, words));
+    throw new IllegalArgumentException("unknown fault '%s'; choose from %s".formatted(word, words));
   }
 }

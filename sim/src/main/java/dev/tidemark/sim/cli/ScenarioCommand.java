@@ -9,12 +9,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code tidemark scenario}: failovers of a replicated log as stories that run. */
+/** {@code tidemark scenario}: runs scripted failover scenarios. */
 @Command(
     name = "tidemark scenario",
     description =
-        "Runs stories of a replicated log on the brokers that are shipped, in virtual time;"
-            + " docs/scenarios.md says how to write one.",
+        "Runs replication scenarios on the real broker code, in virtual time; docs/scenarios.md explains how to write one.",
     subcommands = {ScenarioRunCommand.class, ScenarioListCommand.class})
 public final class ScenarioCommand implements Runnable {
   static final int HELD = 0;
@@ -28,12 +27,12 @@ public final class ScenarioCommand implements Runnable {
       usageHelp = true,
       scope = CommandLine.ScopeType.INHERIT,
       description = "Shows this text.")
-  @SuppressWarnings("UnusedVariable") // the library looks at it
+  @SuppressWarnings("UnusedVariable") // picocli reads it
   private boolean help;
 
-  /** Runs the command and ends the process with its exit code. */
+  /** Runs the command and exits with its exit code. */
   public static void main(String[] args) {
-    java.util.logging.LogManager.getLogManager().reset(); // brokers that are killed all the time
+    java.util.logging.LogManager.getLogManager().reset(); // silences the brokers' logs
     // An ASCII locale would print a scenario's accents as question marks.
     System.exit(
         new CommandLine(new ScenarioCommand())

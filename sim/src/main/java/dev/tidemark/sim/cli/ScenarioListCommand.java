@@ -47,7 +47,7 @@ final class ScenarioListCommand implements Callable<Integer> {
     String separator = "";
     for (ScenarioGroups.Group group : ScenarioGroups.of(titles.keySet())) {
       if (!group.heading().isEmpty()) {
-        // Scripts take every line of standard output for a scenario.
+        // Scripts treat every line of standard output as a scenario.
         err.println(separator + group.heading() + ":");
         err.flush();
         separator = System.lineSeparator();

@@ -23,8 +23,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "run",
     description =
-        "Tells scenarios while they run, with a picture of the replicas after each step. Exit code"
-            + " 0: all held; 1: something was not as the file has it; 2: a file is not understood.")
+        "Runs scenarios and prints them, with a picture of the replicas after each step. Exit code 0: all passed; 1: a result differs from the file; 2: a file is invalid.")
 final class ScenarioRunCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private ShippedScenarios shipped = new ShippedScenarios();
@@ -35,12 +34,12 @@ final class ScenarioRunCommand implements Callable<Integer> {
       description = "Files, or names that 'scenario list' shows.")
   private List<String> files = List.of();
 
-  @Option(names = "--rewrite", description = "Writes the pictures as they are now into the files.")
+  @Option(names = "--rewrite", description = "Updates the pictures in the files.")
   private boolean rewrite;
 
   @Option(
       names = {"-q", "--quiet"},
-      description = "One line for each file, and what was not as it should be.")
+      description = "Prints only one line for each file, and the failures.")
   private boolean quiet;
 
   @Override

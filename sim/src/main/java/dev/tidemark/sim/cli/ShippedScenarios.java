@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
-/** The folder with the stories that come with Tidemark. */
+/** The directory of the scenarios that ship with Tidemark. */
 final class ShippedScenarios {
   private static final String SUFFIX = ".md";
 
@@ -15,17 +15,17 @@ final class ShippedScenarios {
       names = "--folder",
       paramLabel = "FOLDER",
       defaultValue = "${sys:tidemark.scenarios:-scenarios}",
-      description = "Where named scenarios are (default: those that are shipped).")
+      description = "The directory of named scenarios (default: the shipped ones).")
   private Path folder = Path.of("scenarios");
 
-  /** In the order of their names. */
+  /** Sorted by name. */
   List<Path> all() throws IOException {
     try (Stream<Path> files = Files.list(folder)) {
       return files.filter(file -> file.toString().endsWith(SUFFIX)).sorted().toList();
     }
   }
 
-  /** A file, or the shipped story of that name. */
+  /** Returns the file, or else the shipped scenario of that name. */
   Path find(String fileOrName) {
     Path file = Path.of(fileOrName);
     Path shipped = folder.resolve(fileOrName + SUFFIX);

@@ -8,7 +8,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * A run that breaks the same promise as a longer one, with fewer faults and in less time.
+ * A run with the same violation as a longer one, but with fewer faults and less time.
  *
  * @param plan how to repeat it
  */
@@ -17,10 +17,10 @@ record ShrunkRun(Simulation.Plan plan, Simulation.Outcome outcome) {
   private static final int SIGN_LENGTH = 32;
 
   /**
-   * The least that is found of a run that broke a promise.
-   *
-   * @param runner runs the same seed by another plan
-   */
+ * Searches for the smallest run that reproduces a violation.
+ *
+ * @param runner runs the same seed with another plan
+ */
   static ShrunkRun of(
       Simulation.Outcome broken,
       Simulation.Plan plan,
@@ -31,13 +31,13 @@ record ShrunkRun(Simulation.Plan plan, Simulation.Outcome outcome) {
     return search.best;
   }
 
-  /** What the first violation is about, whatever the offsets, nodes and times are. */
+  /** Returns a violation's signature, which ignores offsets, node ids and times. */
   static String signOf(String violation) {
     String text = violation.replaceAll("[0-9][0-9,]*", "#");
     return text.substring(0, Math.min(SIGN_LENGTH, text.length()));
   }
 
-  /** Tries one plan after the other, and keeps those that break the same. */
+  /** Tries smaller plans, and keeps each that reproduces the violation. */
   private static final class Search {
     private final String sign;
     private final Function<Simulation.Plan, Simulation.Outcome> runner;
@@ -64,7 +64,7 @@ record ShrunkRun(Simulation.Plan plan, Simulation.Outcome outcome) {
       return true;
     }
 
-    /** Halves the steps by which it gets shorter. */
+    /** Shortens the run, halving the step after each failed try. */
     void shorten() {
       int step = best.plan.seconds() / 2;
       while (step > 0) {
@@ -74,7 +74,7 @@ record ShrunkRun(Simulation.Plan plan, Simulation.Outcome outcome) {
       }
     }
 
-    /** Leaves out half of the faults, then quarters, at last each alone. */
+    /** Removes halves of the faults, then quarters, and finally single faults. */
     void leaveOut() {
       List<Integer> there = there();
       for (int size = (there.size() + 1) / 2; size > 0; size = size == 1 ? 0 : (size + 1) / 2) {

@@ -28,13 +28,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code tidemark sim}: runs whole clusters in virtual time under clients and faults. */
+/** {@code tidemark sim}: runs whole clusters in virtual time, with clients and faults. */
 @Command(
     name = "tidemark sim",
     description =
-        "Runs whole clusters in virtual time under clients and faults, each run from a seed, and"
-            + " checks what was promised. Exit code 0: all held; 1: a run broke a promise; 2:"
-            + " usage.")
+        "Runs whole clusters in virtual time with clients and faults, each run from a seed, and checks the invariants. Exit code 0: all runs passed; 1: a run violated an invariant; 2: usage error.")
 public final class SimCommand implements Callable<Integer> {
   private static final int HELD = 0;
   private static final int VIOLATION = 1;
@@ -54,7 +52,7 @@ public final class SimCommand implements Callable<Integer> {
       names = {"-h", "--help"},
       usageHelp = true,
       description = "Shows this text.")
-  @SuppressWarnings("UnusedVariable") // the library looks at it
+  @SuppressWarnings("UnusedVariable") // picocli reads it
   private boolean help;
 
   @Option(names = "--seed", paramLabel = "N", description = "Runs one seed.")
@@ -72,25 +70,25 @@ public final class SimCommand implements Callable<Integer> {
   @Option(
       names = "--nodes",
       paramLabel = "N",
-      description = "Nodes, 3 to 5, each a broker (default: ${DEFAULT-VALUE}).")
+      description = "Number of brokers, 3 to 5 (default: ${DEFAULT-VALUE}).")
   private int nodes = Layout.USUAL.nodes();
 
   @Option(
       names = "--voters-apart",
       description =
-          "The nodes are only brokers, and three more nodes vote. Without it, some seeds draw that.")
+          "Runs the controllers on three additional nodes. Without this option, only some seeds do.")
   private boolean votersApart;
 
   @Option(
       names = "--partitions",
       paramLabel = "N",
-      description = "Partitions that clients use, 3 to 100 (default: ${DEFAULT-VALUE}).")
+      description = "Partitions of the main topic, 3 to 100 (default: ${DEFAULT-VALUE}).")
   private int partitions = Layout.USUAL.partitions();
 
   @Option(
       names = "--rate",
       paramLabel = "N",
-      description = "Records that writers offer in a virtual second (default: ${DEFAULT-VALUE}).")
+      description = "Records produced per virtual second (default: ${DEFAULT-VALUE}).")
   private int rate = Layout.USUAL.recordsPerSecond();
 
   @Option(
@@ -103,15 +101,14 @@ public final class SimCommand implements Callable<Integer> {
       names = "--faults",
       paramLabel = "LIST",
       description =
-          "Comma separated: which faults may come, each KIND[:RATE[:MS]] with its share among the"
-              + " others and its longest duration. all (the default): each kind, as the seed draws it; none.")
+          "Comma-separated faults to inject, each as KIND[:RATE[:MS]] with its relative rate and maximum duration. Also: all (the default; the seed draws the rates) or none.")
   private String faults = "all";
 
   @Option(
       names = "--without",
       paramLabel = "LIST",
       split = ",",
-      description = "Comma separated: numbers of faults to leave out, as a report names them.")
+      description = "Comma-separated numbers of faults to skip, as a report lists them.")
   private Set<Integer> without = Set.of();
 
   @Option(
@@ -126,9 +123,9 @@ public final class SimCommand implements Callable<Integer> {
           "Also prints which features and faults have run together, and the APIs and configs used.")
   private boolean reportsReach;
 
-  /** Runs the command and ends the process with its exit code. */
+  /** Runs the command and exits with its exit code. */
   public static void main(String[] args) {
-    java.util.logging.LogManager.getLogManager().reset(); // brokers that are killed all the time
+    java.util.logging.LogManager.getLogManager().reset(); // silences the brokers' logs
     System.exit(new CommandLine(new SimCommand()).execute(args));
   }
 
@@ -137,13 +134,13 @@ public final class SimCommand implements Callable<Integer> {
     Simulation.Plan plan = new Simulation.Plan(layout(), checkedSeconds(), shapes(), without);
     Path file = trace;
     if (file != null && seed == null) {
-      throw mistake("--trace is for one run: give --seed as well");
+      throw mistake("--trace applies to one run: give --seed as well");
     }
     if (seed != null && seeds != null) {
       throw mistake("--seed and --seeds exclude each other");
     }
     if (minutes < 1) {
-      throw mistake("--minutes " + minutes + ": at least 1 is possible");
+      throw mistake("--minutes " + minutes + ": must be at least 1");
     }
     long beganNs = System.nanoTime();
     Batch batch =
@@ -179,14 +176,14 @@ public final class SimCommand implements Callable<Integer> {
 
   private int within(String option, int value, int least, int most) {
     if (value < least || value > most) {
-      throw mistake("%s %d: from %d to %d are possible".formatted(option, value, least, most));
+      throw mistake("%s %d: must be from %d to %d".formatted(option, value, least, most));
     }
     return value;
   }
 
   private int checkedSeconds() {
     if (seconds < 1) {
-      throw mistake("--seconds " + seconds + ": at least 1 is possible");
+      throw mistake("--seconds " + seconds + ": must be at least 1");
     }
     return seconds;
   }
@@ -234,10 +231,9 @@ public final class SimCommand implements Callable<Integer> {
     boolean held = outcome.violations().isEmpty();
     out()
         .printf(
-            "seed %d: %s, %.1f virtual s in %.1f s, %,d events, %,d records acknowledged, %,d answers"
-                + " of leaders, %,d commits of a group, %,d transactions, %d faults, hash %016x%n",
+            "seed %d: %s, %.1f virtual s in %.1f s, %,d events, %,d records acknowledged, %,d leader responses, %,d offset commits, %,d transactions, %d faults, hash %016x%n",
             one,
-            held ? "held" : "BROKEN",
+            held ? "passed" : "BROKEN",
             outcome.virtualMs() / MS_PER_S,
             tookS,
             outcome.events(),
@@ -270,22 +266,22 @@ public final class SimCommand implements Callable<Integer> {
   }
 
   private void report(Simulation.Outcome outcome, Simulation.Plan plan) {
-    out().println("  what must not have been:");
+    out().println("  violations:");
     outcome.violations().forEach(violation -> out().println("    " + violation));
     if (!outcome.anomalies().isEmpty()) {
-      out().println("  what clients saw, in Jepsen's terms: " + outcome.anomalies());
+      out().println("  anomalies that clients saw, in Jepsen's terms: " + outcome.anomalies());
     }
     out().println("  repeat it with " + command(outcome.seed(), plan));
     ShrunkRun shrunk =
         ShrunkRun.of(outcome, plan, other -> new Simulation(outcome.seed(), other, null).run());
-    out().println("  the least of it that still breaks: " + command(outcome.seed(), shrunk.plan()));
+    out().println("  smallest run that still fails: " + command(outcome.seed(), shrunk.plan()));
     shrunk.outcome().story().forEach(line -> out().println("    " + line));
     shrunk.outcome().violations().forEach(violation -> out().println("    " + violation));
     out().println("  its last events:");
     lastEvents(shrunk).forEach(line -> out().println("    " + line));
   }
 
-  /** The run is repeated for them, as keeping them makes every run slower. */
+  /** Repeats the run to get its events, because tracing would slow down every run. */
   private List<String> lastEvents(ShrunkRun run) {
     ArrayDeque<String> last = new ArrayDeque<>();
     Simulation.Outcome again =
@@ -302,7 +298,7 @@ public final class SimCommand implements Callable<Integer> {
                 })
             .run();
     if (again.hash() != run.outcome().hash()) {
-      last.add("and the same seed gave another run when it was repeated");
+      last.add("the run is nondeterministic: repeating the seed gave another trace");
     }
     return List.copyOf(last);
   }

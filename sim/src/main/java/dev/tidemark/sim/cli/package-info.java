@@ -1,4 +1,4 @@
-/** The command that runs simulations. */
+/** The {@code sim} and {@code scenario} commands. */
 @NullMarked
 package dev.tidemark.sim.cli;
 

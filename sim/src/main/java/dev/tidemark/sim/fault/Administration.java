@@ -27,7 +27,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
-/** What administrators ask of a cluster, of any node and without waiting for the answer. */
+/** Sends admin requests to a random broker, without waiting for the responses. */
 final class Administration {
   private static final int WAIT_MS = 5_000;
   private static final int MAX_TOPICS = 3;
@@ -35,14 +35,14 @@ final class Administration {
   private static final short REPLICAS = 3;
   private static final int LEAST_REPLICAS = 2;
 
-  /** Then nothing is acknowledged while one of three replicas is away. */
+  /** With min ISR 3, nothing is acknowledged while one of three replicas is down. */
   private static final int PERCENT_ALL = 25;
 
   private final FaultStage stage;
   private int oldestTopic;
   private int topics;
 
-  /** Nothing is asked yet. The topic that clients use is never deleted. */
+  /** The main topic is never deleted. */
   Administration(FaultStage stage) {
     this.stage = stage;
   }
@@ -68,7 +68,7 @@ final class Administration {
             .setTimeoutMs(WAIT_MS));
   }
 
-  /** All nodes in another order, or all but some, never fewer than two. */
+  /** Reassigns a random partition to two or three brokers, in random order. */
   void reassign(boolean hasTransactions) {
     if (!hasTransactions || stage.randomness.chance(50)) {
       reassign(stage.topic, stage.partitions);
@@ -91,10 +91,7 @@ final class Administration {
         });
   }
 
-  /**
-   * Any replica of the first of {@code nodes} that has several log directories, internal topics
-   * too.
-   */
+  /** Moves a random replica, which may be of an internal topic, on the first of {@code nodes} that has several log directories. */
   void moveLogDir(List<ClusterNode> nodes) {
     ClusterNode node =
         nodes.stream().filter(one -> one.logDirectories().size() > 1).findFirst().orElseThrow();
@@ -139,7 +136,7 @@ final class Administration {
     return replicas;
   }
 
-  /** Null replicas cancel. */
+  /** Null replicas cancel the reassignment. */
   private void reassign(String topic, int index, @Nullable List<Integer> replicas) {
     ReassignablePartition partition =
         new ReassignablePartition().setPartitionIndex(index).setReplicas(replicas);
@@ -152,10 +149,7 @@ final class Administration {
                 List.of(new ReassignableTopic().setName(topic).setPartitions(List.of(partition)))));
   }
 
-  /**
-   * Never to 1: then the leader alone may have what is acknowledged, and nothing is promised once
-   * it loses its disk's last writes.
-   */
+  /** Never sets 1: the leader alone could then have acknowledged records, and lose them with its unsynced writes. */
   void alterMinIsr() {
     alter("min.insync.replicas", stage.randomness.chance(PERCENT_ALL) ? "3" : "2");
   }

@@ -10,17 +10,14 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Waits at a rare branch of the core: who comes through it so many times meets a fault right then,
- * with what it was about to do undone or half done.
- */
+/** Injects a fault right after a node reaches a rare branch of the core, while the work that follows is not done or only half done. */
 final class Ambush {
   private static final Map<Boolean, List<Probe>> BRANCHES =
       Stream.of(Probe.values()).collect(Collectors.partitioningBy(Probe::isOfTransactions));
   private static final int LIMIT_MS = 4_000;
   private static final int MAX_TIMES = 3;
 
-  /** What the node has sent by then may arrive or not. */
+  /** Frames that the node has sent by then may or may not arrive. */
   private static final int MAX_LATER_MS = 4;
 
   private final FaultStage stage;
@@ -28,7 +25,7 @@ final class Ambush {
   private final long atCount;
   private boolean sprung;
 
-  /** Draws the branch, from the steps of transactions or from all others. */
+  /** Draws the branch, either from the steps of transactions or from all others. */
   Ambush(FaultStage stage, boolean inTransaction) {
     List<Probe> branches = requireNonNull(BRANCHES.get(inTransaction));
     this.stage = stage;
@@ -36,7 +33,7 @@ final class Ambush {
     this.atCount = branch.count() + 1 + stage.randomness.nextInt(MAX_TIMES);
   }
 
-  /** Calls {@code fault} with who came, or {@code inVain} if nobody did for a while. */
+  /** Calls {@code fault} with the node that reached the branch, or {@code onTimeout} if none did in time. */
   void lay(Consumer<ClusterNode> fault, Runnable inVain) {
     for (ClusterNode node : stage.cluster.all()) {
       node.afterEvents(() -> look(node, fault));

@@ -5,20 +5,20 @@ import dev.tidemark.sim.ClusterNode;
 import java.util.List;
 import org.apache.kafka.metadata.PartitionRegistration;
 
-/** How safe what the cluster has promised to keep is at the moment. */
+/** The cluster's committed metadata, from which faults decide what is safe to do. */
 public interface Committed {
-  /** Whether all nodes run and each partition has all its replicas in sync. */
+  /** Whether all nodes are ready and every partition has all its replicas in sync. */
   boolean isWhole();
 
-  /** Up to where any node has known the metadata log to be committed. */
+  /** The highest committed metadata offset on any node. */
   long newest();
 
-  /** Up to where all other nodes know the metadata log to be committed; -1 if one is away. */
+  /** The lowest committed metadata offset among the other nodes; -1 if one of them is down. */
   long everywhereBut(ClusterNode node);
 
-  /** The id of the node that leads a partition; -1 if none does. */
+  /** The id of a partition's leader; -1 if it has none. */
   int leader(String topic, int partition);
 
-  /** All states that a partition has had, the oldest first. */
+  /** All states that a partition has had, oldest first. */
   List<PartitionRegistration> states(LogId id);
 }

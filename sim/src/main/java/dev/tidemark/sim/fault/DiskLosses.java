@@ -3,7 +3,7 @@ package dev.tidemark.sim.fault;
 import dev.tidemark.sim.ClusterNode;
 import java.util.List;
 
-/** Replaces and restores whole disks; {@code over} is called when all replicas are back in sync. */
+/** Replaces and restores whole disks; {@code onDone} is called when all replicas are back in sync. */
 final class DiskLosses {
   private static final int CAUGHT_UP_LIMIT_MS = 60_000;
 
@@ -46,10 +46,7 @@ final class DiskLosses {
     }
   }
 
-  /**
-   * Where topics do not sync, the other machines had written back their page cache: intact replicas
-   * exist, though nothing but their logs shows it.
-   */
+  /** Cuts the power of all nodes. If topics do not sync, the other machines write back their page cache first, so intact replicas exist, though only their logs show it. */
   void outage(ClusterNode victim, boolean syncs, int durationMs) {
     switch (stage.randomness.nextInt(3)) {
       case 0 -> outage(victim, syncs, durationMs, victim::beginAnew);
@@ -76,10 +73,7 @@ final class DiskLosses {
         });
   }
 
-  /**
-   * A voter that keeps its identity may lose its metadata only once the others have committed
-   * something without it, and nothing else may happen until it has caught up.
-   */
+  /** A voter that keeps its identity may lose its metadata only after the others have committed a record without it, and no other fault may occur until it has caught up. */
   private void restartAfter(ClusterNode node, Runnable harm) {
     long endOffset = committed.newest();
     stage.when(

@@ -4,7 +4,7 @@ import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.virtual.DiskFaults;
 import java.util.List;
 
-/** Disks that are slow, fail or are full for a while; {@code over} is called when they work. */
+/** Makes a disk slow, failing or full for a while; {@code onDone} is called when it works again. */
 final class DiskTroubles {
   private static final int MAX_SYNC_MS = 500;
   private static final int MAX_ACCESS_US = 5_000;
@@ -35,7 +35,7 @@ final class DiskTroubles {
         });
   }
 
-  /** Now a write fails, now a sync, which then drops what it was to write. */
+  /** Fails random writes and syncs. A failed sync drops the pages that it should have written. */
   void errors(ClusterNode node, int durationMs) {
     DiskFaults faults = node.machine().disk().faults();
     if (durationMs <= 0) {
@@ -65,7 +65,7 @@ final class DiskTroubles {
         });
   }
 
-  /** A node that gave up because of its disk is started again, as its supervisor would. */
+  /** Restarts a node that exited because of its disk, as its supervisor would. */
   private void repaired(ClusterNode node) {
     if (!node.isRunning()) {
       node.start();

@@ -11,12 +11,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Makes one event or background task of a process throw, and plays the server's and the operator's
- * part in what follows. The process stops if it is starting or its control shard has thrown. After
- * a {@link ContainedException} it must recover without help. After any other exception it goes on
- * serving, under all checks, until it is restarted.
- */
+/** Makes one event or background task of a process throw, and then acts as the server and the operator would. The process stops if it is starting or its control shard has thrown. After a {@link ContainedException} it must recover without help. After any other exception it keeps serving, under all checks, until it is restarted. */
 public final class EventExceptions {
   private static final int MAX_SITES_TO_PASS = 40;
   private static final int PERCENT_BACKGROUND = 25;
@@ -66,9 +61,7 @@ public final class EventExceptions {
             stage.randomness.nextInt(1 + stage.randomness.nextInt(MAX_SITES_TO_PASS)));
   }
 
-  /**
-   * Whether a request may fail because of an injected exception, also on a node that it involves.
-   */
+  /** Whether any node has thrown an injected exception, which may fail a request that involves it. */
   public static boolean haveOccurred(List<ClusterNode> nodes) {
     return nodes.stream().anyMatch(node -> node.machine().hasThrown());
   }
@@ -107,7 +100,7 @@ public final class EventExceptions {
     stage.when(() -> !isStopping, STOP_LIMIT_MS, this::end);
   }
 
-  /** A server tries a clean shutdown also after a fatal exception. */
+  /** A server attempts a clean shutdown even after a fatal exception. */
   private void restart() {
     if (isStopping || node.insight() != process) {
       return;

@@ -13,12 +13,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 
-/**
- * Picks the responses to clients that report an internal error after an injected exception. The
- * network closes their connections instead. A client then knows that the outcome is unknown, and
- * can go on treating every internal error that it sees as a violation. Nodes get such errors
- * unchanged.
- */
+/** Matches the responses to clients that report an internal error after an injected exception. The network closes their connections instead. A client then treats the outcome as unknown, and can still treat every internal error that it sees as a violation. Nodes get such errors unchanged. */
 final class FailedRequests implements Predicate<SentFrame> {
   private final SimulatedCluster cluster;
   private final Set<String> hosts;

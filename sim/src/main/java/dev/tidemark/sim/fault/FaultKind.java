@@ -2,100 +2,97 @@ package dev.tidemark.sim.fault;
 
 import java.util.Locale;
 
-/** What can be done to a cluster; each lasts a while and is undone. */
+/** The kinds of faults. Each lasts a while and is then undone. */
 public enum FaultKind {
-  /** The process of a node ends as by kill -9. */
+  /** A node's process is killed, as by kill -9. */
   KILL(Lane.MACHINES),
-  /** The same for two nodes at once. */
+  /** Two nodes are killed at once. */
   KILL_TWO(Lane.MACHINES),
-  /** The same once more while it starts again and recovers. */
+  /** A node is killed, and killed again during its recovery. */
   KILL_AT_START(Lane.MACHINES),
   /** The leader of a partition is killed, then the next one soon after its election. */
   KILL_IN_TURNS(Lane.MACHINES),
-  /** A node is killed, frozen or without power the moment it comes through a rare branch. */
+  /** A node is killed, frozen or loses power right after it reaches a rare branch. */
   AMBUSH(Lane.MACHINES),
   /** An event or a background task throws, at its start or at one of its port calls. */
   THROW(Lane.MACHINES),
-  /** A node is stopped in order. */
+  /** A node shuts down cleanly. */
   STOP(Lane.MACHINES),
-  /** A machine loses power: what it had not synced may be gone. */
+  /** A machine loses power, and possibly its unsynced data. */
   POWER_LOSS(Lane.MACHINES),
-  /** All machines do, at once; only where topics sync before they acknowledge. */
+  /** All machines lose power at once; only if topics sync before they acknowledge. */
   POWER_LOSS_ALL(Lane.MACHINES),
-  /** A node loses its data folder, and begins anew with an empty one. */
+  /** A node loses its disk, and restarts with an empty one. */
   EMPTY_DISK(Lane.MACHINES),
   /** A node's disk is restored from a backup, taken while it ran or while it was stopped. */
   RESTORED_DISK(Lane.MACHINES),
   /** All machines lose power, and one comes back with an empty, restored or incomplete disk. */
   OUTAGE_AND_DISK_LOSS(Lane.MACHINES),
-  /** {@link #DAMAGED_FILE} for any byte of a committed batch, also while its node runs. */
+  /** {@link #DAMAGED_FILE} for any byte of a committed batch, even while its node runs. */
   BIT_ROT(Lane.MACHINES),
-  /** The folder of one replica is removed while its node is stopped. */
+  /** A replica's partition directory is removed while its node is stopped. */
   LOST_REPLICA(Lane.MACHINES),
   /** {@link #DAMAGED_FILE} that shortens the newest segment. */
   SHORTENED_REPLICA(Lane.MACHINES),
   /** {@link #DAMAGED_FILE} that removes or shortens an old segment. */
   LOST_SEGMENT(Lane.MACHINES),
-  /** Any file of a replica is removed, shortened or changed, also while another replica is down. */
+  /** Any file of a replica is removed, shortened or changed, sometimes while another replica is down. */
   DAMAGED_FILE(Lane.MACHINES),
 
   /** A replica's files fail under a running broker, and come back without their unsynced pages. */
   REMOUNT(Lane.MACHINES),
-  /** Syncs of a node take up to half a second, reads and writes up to some milliseconds. */
+  /** A node's syncs take up to half a second, and its reads and writes up to a few milliseconds. */
   SLOW_DISK(Lane.MACHINES),
   /** Some writes and syncs of a node fail. */
   DISK_ERRORS(Lane.MACHINES),
   /** The disk of a node is full. */
   FULL_DISK(Lane.MACHINES),
-  /** A process does nothing for a while (SIGSTOP, SIGCONT). */
+  /** A process is paused for a while (SIGSTOP, SIGCONT). */
   FREEZE(Lane.MACHINES),
-  /** A node is frozen, and while it is another one is killed. */
+  /** One node is frozen, and another is killed meanwhile. */
   FREEZE_AND_KILL(Lane.MACHINES),
-  /** Two nodes do not hear each other. */
+  /** The link between two nodes is cut in both directions. */
   CUT_TWO(Lane.LINKS),
-  /** A node is not heard by another, which it hears. */
+  /** The link between two nodes is cut in one direction. */
   CUT_ONE_WAY(Lane.LINKS),
   /** A node is cut off from all other nodes; clients still reach it. */
   ISOLATE(Lane.LINKS),
-  /** The same for the leader of a partition, often for longer than its lease lasts. */
+  /** The leader of a partition is isolated, often for longer than its lease. */
   ISOLATE_LEADER(Lane.LINKS),
-  /** All connections between two nodes end. */
+  /** All connections between two nodes are reset. */
   RESET_CONNECTIONS(Lane.LINKS),
-  /** Connections between two nodes lose all that is sent, and neither is told. */
+  /** The connections between two nodes silently drop all frames. */
   HALF_OPEN(Lane.LINKS),
-  /** What two nodes send each other takes up to a second longer. */
+  /** Frames between two nodes are delayed by up to a second. */
   SLOW_LINK(Lane.LINKS),
-  /** What was sent over old connections between two nodes comes after what new ones bring. */
+  /** Frames on old connections between two nodes arrive after those on new connections. */
   LATE_FRAMES(Lane.LINKS),
-  /** Links clog one after the other, each in one direction, and come free in another order. */
+  /** Links are blocked one after another, each in one direction, and unblocked in another order. */
   CLOG(Lane.LINKS),
-  /** A node learns no metadata any more, while its partitions and heartbeats go on. */
+  /** A node receives no metadata updates, while its partitions and heartbeats continue. */
   STALE_METADATA(Lane.METADATA),
-  /** What a node learns of metadata reaches its partitions seconds later. */
+  /** A node's metadata updates reach its partitions seconds late. */
   LATE_METADATA(Lane.METADATA),
-  /** Replicas are told again of leaders and ISRs that are long past. */
+  /** Outdated leader and ISR states are applied to replicas again. */
   REPEATED_METADATA(Lane.METADATA),
-  /** Controllers get old registrations, heartbeats and proposals of ISRs again. */
+  /** Controllers receive old BrokerRegistration, BrokerHeartbeat and AlterPartition requests again. */
   REPEATED_REQUESTS(Lane.METADATA),
-  /** One of a broker's several data shards stands still while the others go on. */
+  /** One of a broker's data shards stalls while the others continue. */
   STALL_SHARD(Lane.SHARDS),
-  /** Background tasks pause at their file operations, so that other events fall inside them. */
+  /** Background tasks pause at their file operations, so that other events interleave with them. */
   PAUSE_BACKGROUND(Lane.BACKGROUND),
   /** The wall clock of a node jumps forward or back. */
   CLOCK_JUMP(Lane.MACHINES),
-  /**
-   * After all other faults a node, its replicas' files, its metadata or links stay away until the
-   * cluster works without them. Another node may fail meanwhile, and return.
-   */
+  /** After all other faults, a node, its replicas' files, its metadata or its links stay down until the cluster works without them. Another node may fail meanwhile, and return. */
   NEVER_RETURNS(Lane.LAST),
   /** Preferred leaders are elected. */
   ELECT(Lane.REQUESTS),
-  /** Partitions are moved to other nodes, or their replicas are put in another order. */
+  /** Partitions are reassigned to other nodes, or their replicas are reordered. */
   REASSIGN(Lane.REQUESTS),
-  /** The reassignments of a partition are cancelled, soon after one has begun. */
+  /** A reassignment is canceled soon after it has started. */
   CANCEL_REASSIGNMENT(Lane.REQUESTS),
 
-  /** Topics ask for another min.insync.replicas. */
+  /** The main topic's min.insync.replicas changes. */
   MIN_ISR(Lane.REQUESTS),
   /** The topic is switched between the ISR rule and quorum commit. */
   COMMIT_RULE(Lane.REQUESTS),
@@ -110,7 +107,7 @@ public enum FaultKind {
   /** Replicas are moved between the log directories of their broker. */
   MOVE_LOG_DIR(Lane.MOVES);
 
-  /** Faults of one lane come one after the other, those of several beside each other. */
+  /** Faults of one lane run one at a time; different lanes run concurrently. */
   enum Lane {
     MACHINES(1),
     LINKS(1_001),
@@ -122,7 +119,7 @@ public enum FaultKind {
     BACKGROUND(7_001),
     VOTERS(8_001);
 
-    /** Faults are numbered in the order in which they come, those of a lane from here on. */
+    /** The faults of a lane are numbered consecutively from here. */
     final int firstNumber;
 
     Lane(int firstNumber) {
@@ -136,7 +133,7 @@ public enum FaultKind {
     this.lane = lane;
   }
 
-  /** Whether it befalls the leader of a partition, and not just any node. */
+  /** Whether the fault targets the leader of a partition rather than any node. */
   boolean isAimedAtLeaders() {
     return this == FREEZE || this == FREEZE_AND_KILL || this == ISOLATE_LEADER;
   }

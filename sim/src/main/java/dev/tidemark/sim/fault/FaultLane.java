@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** Faults of which one comes after the other. */
+/** Injects the faults of one lane, one at a time. */
 final class FaultLane {
-  /** One of these is the longest pause between two faults of a run. */
+  /** Each lane draws one of these as its longest pause between two faults. */
   private static final List<Integer> MAX_PAUSES_MS = List.of(500, 1_500, 1_500, 6_000);
 
-  /** For all replicas to be in sync, where a fault needs that. */
+  /** How long a fault waits for all replicas to be in sync, if it requires that. */
   private static final int MAX_WAIT_MS = 3_000;
 
   private static final int PERCENT = 100;
@@ -29,7 +29,7 @@ final class FaultLane {
   private final FaultStage stage;
   private final Map<FaultKind, FaultShape> shapes;
 
-  /** Each kind as often as its rate says. */
+  /** Each kind appears as often as its rate. */
   private final List<FaultKind> kinds = new ArrayList<>();
 
   private final int maxPauseMs;
@@ -78,7 +78,7 @@ final class FaultLane {
       kinds.addAll(Collections.nCopies(kinds.size(), FaultKind.AMBUSH));
     }
     if (mix.syncs() && kinds.contains(FaultKind.POWER_LOSS_ALL)) {
-      // Few runs sync, and this is the fault that they sync for.
+      // Few runs sync, and this is the fault that syncing protects against.
       kinds.addAll(Collections.nCopies(kinds.size() / 5, FaultKind.POWER_LOSS_ALL));
     }
     if (kinds.contains(FaultKind.THROW)) {
@@ -105,12 +105,12 @@ final class FaultLane {
     ended = true;
   }
 
-  /** Whether no fault is under way. */
+  /** Whether no fault is in progress. */
   boolean isResting() {
     return !underWay;
   }
 
-  /** Whether a node has lost its disk and does not have all again. */
+  /** Whether a node has lost its disk and has not caught up yet. */
   boolean isWithoutDisk() {
     return withoutDisk;
   }
@@ -138,7 +138,7 @@ final class FaultLane {
     }
     int number = firstNumber + count++;
     if (mix.isLeftOut(number)) {
-      stage.after(durationMs, "left out", this::pause); // the next ones come when they came before
+      stage.after(durationMs, "left out", this::pause); // keeps the times of later faults
     } else {
       stage.when(
           () -> mix.isWithinPromise(kind),

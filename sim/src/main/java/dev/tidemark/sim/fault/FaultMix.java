@@ -12,13 +12,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Faults drawn from a seed, in concurrent lanes: machines, links, metadata, shards, background
- * tasks, voter changes, moves between log directories, and other admin requests. In each lane one
- * comes after the other, lasts a while, is undone, and the cluster has a moment before the next
- * one.
+ * Injects faults drawn from a seed, in concurrent lanes: machines, links, metadata, shards, background tasks, voter changes, moves between log directories, and other admin requests. In each lane, a fault lasts a while and is undone, and the next one follows after a pause.
  *
- * <p>A topic that does not sync survives a loss of power by its replicas: the next machine loses
- * power, or its disk, only when all replicas are in sync again.
+ * <p>A topic that does not sync survives a power loss only through replication, so the next machine loses power or its disk only when all replicas are in sync again.
  */
 public final class FaultMix {
   private static final long NS_PER_MS = 1_000_000;
@@ -33,12 +29,12 @@ public final class FaultMix {
   private @Nullable FaultStage lastStage;
 
   /**
-   * Nothing happens before {@link #begin}.
-   *
-   * @param without numbers of faults that are left out, while the others stay as they are
-   * @param topic the one that clients use
-   * @param syncs whether topics sync before they acknowledge
-   */
+ * Creates the lanes, which are idle until {@link #begin}.
+ *
+ * @param without the numbers of faults to skip; the others are unchanged
+ * @param topic the main topic
+ * @param syncs whether topics sync before they acknowledge
+ */
   public FaultMix(
       SimulatedCluster cluster,
       SeededRandomness randomness,
@@ -70,39 +66,37 @@ public final class FaultMix {
     }
   }
 
-  /** From now on faults come, until {@link #end}. */
+  /** Starts injecting faults, until {@link #end}. */
   public void begin() {
     lanes.values().forEach(FaultLane::begin);
   }
 
-  /** The faults under way are the last ones. */
+  /** Stops injecting new faults. */
   public void end() {
     lanes.values().forEach(FaultLane::end);
   }
 
-  /** Whether none is under way and none will come, after {@link #end}. */
+  /** Whether all faults have ended, after {@link #end}. */
   public boolean isOver() {
     return lanes.values().stream().allMatch(FaultLane::isResting);
   }
 
-  /** What happened when, a line for each fault. */
+  /** A line for each injected fault, with its time. */
   public List<String> story() {
     return story;
   }
 
-  /** The numbers of all that came, whether they were left out or not. */
+  /** The numbers of all faults, including skipped ones. */
   public List<Integer> numbers() {
     return lanes.values().stream().flatMap(lane -> lane.numbers().stream()).toList();
   }
 
-  /** How many of each kind there were. */
+  /** The number of injected faults of each kind. */
   public Map<FaultKind, Integer> counts() {
     return counts;
   }
 
-  /**
-   * Begins the fault that does not end by itself, if the run has one. The cluster must be whole.
-   */
+  /** Starts the run's lasting fault, if it has one. All replicas must be in sync. */
   public @Nullable LastingFault beginLasting() {
     int number = FaultKind.Lane.LAST.firstNumber;
     FaultStage stage = lastStage;
@@ -122,7 +116,7 @@ public final class FaultMix {
     return without.contains(number);
   }
 
-  /** Whether what was promised survives a fault now. */
+  /** Whether the cluster's guarantees would survive this fault in the current state. */
   boolean isWithinPromise(FaultKind kind) {
     boolean begins = lanes.values().stream().anyMatch(FaultLane::isWithoutDisk);
     return switch (kind) {
@@ -158,7 +152,7 @@ public final class FaultMix {
     story.add("%,d ms: fault %d, %s%s".formatted(nowMs, number, kind.word(), where));
   }
 
-  /** Appends to the line of the fault that was noted last, also after others have followed. */
+  /** Returns a consumer that appends to the latest fault's line, even after more faults have followed. */
   Consumer<String> details() {
     int line = story.size() - 1;
     return detail -> story.set(line, story.get(line) + "; " + detail);

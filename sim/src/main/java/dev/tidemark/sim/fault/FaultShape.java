@@ -6,19 +6,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How often faults of one kind come, and how long they last.
+ * The rate and duration of one kind of fault.
  *
- * @param rate its share among the kinds of its lane; with 0 it never comes
- * @param maxDurationMs 1 or more; each lasts from 1 ms up to this, where it lasts at all
+ * @param rate the weight among the kinds of its lane; 0 disables it
+ * @param maxDurationMs 1 or more; a fault with a duration lasts from 1 ms up to this
  */
 public record FaultShape(int rate, int maxDurationMs) {
-  /** In the place of a number that the seed is to draw. */
+  /** Stands for a value that the seed draws. */
   public static final int DRAWN = -1;
 
-  /** All is left to the seed, even whether it comes at all. */
+  /** The seed draws both values, and may disable the fault. */
   public static final FaultShape ANY = new FaultShape(DRAWN, DRAWN);
 
-  /** Few kinds that come often meet each other more than all that come seldom (swarm testing). */
+  /** A few frequent kinds interact more than many rare ones (swarm testing). */
   private static final List<Integer> RATES = List.of(0, 0, 1, 1, 1, 2, 8);
 
   private static final List<Integer> DURATIONS_MS = List.of(500, 5_000, 5_000, 5_000);
@@ -26,7 +26,7 @@ public record FaultShape(int rate, int maxDurationMs) {
   /** A freeze or an isolation often outlasts a lease. */
   private static final int LONGER = 3;
 
-  /** Each kind, as the seed draws it. */
+  /** All kinds, with the values drawn by the seed. */
   public static Map<FaultKind, FaultShape> all() {
     Map<FaultKind, FaultShape> all = new EnumMap<>(FaultKind.class);
     for (FaultKind kind : FaultKind.values()) {
@@ -35,7 +35,7 @@ public record FaultShape(int rate, int maxDurationMs) {
     return all;
   }
 
-  /** The same with nothing left open. */
+  /** Returns this shape with each {@link #DRAWN} replaced by a drawn value. */
   FaultShape draw(FaultKind kind, SeededRandomness randomness) {
     int drawnRate = RATES.get(randomness.nextInt(RATES.size()));
     int drawnMs =

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** What faults need to happen: a cluster, chance, and time. */
+/** The cluster, randomness and scheduling that the faults of a lane use. */
 final class FaultStage {
   private static final long NS_PER_MS = 1_000_000;
   private static final int LOOK_MS = 50;
@@ -19,7 +19,7 @@ final class FaultStage {
   final SimulatedCluster cluster;
   final SeededRandomness randomness;
 
-  /** The one that clients use. */
+  /** The main topic. */
   final String topic;
 
   final int partitions;
@@ -35,7 +35,7 @@ final class FaultStage {
     Scheduler.Event unused = cluster.scheduler.after(delayMs * NS_PER_MS, "faults", what, work);
   }
 
-  /** Looks now and then until a condition holds, or so much time has passed. */
+  /** Polls until a condition holds or {@code limitMs} has passed, and then runs {@code then}. */
   void when(BooleanSupplier condition, int limitMs, Runnable then) {
     if (limitMs <= 0 || condition.getAsBoolean()) {
       then.run();
@@ -44,20 +44,20 @@ final class FaultStage {
     }
   }
 
-  /** A request of earlier reaches a node; nobody waits for its answer. */
+  /** Replays an earlier request to a node, and ignores the response. */
   void sendAgain(ReceivedRequest old, ClusterNode to, int port) {
     var unused =
         cluster.send(
             to.id(), port, old.header().apiKey(), old.header().apiVersion(), old.body().data());
   }
 
-  /** The node that leads a partition; null if none does. */
+  /** The leader of a partition; null if it has none. */
   @Nullable ClusterNode leader(Committed committed, int partition) {
     int id = committed.leader(topic, partition);
     return id < 0 ? null : cluster.node(id);
   }
 
-  /** The node that leads a drawn partition, or {@code otherwise}. */
+  /** The leader of a random partition, or {@code fallback}. */
   ClusterNode anyLeader(Committed committed, ClusterNode otherwise) {
     ClusterNode leader = leader(committed, randomness.nextInt(partitions));
     return leader == null ? otherwise : leader;
@@ -67,7 +67,7 @@ final class FaultStage {
     return choices.get(randomness.nextInt(choices.size()));
   }
 
-  /** The bits of a byte that damage flips: often a single one, which leaves a plausible value. */
+  /** Draws the bits of a byte to flip: often a single one, which leaves a plausible value. */
   int drawBitMask() {
     return randomness.chance(70) ? 1 << randomness.nextInt(Byte.SIZE) : 1 + randomness.nextInt(255);
   }

@@ -22,10 +22,7 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Deletes, shortens or changes one file of one replica, while another replica has all that was
- * committed. {@code over} is called when the damage is repaired.
- */
+/** Deletes, shortens or changes one file of one replica, while another replica has all committed records. {@code onDone} is called when the damage is repaired. */
 final class FileDamage {
   private static final int REPAIR_LIMIT_MS = 120_000;
   private static final int SHRINK_LIMIT_MS = 12_000;
@@ -54,7 +51,7 @@ final class FileDamage {
     RUNNING
   }
 
-  /** What a kind of fault may draw. */
+  /** The targets and operations that a kind of fault may draw. */
   record Scope(Set<Target> targets, Set<Way> ways) {
     static final Scope ANY = new Scope(EnumSet.allOf(Target.class), EnumSet.allOf(Way.class));
     static final Scope BIT_ROT =
@@ -244,7 +241,8 @@ final class FileDamage {
     }
     String file = stage.pick(stage.pick(List.copyOf(filesByKind.values())));
     Directory parent = shared.contains(file) ? logDir : folder;
-    // With another topic id, a directory is another topic's, which only an operator may move away.
+    // A changed topic id would make this another topic's directory, which only an operator may move
+    // away.
     boolean mayChange = !file.equals("partition.metadata");
     apply(
         name,
@@ -254,7 +252,7 @@ final class FileDamage {
         (int) parent.size(file));
   }
 
-  /** Harms a file somewhere in its first {@code bytes}. */
+  /** Damages a file somewhere in its first {@code bytes}. */
   private void apply(String replica, Directory folder, String name, Way how, int bytes)
       throws IOException {
     node.noteDamage(replica);

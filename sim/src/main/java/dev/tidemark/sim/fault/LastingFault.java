@@ -16,11 +16,11 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.Replicas;
 
 /**
- * A fault that the cluster has to work around, because it stays until liveness has been judged.
+ * A fault that the cluster has to work around, because it lasts until liveness has been checked.
  *
- * @param suspects the cluster may have to do without one of these brokers
- * @param isOutage whether it began with a power loss of all nodes
- * @param undo ends it, so that the final checks can compare all replicas
+ * @param suspects the cluster may have to operate without one of these brokers
+ * @param isOutage whether the fault started with a power loss of all nodes
+ * @param undo ends the fault, so that the final checks can compare all replicas
  */
 public record LastingFault(
     String description, List<Integer> suspects, boolean isOutage, Runnable undo) {
@@ -53,7 +53,7 @@ public record LastingFault(
     return fault;
   }
 
-  /** One that loses nothing, and passes before liveness is judged. Returns what it is. */
+  /** Injects a fault that loses no data and ends before liveness is checked. Returns its description. */
   private static String secondFault(FaultStage stage, ClusterNode node, boolean syncs) {
     int durationMs = 1 + stage.randomness.nextInt(MAX_SECOND_FAULT_MS);
     List<FaultKind> kinds =
@@ -84,7 +84,7 @@ public record LastingFault(
         () -> victim.stallMetadata(false));
   }
 
-  /** Two nodes reach only each other. Falls back on fewer cuts if the rest could not go on. */
+  /** Partitions two nodes from the rest. Falls back to fewer cut links if the rest could not operate. */
   private static LastingFault cutOffTwo(FaultStage stage, List<ClusterNode> brokers) {
     for (ClusterNode second : stage.shuffled()) {
       List<ClusterNode> two = List.of(brokers.get(0), second);
@@ -102,7 +102,7 @@ public record LastingFault(
     return cutLinks(stage, brokers);
   }
 
-  /** The rest needs most voters, and of each partition enough replicas to elect and to commit. */
+  /** The rest needs a majority of the voters, and enough replicas of each partition to elect and to commit. */
   private static boolean canGoOnWithout(
       FaultStage stage, List<ClusterNode> two, List<ClusterNode> rest) {
     if (rest.stream().filter(ClusterNode::isVoter).count()
@@ -128,7 +128,7 @@ public record LastingFault(
                     >= needed);
   }
 
-  /** Where topics sync, it dies in an outage that leaves the files of the others intact. */
+  /** If topics sync, the victim dies in an outage that leaves the other nodes' files intact. */
   private static LastingFault deadNode(FaultStage stage, ClusterNode victim, boolean syncs) {
     victim.powerLoss();
     for (ClusterNode node : stage.cluster.all()) {

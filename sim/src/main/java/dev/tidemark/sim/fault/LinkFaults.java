@@ -9,7 +9,7 @@ import java.util.List;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** Cuts and slows links, and breaks connections; {@code over} is called when all is whole again. */
+/** Cuts and slows links, and breaks connections; {@code onDone} is called when the fault has ended. */
 final class LinkFaults {
   private static final int MAX_SLOW_MS = 1_000;
   private static final int MAX_LATE_MS = 5_000;
@@ -66,7 +66,7 @@ final class LinkFaults {
         });
   }
 
-  /** About half of all links, each for a part of the time. */
+  /** Blocks about half of all links, each for a part of the duration. */
   void clog(int durationMs) {
     for (ClusterNode from : stage.cluster.all()) {
       for (ClusterNode to : stage.cluster.all()) {
@@ -91,9 +91,7 @@ final class LinkFaults {
     over.run();
   }
 
-  /**
-   * In some runs late frames are also fetches that began a session long ago, in any run of a node.
-   */
+  /** In some runs, late frames include old Fetch requests that started a session, from any incarnation of a node. */
   void recordFirstFetches() {
     if (stage.cluster.randomness("old fetches").chance(PERCENT_OLD_FETCHES)) {
       network.tap(
@@ -123,7 +121,7 @@ final class LinkFaults {
     }
   }
 
-  /** Who dialed gives the old connections up, and what they carry still comes, later. */
+  /** The dialing side abandons the old connections, but their frames in flight still arrive, late. */
   void late(ClusterNode one, ClusterNode other) {
     int lateMs = 1 + stage.randomness.nextInt(MAX_LATE_MS);
     network.delayBetween(one.host(), other.host(), lateMs);

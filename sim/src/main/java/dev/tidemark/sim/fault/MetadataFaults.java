@@ -16,15 +16,12 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 
-/**
- * An election layer that misbehaves: it says nothing, says it late, or says again what is past.
- * Epochs and leases have to make up for that. {@code over} is called when it behaves again.
- */
+/** Stalls, delays or replays metadata, which epochs and leases must tolerate. {@code onDone} is called when the fault has ended. */
 final class MetadataFaults {
   private static final int MAX_LATE_MS = 4_000;
   private static final int REPEAT_MS = 200;
 
-  /** The newest ones are the likeliest to be taken for current. */
+  /** The most recent states and requests are the likeliest to be mistaken for current. */
   private static final int RECENT = 6;
 
   private static final int MIN_ISR = 2;
@@ -86,7 +83,7 @@ final class MetadataFaults {
         || replica.role() == null
         || replica.role().isStopped()
         || replica.role().leaderEpoch() != now.leaderEpoch) {
-      return; // it starts or stops, and is told nothing
+      return; // the replica is starting or stopping
     }
     List<PartitionRegistration> past =
         committed.states(id).stream()
@@ -106,7 +103,7 @@ final class MetadataFaults {
     }
   }
 
-  /** From now on it keeps what brokers ask of controllers on other nodes. */
+  /** Starts recording the requests that brokers send to controllers on other nodes. */
   void recordRequests() {
     stage.cluster.network.tap(
         frame -> {

@@ -3,7 +3,7 @@ package dev.tidemark.sim.fault;
 import dev.tidemark.sim.ClusterNode;
 import java.util.List;
 
-/** Ends, freezes and starts processes and machines; {@code over} is called when they run again. */
+/** Kills, stops, freezes and restarts processes and machines; {@code onDone} is called when they run again. */
 final class ProcessFaults {
   private static final int STOP_LIMIT_MS = 30_000;
   private static final int MAX_STARTING_MS = 500;
@@ -41,7 +41,7 @@ final class ProcessFaults {
         });
   }
 
-  /** Who led first comes back first: its log and that of the next leader went separate ways. */
+  /** Kills a leader and then its successor. The first leader restarts first, with a log that has diverged from the successor's. */
   void killInTurns(Committed committed, int durationMs) {
     int partition = stage.randomness.nextInt(stage.partitions);
     ClusterNode first = stage.leader(committed, partition);
@@ -83,14 +83,14 @@ final class ProcessFaults {
     stop(node, durationMs, () -> {});
   }
 
-  /** {@code whenStopped} runs if it has stopped in order. */
+  /** {@code whenStopped} runs after a clean shutdown. */
   void stop(ClusterNode node, int durationMs, Runnable whenStopped) {
     if (!node.isReady()) {
       over.run();
       return;
     }
     node.stop();
-    // Who cannot stop in order, for want of a controller, is killed in the end.
+    // A node that cannot complete its shutdown, for lack of a controller, is eventually killed.
     stage.when(
         node::isStopped,
         STOP_LIMIT_MS,

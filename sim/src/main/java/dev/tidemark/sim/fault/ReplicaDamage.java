@@ -13,7 +13,7 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 import org.jspecify.annotations.Nullable;
 
-/** Takes all files of a replica away; {@code over} is called when the others have repaired it. */
+/** Removes all files of a replica, or makes them inaccessible; {@code onDone} is called when the replica is repaired. */
 final class ReplicaDamage {
   private static final int REPAIR_LIMIT_MS = 120_000;
   private static final int FAILURE_LIMIT_MS = 3_000;
@@ -32,7 +32,7 @@ final class ReplicaDamage {
     this.processes = new ProcessFaults(stage, awaitRepair);
   }
 
-  /** As docs/operations.md has it for a replica that differs from the others. */
+  /** Follows the procedure in docs/operations.md for a replica that differs from the others. */
   void remove(ClusterNode node, int durationMs) {
     processes.stop(node, durationMs, () -> removeFolder(node));
   }
@@ -82,7 +82,7 @@ final class ReplicaDamage {
         });
   }
 
-  /** A replica that reopens with all its records before the controller hears stays in the ISR. */
+  /** A replica stays in the ISR if it reopens with all its records before the controller is notified. */
   private static boolean isReopened(ClusterNode node, PartitionLog failed) {
     NodeInsight insight = node.insight();
     PartitionReplica replica =
@@ -90,7 +90,7 @@ final class ReplicaDamage {
     return replica != null && replica.log().failure() == null;
   }
 
-  /** The ISR looks full until the controller hears of the failure, which other faults may delay. */
+  /** The ISR looks full until the controller is notified of the failure, which other faults may delay. */
   private boolean isStillInIsr(ClusterNode node, PartitionLog failed, int changesAtFailure) {
     List<PartitionRegistration> states = committed.states(failed.id());
     return failed.failure() != null

@@ -28,9 +28,7 @@ final class SegmentRot {
   /** The base offset, length, leader epoch and magic, which no CRC covers. */
   private static final int UNCOVERED_BYTES = BatchHeader.MAGIC_AT + 1;
 
-  /**
-   * A compacted replica may have to be copied again, which its partition may not be able to spare.
-   */
+  /** A compacted replica may have to be copied again, and its partition may be unable to spare it. */
   private static final int MAX_COMPACTED_MS = 20_000;
 
   private final FaultStage stage;
@@ -87,10 +85,7 @@ final class SegmentRot {
     return rot;
   }
 
-  /**
-   * Whether the damage leaves a log that a leader could have written. Only the comparison of
-   * replicas can find that, and {@link Forgery} is its fault.
-   */
+  /** Whether the damage leaves a log that a leader could have written. Only the comparison of replicas can find that, and {@link Forgery} tests it. */
   private static boolean looksValid(
       HostedReplica replica,
       List<StoredBatch> batches,
@@ -143,7 +138,7 @@ final class SegmentRot {
     stage.after(LOOK_MS, "look", () -> look(waitedMs + LOOK_MS, over));
   }
 
-  /** A running broker may give the damaged replica up, and the checkers must know why. */
+  /** A running broker may discard the damaged replica, and the checkers must be notified. */
   private void watchForCopy() {
     PartitionReplica replica = replica();
     PartitionLog log = replica == null ? null : replica.log();

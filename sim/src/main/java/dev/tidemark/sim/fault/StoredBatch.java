@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Where a batch lies in a segment file. */
+/** The position and header fields of a batch in a segment file. */
 record StoredBatch(int position, int bytes, long baseOffset, long lastOffset, int leaderEpoch) {
   /** The valid batches at the start of a file, which a power loss may have torn. */
   static List<StoredBatch> allIn(byte[] segment) {

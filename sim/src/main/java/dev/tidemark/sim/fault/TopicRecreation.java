@@ -25,11 +25,7 @@ import org.apache.kafka.common.record.internal.Records;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Deletes a topic and creates it again while requests for it reach every broker. The checks of
- * leaders and logs apply to each of its incarnations. This class adds one: no record, each of which
- * is sent once, may be read under two topic ids.
- */
+/** Deletes a topic and creates it again while requests for it reach every broker. The checks of leaders and logs apply to each of its incarnations. This class adds one check: each record is sent once, so it must not be read under two topic ids. */
 final class TopicRecreation {
   private static final String TOPIC = "reef";
   private static final int ROUND_MS = 150;
@@ -52,7 +48,7 @@ final class TopicRecreation {
     this.stage = stage;
   }
 
-  /** {@code over} waits for the last creation, which must not fall into the final checks. */
+  /** {@code onDone} waits for the last creation, which must not overlap the final checks. */
   void run(int leftMs, Runnable over) {
     List<Call> ended = calls.stream().filter(call -> !call.sent.isPending()).toList();
     calls.removeAll(ended);
@@ -127,7 +123,7 @@ final class TopicRecreation {
     return request;
   }
 
-  /** It waits for more than there is, so that deletions meet waiting requests. */
+  /** Requests more bytes than the log has, so that deletions hit waiting requests. */
   private FetchRequestData fetch() {
     var partition = new FetchRequestData.FetchPartition().setPartitionMaxBytes(MAX_BYTES);
     return new FetchRequestData()

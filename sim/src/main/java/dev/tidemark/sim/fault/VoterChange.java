@@ -14,10 +14,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/**
- * Removes a controller from the voters, which may be the active one, and adds it again (KIP-853).
- * {@code over} is called when it votes again; if it never does, the run does not heal.
- */
+/** Removes a controller from the voters, which may be the active one, and adds it again (KIP-853). {@code onDone} is called when it is a voter again; if it never is, the run does not heal. */
 final class VoterChange {
   private static final int RETRY_MS = 1_000;
   private static final int REQUEST_LIMIT_MS = 45_000;
@@ -52,7 +49,7 @@ final class VoterChange {
                 .setClusterId(identity.clusterId())
                 .setVoterId(node.id())
                 .setVoterDirectoryId(identity.directoryId()));
-    // A removal that is still on its way could undo the addition.
+    // A removal that is still in flight could undo the addition.
     stage.when(
         () -> sent.stream().noneMatch(Sent::isPending),
         REQUEST_LIMIT_MS,
@@ -92,7 +89,7 @@ final class VoterChange {
             || response.errorCode() == Errors.DUPLICATE_VOTER.code());
   }
 
-  /** Only the active one acts on it. */
+  /** Only the active controller acts on the request. */
   private List<Sent> sendToControllers(ApiKeys api, ApiMessage request) {
     List<Sent> sent = new ArrayList<>();
     for (ClusterNode one : stage.cluster.all()) {

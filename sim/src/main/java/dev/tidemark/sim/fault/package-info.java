@@ -1,4 +1,4 @@
-/** What is done to nodes and links during a run. */
+/** The faults that a run injects into nodes, disks and links. */
 @NullMarked
 package dev.tidemark.sim.fault;
 

@@ -23,18 +23,15 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A client's machine: a connection to each node, and what it knows of who leads. All of it happens
- * on the machine's one shard.
- */
+/** A client's machine, with a connection to each node and cached leader metadata. Everything runs on the machine's one shard. */
 final class ClusterClient {
   static final long TIMEOUT_MS = 3_000;
   static final long RETRY_MS = 20;
 
-  /** So long after a request without an answer its connection is closed. */
+  /** How long the connection of a request that expects no response stays open. */
   private static final long UNANSWERED_MS = 500;
 
-  /** Between two questions for metadata. */
+  /** The minimum interval between Metadata requests. */
   private static final long REFRESH_NS = 50_000_000;
 
   private static final short METADATA_VERSION = 12;
@@ -53,7 +50,6 @@ final class ClusterClient {
   private boolean refreshing;
   private long refreshAtNs;
 
-  /** Who leads a partition, as far as is known. */
   private record Leader(int nodeId, int epoch) {}
 
   ClusterClient(SimulatedCluster cluster, String name, String topic) {
@@ -107,19 +103,19 @@ final class ClusterClient {
     var unused = shard.timers().schedule(delayMs, event);
   }
 
-  /** The node that leads a partition; null if none is known. */
+  /** The leader of a partition; null if unknown. */
   @Nullable Integer leaderOf(int partition) {
     Leader leader = leaders.get(partition);
     return leader == null ? null : leader.nodeId;
   }
 
-  /** The epoch of the leader that is known; -1 if none is. */
+  /** The leader epoch of a partition; -1 if the leader is unknown. */
   int epochOf(int partition) {
     Leader leader = leaders.get(partition);
     return leader == null ? -1 : leader.epoch;
   }
 
-  /** One of the stable versions of an API. */
+  /** Draws one of the stable versions of an API. */
   int anyVersion(ApiKeys api) {
     return api.oldestVersion()
         + randomness.nextInt(1 + api.latestVersion(false) - api.oldestVersion());
@@ -134,10 +130,10 @@ final class ClusterClient {
   }
 
   /**
-   * Sends a request to a node.
-   *
-   * @param then gets the answer, or null if none came
-   */
+ * Sends a request to a node.
+ *
+ * @param then receives the response, or null if none arrived
+ */
   void call(
       int nodeId,
       ApiKeys api,
@@ -147,7 +143,7 @@ final class ClusterClient {
     call(nodeId, api, version, request, TIMEOUT_MS, then);
   }
 
-  /** The same with a time of its own. */
+  /** Sends a request to a node, with a custom timeout. */
   void call(
       int nodeId,
       ApiKeys api,
@@ -159,7 +155,7 @@ final class ClusterClient {
         connections.computeIfAbsent(nodeId, this::connect), api, version, request, timeoutMs, then);
   }
 
-  /** The same over a connection of its own, which ends with the call. */
+  /** Sends a request over a new connection, which is closed afterwards. */
   void callApart(
       int nodeId,
       ApiKeys api,
@@ -170,7 +166,7 @@ final class ClusterClient {
     sendAndClose(connect(nodeId), api, version, request, timeoutMs, then);
   }
 
-  /** Sends a request to a node's controller listener, over a connection of its own. */
+  /** Sends a request to a node's controller listener, over a new connection. */
   void callController(
       int nodeId,
       ApiKeys api,
@@ -225,21 +221,21 @@ final class ClusterClient {
         });
   }
 
-  /** Sends a request that is not answered, over a connection of its own. */
+  /** Sends a request over a new connection, and ignores any response. */
   void sendOnly(int nodeId, ApiKeys api, int version, ApiMessage request) {
     callApart(nodeId, api, version, request, UNANSWERED_MS, none -> {});
   }
 
   /**
-   * The answer that is being looked at is one that only a leader under its lease may send.
-   *
-   * @return when it left the node
-   */
+ * Checks that the response being handled was sent while the node had its lease.
+ *
+ * @return when the response was sent
+ */
   long requireLease(int nodeId, PartitionHistory history) {
     Departure departure = network.departure();
     if (!departure.underLease()) {
       history.violation(
-          "%s: node %d answered %s as the leader at %,d ns, when its lease had ended"
+          "%s: node %d responded to %s as the leader at %,d ns, after its lease had expired"
               .formatted(Invariant.ANSWER_UNDER_LEASE.word(), nodeId, name, departure.atNs()));
     }
     return departure.atNs();
@@ -253,7 +249,7 @@ final class ClusterClient {
     return new PeerConnection(new VirtualDialer(shard), shard.timers(), name, "n" + nodeId, port);
   }
 
-  /** Asks a node who leads; one question is under way at a time. */
+  /** Refreshes the leaders from a random node, with at most one request in flight. */
   void refresh() {
     if (refreshing || nowNs() < refreshAtNs) {
       return;

@@ -13,10 +13,7 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/**
- * A {@code read_committed} consumer of one partition. It reads from the leader and from followers,
- * and often seeks back, also into the middle of a transaction.
- */
+/** A {@code read_committed} consumer of one partition. It reads from the leader and from followers, and often seeks back, even into the middle of a transaction. */
 final class CommittedReader {
   private static final int PERCENT_ANY_NODE = 40;
   private static final int PERCENT_SEEKS = 30;
@@ -55,7 +52,7 @@ final class CommittedReader {
         });
   }
 
-  /** One Fetch, judged by the history. After a failure nothing is delivered. */
+  /** Sends one Fetch, and checks it against the history. After a failure nothing is delivered. */
   static void fetch(
       ClusterClient client,
       TransactionHistory history,

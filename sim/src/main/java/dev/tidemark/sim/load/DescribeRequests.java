@@ -20,7 +20,7 @@ import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Draws the {@link Operator}'s requests that change nothing. */
+/** Draws the {@link Operator}'s read-only requests. */
 final class DescribeRequests {
   private static final List<String> TRANSACTIONAL_IDS =
       List.of("teller1", "teller2", "mill", "none");

@@ -15,10 +15,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
-/**
- * Sends Fetch and ListOffsets to any broker, with drawn versions, isolation levels, partitions,
- * offsets and limits. Its responses are judged on the wire.
- */
+/** Sends Fetch and ListOffsets to any broker, with drawn versions, isolation levels, partitions, offsets and limits. The responses are checked on the wire. */
 public final class DrawnConsumer {
   private static final int MAX_PAUSE_MS = 600;
   private static final int MAX_BYTES = 5_000;
@@ -36,7 +33,7 @@ public final class DrawnConsumer {
   private final SeededRandomness randomness;
   private final Violations violations;
 
-  /** By partition, the highest offset that a response has named. */
+  /** By partition, the highest offset seen in a response. */
   private final long[] endOffsets;
 
   public DrawnConsumer(
@@ -75,7 +72,7 @@ public final class DrawnConsumer {
       topic.setTopic(client.topic());
     }
     for (int partition : partitions) {
-      // Only the leader of an epoch is sure to know where all earlier epochs end.
+      // Only the leader of an epoch is sure to have the end offsets of all earlier epochs.
       int epoch =
           namesEpoch && Objects.equals(client.leaderOf(partition), node)
               ? client.epochOf(partition)

@@ -16,10 +16,7 @@ import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/**
- * Sets and deletes keys, with a drawn version, codec, {@code acks} and set of partitions in each
- * request. Its responses are judged on the wire.
- */
+/** Sets and deletes keys, with a drawn version, codec, {@code acks} and set of partitions in each request. The responses are checked on the wire. */
 public final class DrawnProducer {
   private static final int MAX_PAUSE_MS = 200;
   private static final int MAX_RECORDS = 3;
@@ -35,7 +32,7 @@ public final class DrawnProducer {
   /** A producer whose last timestamp is this old counts as idle. */
   private static final long IDLE_MS = 400_000;
 
-  /** Brokers validate a batch that inflates to this size in the background. */
+  /** Brokers validate a batch that decompresses to this size in the background. */
   private static final int LARGE_BYTES = 300_000;
 
   /** Keys are written for a while and then never again, so that a missed tombstone shows. */
@@ -156,7 +153,7 @@ public final class DrawnProducer {
         : MemoryRecords.withRecords(compression, records);
   }
 
-  /** It fits into a segment unless the topic's codec compresses it less. */
+  /** The batch fits into a segment unless the topic's codec compresses it less. */
   private MemoryRecords largeBatch() {
     byte[] key = ("k" + requests).getBytes(UTF_8);
     return MemoryRecords.withRecords(

@@ -10,13 +10,13 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
-/** Where a consumer goes on whose next record was deleted. */
+/** Looks up the log start offset, where a consumer continues after its next record was deleted. */
 final class Earliest {
   private static final int VERSION = 9;
 
   private Earliest() {}
 
-  /** Asks a leader for its first offset; -1 if there was no answer. */
+  /** Sends ListOffsets to the leader; passes -1 after an error or without a response. */
   static void ask(ClusterClient client, int leader, int partition, LongConsumer then) {
     ListOffsetsPartition asked =
         new ListOffsetsPartition()

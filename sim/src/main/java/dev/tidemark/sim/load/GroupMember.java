@@ -20,10 +20,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.Record;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A member of a consumer group (KIP-848) that reads what it is assigned and commits how far it is.
- * It goes on from the group's offsets whenever it is given a partition.
- */
+/** A member of a consumer group (KIP-848) that reads its assigned partitions and commits its position. It resumes from the group's committed offset whenever it is assigned a partition. */
 public final class GroupMember {
   static final String GROUP = "anglers";
   private static final int HEARTBEAT_VERSION = 1;
@@ -34,7 +31,7 @@ public final class GroupMember {
   private static final int MAX_PAUSE_MS = 300;
   private static final int NONE = -1;
 
-  /** So often it asks where the group is instead of trusting what it knows. */
+  /** How often the member fetches the committed offset after a commit instead of trusting its position. */
   private static final int PERCENT_ASKS = 20;
 
   private final ClusterClient client;
@@ -69,7 +66,7 @@ public final class GroupMember {
             .setMemberId(client.name())
             .setMemberEpoch(epoch)
             .setTopicPartitions(tellsShares ? told() : null);
-    if (epoch == 0 || missedAnswer) { // only who says all is told its assignment again
+    if (epoch == 0 || missedAnswer) { // only a full heartbeat gets the assignment again
       request
           .setRebalanceTimeoutMs(REBALANCE_MS)
           .setSubscribedTopicNames(List.of(client.topic()))
@@ -147,9 +144,9 @@ public final class GroupMember {
     }
   }
 
-  // --- what it reads ---
+  // --- consuming ---
 
-  /** A partition for as long as it is assigned. */
+  /** A partition, for as long as it is assigned. */
   private final class Share {
     private final int partition;
     private long position;

@@ -30,7 +30,7 @@ public final class InvalidBatches {
           "message.timestamp.before.max.ms", String.valueOf(MAX_TIMESTAMP_DIFFERENCE_MS),
           "message.timestamp.type", "CreateTime");
 
-  /** The errors that say what is wrong with them. */
+  /** The errors with which a broker may reject these records. */
   static final Set<Errors> ERRORS =
       Set.of(
           Errors.INVALID_RECORD,

@@ -16,14 +16,11 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Asks every node by itself, all the time, where the partitions of a topic end, which only their
- * leaders answer.
- */
+/** Continuously sends ListOffsets for a topic's end offsets to every broker. Only leaders may respond without an error. */
 public final class LeaderWatch {
   private static final int VERSION = 9;
 
-  /** For each partition in a question. */
+  /** Per partition in the request. */
   private static final int MAX_PAUSE_MS = 30;
 
   private final ClusterClient client;
@@ -34,10 +31,10 @@ public final class LeaderWatch {
   private final int[] epochs;
 
   /**
-   * Starts to ask.
-   *
-   * @param histories of the partitions, in their order
-   */
+ * Starts polling.
+ *
+ * @param histories one per partition, in order
+ */
   public LeaderWatch(SimulatedCluster cluster, String topic, List<PartitionHistory> histories) {
     this.client = new ClusterClient(cluster, "watch", topic);
 
@@ -75,7 +72,7 @@ public final class LeaderWatch {
         });
   }
 
-  /** Now and then it names an epoch, often one that has passed. */
+  /** Sometimes returns a leader epoch for the request, often an outdated one. */
   private int stamp(int partition) {
     return client.randomness().chance(PERCENT_STAMPED)
         ? Math.max(0, epochs[partition] - client.randomness().nextInt(2))
@@ -98,7 +95,7 @@ public final class LeaderWatch {
           history.answered(new LeaderAnswer(nodeId, epoch, one.offset(), leftNs, receivedNs));
           if (stamps[partition] != NOT_STAMPED && stamps[partition] != epoch) {
             history.violation(
-                "node %d answers in leader epoch %d a request for epoch %d"
+                "node %d responded in leader epoch %d to a request for epoch %d"
                     .formatted(nodeId, epoch, stamps[partition]));
           }
           epochs[partition] = Math.max(epochs[partition], epoch);

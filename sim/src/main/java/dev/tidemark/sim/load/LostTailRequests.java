@@ -20,10 +20,10 @@ final class LostTailRequests {
   private final List<String> topics;
   private final List<String> droppable;
 
-  /** By topic, partition and name: when it was first listed. */
+  /** When each tail was first listed, by topic, partition and name. */
   private final Map<String, Long> listedAtNs = new LinkedHashMap<>();
 
-  /** {@code droppable} are the topics whose checks do not account for losses by lost tails. */
+  /** {@code droppable} are the topics whose checks do not need lost tails to account for losses. */
   LostTailRequests(ClusterClient client, List<String> topics, List<String> droppable) {
     this.client = client;
     this.topics = topics;

@@ -40,7 +40,7 @@ public final class MisconfiguredBroker {
   private final ClusterClient client;
   private final Violations violations;
 
-  /** Starts to send. Its ISR changes concern {@code topic}. */
+  /** Starts sending. The ISR changes are for {@code topic}. */
   public MisconfiguredBroker(SimulatedCluster cluster, String topic, Violations violations) {
     this.cluster = cluster;
     this.client = new ClusterClient(cluster, "misconfigured", topic);
@@ -87,7 +87,7 @@ public final class MisconfiguredBroker {
     };
   }
 
-  /** If nothing else is wrong with it, it supports none of the cluster's features. */
+  /** Even without another defect, the registration supports none of the cluster's features. */
   private ApiMessage registration(BrokerRegistration other) {
     Listener listener = new Listener().setName("PLAINTEXT").setHost("elsewhere").setPort(1);
     var request =
@@ -126,7 +126,7 @@ public final class MisconfiguredBroker {
     return request;
   }
 
-  /** In the name of the partition's leader. */
+  /** Impersonates the partition's leader. */
   private ApiMessage isrChange(
       Uuid topicId, PartitionRegistration state, BrokerRegistration leader) {
     var partition =

@@ -13,12 +13,12 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** Asks all the time how far a group has come, as an operator's tool does. */
+/** Continuously fetches a group's committed offsets, as a monitoring tool does. */
 public final class OffsetsWatch {
   private static final int FIND_VERSION = 4;
   private static final int OFFSETS_VERSION = 9;
 
-  /** For each partition in a question. */
+  /** Per partition in the request. */
   private static final int MAX_PAUSE_MS = 40;
 
   private static final int NONE = -1;
@@ -28,7 +28,7 @@ public final class OffsetsWatch {
   private final List<Integer> partitions;
   private int coordinator = NONE;
 
-  /** Begins to ask. */
+  /** Starts polling. */
   public OffsetsWatch(
       SimulatedCluster cluster, String topic, int partitions, GroupHistory history) {
     this.client = new ClusterClient(cluster, "offsets", topic);

@@ -8,10 +8,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A producer that sends each record once, whatever comes of it: what it loses is to be found in
- * lost tails.
- */
+/** A producer that never retries. Any acknowledged record that is lost must appear in a lost tail. */
 public final class OnceWriter {
 
   private static final int MAX_PAUSE_MS = 300;
@@ -24,12 +21,12 @@ public final class OnceWriter {
   private int left = -1;
 
   /**
-   * Starts to write.
-   *
-   * @param name without a dash; the first part of all keys
-   * @param acks 0, 1, or -1 for a topic that may lose even what all in-sync replicas had
-   * @param histories of the partitions, in their order
-   */
+ * Starts writing.
+ *
+ * @param name the prefix of all keys; must not contain a dash
+ * @param acks 0, 1, or -1 for a topic that may lose even committed records
+ * @param histories one per partition, in order
+ */
   public OnceWriter(
       SimulatedCluster cluster,
       String name,
@@ -43,12 +40,11 @@ public final class OnceWriter {
     client.execute(this::next);
   }
 
-  /** Writes nothing to a partition any more. */
+  /** Stops writing to a partition. */
   public void leave(int partition) {
     left = partition;
   }
 
-  /** Writes nothing more. */
   public void stop() {
     stopping = true;
   }

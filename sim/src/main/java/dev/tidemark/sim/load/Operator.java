@@ -14,10 +14,7 @@ import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Sends admin requests to any broker, right and wrong ones, in drawn versions. The invariants must
- * hold whatever they change, and none may get an internal error.
- */
+/** Sends valid and invalid admin requests to any broker, in drawn versions. The invariants must hold whatever they change, and none may get an internal error. */
 public final class Operator {
   private static final int MAX_PAUSE_MS = 400;
 
@@ -28,12 +25,12 @@ public final class Operator {
   private boolean isStopped;
 
   /**
-   * Starts to send.
-   *
-   * @param topics those of other clients, which it looks at and elects preferred leaders of
-   * @param lossyTopics those that allow unclean elections
-   * @param drawnTopics those whose lost tails it may drop
-   */
+ * Starts sending.
+ *
+ * @param topics other clients' topics, which it describes and elects preferred leaders for
+ * @param lossyTopics the topics that allow unclean elections
+ * @param drawnTopics the topics whose lost tails it may drop
+ */
   public Operator(
       SimulatedCluster cluster,
       List<String> topics,

@@ -10,7 +10,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.Records;
 import org.jspecify.annotations.Nullable;
 
-/** A consumer's question for the records of one partition, and what the answer holds. */
+/** Builds a consumer's Fetch request for one partition, and reads its response. */
 final class PartitionFetch {
   static final int VERSION = 12;
   private static final int MAX_WAIT_MS = 100;
@@ -37,7 +37,7 @@ final class PartitionFetch {
                                 .setPartitionMaxBytes(MAX_BYTES)))));
   }
 
-  /** Null if there was no answer, or none for the partition. */
+  /** Returns null if there was no response, or none for the partition. */
   static FetchResponseData.@Nullable PartitionData data(@Nullable ApiMessage answer) {
     return answer instanceof FetchResponseData told && !told.responses().isEmpty()
         ? told.responses().get(0).partitions().get(0)

@@ -12,10 +12,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Asks one node, as the leader of an epoch, for more records than there are, so that it answers
- * only after a while: by then it may lead no more, and such an answer must not leave it.
- */
+/** Sends one leader long-polling Fetch requests with its leader epoch. By the time a request completes, the node may no longer be the leader, and must then not send a successful response. */
 public final class PatientReader {
   private static final int LEAST_WAIT_MS = 4_000;
   private static final int MAX_LONGER_MS = 8_000;
@@ -26,7 +23,7 @@ public final class PatientReader {
   private final ClusterNode node;
   private final List<PartitionHistory> histories;
 
-  /** Begins to ask; {@code histories} are of the partitions, in their order. */
+  /** Starts fetching; {@code histories} has one entry per partition, in order. */
   public PatientReader(
       SimulatedCluster cluster, ClusterNode node, String topic, List<PartitionHistory> histories) {
 

@@ -9,7 +9,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** An administrator who deletes the older records of one partition now and then. */
+/** An admin client that periodically deletes the older records of one partition. */
 public final class Pruner {
 
   private static final int MAX_PAUSE_MS = 4_000;
@@ -19,7 +19,7 @@ public final class Pruner {
   private final PartitionHistory history;
   private boolean stopping;
 
-  /** Begins to delete. */
+  /** Starts deleting. */
   public Pruner(SimulatedCluster cluster, String topic, int partition, PartitionHistory history) {
     this.client = new ClusterClient(cluster, "pruner", topic);
     this.partition = partition;
@@ -27,7 +27,6 @@ public final class Pruner {
     client.execute(this::later);
   }
 
-  /** Deletes nothing more. */
   public void stop() {
     stopping = true;
   }
@@ -67,7 +66,7 @@ public final class Pruner {
     later();
   }
 
-  /** Checks before each deletion, which would hide it, that no earlier one was undone. */
+  /** Checks that no earlier deletion was undone, before the next deletion would hide that. */
   private void checkLogStart() {
     Integer leader = client.leaderOf(partition);
     if (leader == null) {

@@ -13,15 +13,12 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.Record;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A consumer of all partitions of a topic, from their beginnings on, that asks any node now and
- * then instead of the leader, and reads old records again, which must be the same as before.
- */
+/** Consumes all partitions of a topic from the start. It sometimes fetches from a random broker instead of the leader, and sometimes rereads old records, which must not have changed. */
 public final class Reader {
   private static final int PERCENT_AGAIN = 2;
   private static final int PERCENT_ELSEWHERE = 5;
 
-  /** After these it asks again; all others mean that a promise is broken. */
+  /** Any other error is a violation. */
   private static final Set<Errors> RETRIABLE =
       Set.of(
           Errors.NOT_LEADER_OR_FOLLOWER,
@@ -37,10 +34,10 @@ public final class Reader {
   private boolean readsAgain = true;
 
   /**
-   * Starts to read.
-   *
-   * @param histories of the partitions, in their order
-   */
+ * Starts reading.
+ *
+ * @param histories one per partition, in order
+ */
   public Reader(
       SimulatedCluster cluster, String name, String topic, List<PartitionHistory> histories) {
     this.client = new ClusterClient(cluster, name, topic);
@@ -51,17 +48,17 @@ public final class Reader {
     client.execute(() -> lanes.forEach(Lane::fetch));
   }
 
-  /** From now on it reads nothing again, so that it comes to the end. */
+  /** Stops rereading, so that the consumer reaches the end. */
   public void readOn() {
     readsAgain = false;
   }
 
-  /** Up to where it has read a partition, exclusive. */
+  /** The highest offset that the consumer has reached in a partition, exclusive. */
   public long position(int partition) {
     return lanes.get(partition).furthest;
   }
 
-  /** What is read of one partition. */
+  /** The consumer's state for one partition. */
   private final class Lane {
     private final int partition;
     private long position;
@@ -116,7 +113,7 @@ public final class Reader {
         if (!RETRIABLE.contains(error)) {
           histories
               .get(partition)
-              .violation("a fetch at %d was refused with %s".formatted(position, error));
+              .violation("a fetch at %d failed with %s".formatted(position, error));
         }
         again();
       }
@@ -133,7 +130,7 @@ public final class Reader {
       history.read(position, record.offset());
       if (record.offset() >= highWatermark) {
         history.violation(
-            "a reader was given %d, and the high watermark is %d"
+            "a reader received offset %d, but the high watermark is %d"
                 .formatted(record.offset(), highWatermark));
       }
       history.seen(record.offset(), StoredRecord.keyOf(record));

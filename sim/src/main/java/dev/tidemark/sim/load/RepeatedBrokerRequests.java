@@ -15,7 +15,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.RequestHeader;
 
-/** Delivers some of the markers and verifications between brokers a second time, later. */
+/** Delivers some inter-broker WriteTxnMarkers and AddPartitionsToTxn requests a second time, later. */
 final class RepeatedBrokerRequests implements Consumer<SentFrame> {
   private static final int PERCENT_REPEATED = 15;
 
@@ -45,7 +45,7 @@ final class RepeatedBrokerRequests implements Consumer<SentFrame> {
     ApiMessage data = request.body().data();
     if (data instanceof WriteTxnMarkersRequestData markers
         && markers.markers().stream().allMatch(marker -> marker.transactionVersion() >= 2)) {
-      // In version 2 the epoch alone must do, without the sender's sequence.
+      // In version 2 the epoch alone must suffice, without the sender's sequence.
       markers.unknownTaggedFields().clear();
     }
     int node = requireNonNull(brokersByHost.get(frame.to()));

@@ -15,7 +15,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 
-/** Requests about one partition that several clients send. */
+/** Builds the single-partition requests that several clients send. */
 final class Requests {
   static final int PRODUCE_VERSION = 9;
   static final int PRODUCE_BY_ID_VERSION = 13;
@@ -40,7 +40,7 @@ final class Requests {
     return request;
   }
 
-  /** One record of a producer without an id. */
+  /** Produces one record without a producer id. */
   static ProduceRequestData produce(ClusterClient client, int partition, int acks, String key) {
     SimpleRecord record =
         new SimpleRecord(client.wallMs(), key.getBytes(StandardCharsets.UTF_8), new byte[1]);
@@ -48,7 +48,7 @@ final class Requests {
         client.topic(), partition, acks, MemoryRecords.withRecords(Compression.NONE, record));
   }
 
-  /** The offset that a producer was told; -1 after an error, or without an answer. */
+  /** The base offset in a Produce response; -1 after an error or without a response. */
   static long producedAt(@Nullable ApiMessage answer) {
     if (answer instanceof ProduceResponseData told) {
       var one = told.responses().iterator().next().partitionResponses().get(0);
@@ -64,7 +64,7 @@ final class Requests {
         .setTopics(List.of(new DeleteRecordsTopic().setName(topic).setPartitions(List.of(data))));
   }
 
-  /** Of a consumer that is no member of the group. */
+  /** An offset commit from a consumer that is not a member of the group. */
   static OffsetCommitRequestData commit(String group, String topic, int partition, long offset) {
     var data =
         new OffsetCommitRequestData.OffsetCommitRequestPartition()

@@ -17,11 +17,11 @@ import org.apache.kafka.common.requests.ListOffsetsResponse;
 import org.apache.kafka.common.requests.ProduceResponse;
 import org.jspecify.annotations.Nullable;
 
-/** Judges the error codes of Produce, Fetch and ListOffsets. */
+/** Checks the error codes of Produce, Fetch and ListOffsets responses. */
 final class ResponseErrors {
   private ResponseErrors() {}
 
-  /** True without a response or with an error, which has to be retriable or {@code expected}. */
+  /** Returns true if the response is missing or has an error. Each error must be retriable or {@code expected}. */
   static boolean any(
       ClusterClient client,
       @Nullable ApiMessage response,

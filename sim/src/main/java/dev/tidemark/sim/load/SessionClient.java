@@ -27,10 +27,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/**
- * Writes for tokens and reads at every consistency level, at any broker. It calls what the HTTP API
- * calls, so it also reaches brokers that are cut off from all others.
- */
+/** Writes records to get tokens, and reads at every consistency level, at any broker. It calls the operations behind the HTTP API directly, so it also reaches isolated brokers. */
 public final class SessionClient {
   private static final String NAME = "session";
   private static final int MAX_PAUSE_MS = 120;

@@ -22,11 +22,7 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Draws the {@link Operator}'s changes of configs, quotas, ACLs, users and features. They go
- * through the metadata log and its snapshots, and concern only its own topics and a user who never
- * connects.
- */
+/** Draws the {@link Operator}'s changes of configs, quotas, ACLs, users and features. They pass through the metadata log and its snapshots, and concern only the operator's own topics and a user who never connects. */
 final class SettingRequests {
   record Config(String key, @Nullable String value) {}
 
@@ -75,7 +71,7 @@ final class SettingRequests {
         this::validateFeature);
   }
 
-  /** The first value, or now and then one of the others. */
+  /** Returns the first value, or occasionally one of the others. */
   @SafeVarargs
   private <T> T mostly(T right, T... wrong) {
     return randomness.chance(PERCENT_WRONG) ? wrong[randomness.nextInt(wrong.length)] : right;
@@ -193,7 +189,7 @@ final class SettingRequests {
     return request;
   }
 
-  /** Only validated, since the other clients have chosen their protocols by the levels. */
+  /** Only validates, since the other clients have chosen their protocols by the current feature levels. */
   private ApiMessage validateFeature() {
     var request = new UpdateFeaturesRequestData().setValidateOnly(true);
     request

@@ -33,7 +33,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 
 /** Draws the {@link Operator}'s requests that change its own topics, and its elections. */
 final class TopicRequests {
-  /** The two names collide, since metrics do not tell a dot from an underscore. */
+  /** The two names collide, since metric names do not distinguish a dot from an underscore. */
   static final List<String> OWN = List.of("silt.1", "silt_1");
 
   private static final int PERCENT_WRONG = 15;
@@ -78,7 +78,7 @@ final class TopicRequests {
     return randomness.nextInt(MAX_PARTITIONS + 1);
   }
 
-  /** Runs an action once, and now and then twice. */
+  /** Runs an action once, or occasionally twice. */
   private void mostlyOnce(Runnable action) {
     action.run();
     if (isWrong()) {

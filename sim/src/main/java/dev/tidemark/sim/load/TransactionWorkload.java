@@ -29,13 +29,13 @@ public final class TransactionWorkload {
     cluster.network.tap(repeater);
   }
 
-  /** Partitions may forget a producer between its transactions. */
+  /** Declares that partitions may expire a producer between its transactions. */
   public void expectExpiry() {
     writers.forEach(TransactionalApp::expectExpiry);
     processor.expectExpiry();
   }
 
-  /** Clients stop misbehaving, and the writers come to an end. */
+  /** Stops the clients' misbehavior, and lets the writers finish. */
   public void calmDown() {
     writers.forEach(TransactionalApp::calmDown);
     processor.calmDown();

@@ -53,7 +53,7 @@ abstract class TransactionalApp {
     mayExpire = true;
   }
 
-  /** Whether a partition may forget its sequence numbers between two transactions. */
+  /** Whether a partition may expire the producer's sequence numbers between two transactions. */
   final boolean mayExpire() {
     return mayExpire;
   }
@@ -86,7 +86,7 @@ abstract class TransactionalApp {
     return epoch < newestEpochs.getOrDefault(producerId, epoch);
   }
 
-  /** The node that a request goes to; null while it is looked up. The group has the id's name. */
+  /** The node that a request goes to; null until it is looked up. The group id equals the transactional id. */
   final @Nullable Integer nodeFor(Call call) {
     if (call.data() instanceof ProduceRequestData produce) {
       return client.leaderOf(produce.topicData().iterator().next().partitionData().get(0).index());
@@ -94,7 +94,7 @@ abstract class TransactionalApp {
     return coordinators.get(coordinatorType(call));
   }
 
-  /** Looks the node up again, after a request to it failed. */
+  /** Looks up the node again, after a request to it failed. */
   final void refreshNodeFor(Call failed, Runnable then) {
     if (failed.api() == ApiKeys.PRODUCE) {
       client.refresh();

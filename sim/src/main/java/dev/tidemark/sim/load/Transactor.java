@@ -19,14 +19,9 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One instance of a transactional producer. A step continues with its callback if it succeeds;
- * otherwise the producer recovers and starts another transaction. Before any request it may crash,
- * or stall until a successor has started. A request may arrive late, or twice.
+ * One instance of a transactional producer. A step continues with its callback if it succeeds; otherwise the producer recovers and starts another transaction. Before any request it may crash, or stall until a successor has started. A request may arrive late, or twice.
  *
- * <p>Before transaction version 2 the epoch outlives a transaction, so a client's own late request
- * can enter its next one (KAFKA-17754). Such a producer therefore bumps its epoch after a
- * transaction in which a request may still be under way. Produce is exempt once it has succeeded,
- * since its sequence identifies a copy, unless producers expire.
+ * <p>Before transaction version 2 the epoch outlives a transaction, so a client's own late request can enter its next one (KAFKA-17754). Such a producer therefore bumps its epoch after a transaction in which a request may still be in flight. A successful Produce is exempt, since its sequence identifies a duplicate, unless producers expire.
  */
 final class Transactor {
   static final int MAX_LATE_MS = 3_000;
@@ -38,7 +33,7 @@ final class Transactor {
   private static final int PERCENT_REPEATED = 6;
   private static final int PERCENT_ACKS_1 = 20;
 
-  /** What a fenced producer, or one whose transaction or id has expired, is told. */
+  /** The errors for a fenced producer, or one whose transaction or id has expired. */
   private static final Set<Errors> ENDS_TRANSACTION =
       Set.of(
           Errors.PRODUCER_FENCED,
@@ -171,7 +166,7 @@ final class Transactor {
     client.after(lateMs(), () -> client.sendOnly(node, call.api(), call.version(), call.data()));
   }
 
-  /** Short delays meet the same or the next transaction, and long ones a failover. */
+  /** Short delays hit the same or the next transaction, and long ones span a failover. */
   private int lateMs() {
     return client.randomness().nextInt(1 + client.randomness().nextInt(MAX_LATE_MS));
   }

@@ -12,10 +12,7 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/**
- * A client that never gives up on a request. It asks for all that brokers answer later, each over a
- * connection of its own: once the faults are over, none of it may be left waiting.
- */
+/** A client whose requests never time out. It sends requests whose responses a broker may delay, each over its own connection. Once the faults are over, none may be left waiting. */
 final class Waiter {
   private static final long FOR_EVER_MS = 86_400_000;
   private static final int MAX_PAUSE_MS = 400;
@@ -48,12 +45,11 @@ final class Waiter {
     client.execute(this::next);
   }
 
-  /** Asks nothing new any more. */
   void stop() {
     stopping = true;
   }
 
-  /** What has no answer and an open connection. A machine that loses its power tells nobody. */
+  /** Describes the requests without a response, except those to a machine that has since lost power, which closes no connections. */
   List<String> waiting() {
     return open.stream()
         .filter(call -> cluster.node(call.nodeId).powerLosses() == call.powerLosses)

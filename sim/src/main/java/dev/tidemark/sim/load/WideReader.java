@@ -12,10 +12,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Fetches the recent records of all partitions from any node in one request, with few bytes for
- * all. The node's data shards have to join their results and share the limit.
- */
+/** Fetches the recent records of all partitions from any node in one request, with a small total byte limit. The node's data shards have to join their results and share the limit. */
 final class WideReader {
   private static final int MAX_PAUSE_MS = 400;
   private static final int MAX_BACKLOG_RECORDS = 30;
@@ -24,7 +21,7 @@ final class WideReader {
   private final ClusterClient client;
   private final List<PartitionHistory> histories;
 
-  /** Starts to read; {@code histories} are of the partitions, in their order. */
+  /** Starts reading; {@code histories} has one entry per partition, in order. */
   WideReader(SimulatedCluster cluster, String topic, List<PartitionHistory> histories) {
     this.client = new ClusterClient(cluster, "wide", topic);
     this.histories = histories;

@@ -8,17 +8,17 @@ import dev.tidemark.sim.check.ReadChecks;
 import java.util.ArrayList;
 import java.util.List;
 
-/** All clients of a simulation. They begin when this is made. */
+/** The clients of a simulation's main topic. They start when this is constructed. */
 public final class Workload {
-  /** The first three partitions have a part of their own. */
+  /** The first three partitions each have a special role. */
   public static final int LEAST_PARTITIONS = 3;
 
-  /** Records of this partition are deleted now and then. */
+  /** Records of this partition are deleted periodically. */
   private static final int PRUNED_PARTITION = 0;
 
   private static final int AWAITED_PARTITION = 1;
 
-  /** Nobody writes to this partition towards the end: what is wrong there stays. */
+  /** Writes to this partition stop before the end of the run, so that they cannot mask a defect. */
   private static final int LEFT_PARTITION = 2;
 
   private static final int AHEAD_MS = 40 * 60_000;
@@ -32,11 +32,11 @@ public final class Workload {
   private final SessionClient sessions;
 
   /**
-   * Clients of a topic that exists.
-   *
-   * @param histories of its partitions, in their order; at least {@link #LEAST_PARTITIONS}
-   * @param recordsPerSecond what the idempotent writers offer together
-   */
+ * Starts the clients of an existing topic.
+ *
+ * @param histories one per partition, in order; at least {@link #LEAST_PARTITIONS}
+ * @param recordsPerSecond the total rate of the idempotent writers
+ */
   public Workload(
       SimulatedCluster cluster,
       String topic,
@@ -71,19 +71,19 @@ public final class Workload {
     writers.forEach(writer -> writer.setClockAhead(AHEAD_MS));
   }
 
-  /** Writes as well to a topic of one partition that may lose what was acknowledged. */
+  /** Also writes to a single-partition topic that may lose acknowledged records. */
   public void writeLoosely(String topic, PartitionHistory history) {
     onceWriters.add(new OnceWriter(cluster, "spray", 1, topic, List.of(history)));
     onceWriters.add(new OnceWriter(cluster, "foam", Requests.ACKS_ALL, topic, List.of(history)));
   }
 
-  /** One partition is not written to any more. */
+  /** Stops the writes to one partition. */
   public void leaveOnePartition() {
     writers.forEach(writer -> writer.leave(LEFT_PARTITION));
     onceWriters.forEach(writer -> writer.leave(LEFT_PARTITION));
   }
 
-  /** Only the idempotent writers change anything from now on. */
+  /** Stops all clients that change the log, except the idempotent writers. */
   public void calmDown() {
     pruner.stop();
     waiter.stop();
@@ -91,17 +91,17 @@ public final class Workload {
     onceWriters.forEach(OnceWriter::stop);
   }
 
-  /** Nothing new is written. */
+  /** Stops the idempotent writers from creating new batches. */
   public void finish() {
     writers.forEach(Writer::stop);
   }
 
-  /** Whether all that idempotent writers wrote is acknowledged, after {@link #finish}. */
+  /** Whether all records of the idempotent writers are acknowledged, after {@link #finish}. */
   public boolean isWritten() {
     return writers.stream().allMatch(Writer::isIdle);
   }
 
-  /** Requests that still wait for their answers, of those on which nobody gives up. */
+  /** Describes the requests without a timeout that still await their responses. */
   public List<String> waiting() {
     return waiter.waiting();
   }
@@ -115,7 +115,7 @@ public final class Workload {
     return sessions;
   }
 
-  /** Brokers may run out of room for producer state, and then reject new producers for a while. */
+  /** Declares that brokers may run out of memory for producer state, and then reject new producers for a while. */
   public void expectThrottling() {
     writers.forEach(Writer::expectThrottling);
   }

@@ -18,11 +18,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An idempotent producer with acks=all that writes numbered records to all partitions of a topic,
- * has several batches on their way to each, as Kafka's producer does, and repeats a batch until it
- * is acknowledged. Now and then it goes on under a new producer id.
- */
+/** An idempotent producer with acks=all that writes numbered records to all partitions of a topic. Like Kafka's producer, it has several batches in flight per partition, and retries a batch until it is acknowledged. It periodically switches to a new producer id. */
 public final class Writer {
 
   private static final int INIT_VERSION = 4;
@@ -31,22 +27,22 @@ public final class Writer {
   private static final int MAX_RECORDS = 3;
   private static final int MAX_VALUE_BYTES = 200;
 
-  /** A lane writes 2.5 records at a time on average, and pauses half as long as it may. */
+  /** Each partition gets 2.5 records at a time on average, after half of the maximum pause on average. */
   private static final int MAX_PAUSE_MS_AT_ONE_A_SECOND = 5_000;
 
-  /** Of the third partition, which is quiet: what goes wrong there is not soon written over. */
+  /** For the quiet third partition, where new writes do not soon mask a defect. */
   private static final int MAX_LONG_PAUSE_MS = 2_000;
 
   private static final int QUIET_PARTITION = 2;
 
-  /** Brokers know the last five batches of a producer. */
+  /** Brokers keep the last five batches of a producer. */
   private static final int MAX_IN_FLIGHT = 5;
 
   private static final int PERCENT_BY_ID = 50;
   private static final int PERCENT_BURST = 20;
   private static final int MAX_BATCHES_OF_AN_ID = 400;
 
-  /** After these the same batch may be accepted later; all others mean that a promise is broken. */
+  /** After these errors the same batch may be accepted later; any other error is a violation. */
   private static final Set<Errors> RETRIABLE =
       Set.of(
           Errors.NOT_LEADER_OR_FOLLOWER,
@@ -72,12 +68,12 @@ public final class Writer {
   private int left = -1;
 
   /**
-   * Starts to write.
-   *
-   * @param name without a dash; the first part of all keys
-   * @param histories of the partitions, in their order
-   * @param recordsPerSecond what it offers on average, 1 or more
-   */
+ * Starts writing.
+ *
+ * @param name the prefix of all keys; must not contain a dash
+ * @param histories one per partition, in order
+ * @param recordsPerSecond the average rate, 1 or more
+ */
   public Writer(
       SimulatedCluster cluster,
       String name,
@@ -128,35 +124,35 @@ public final class Writer {
     client.setClockAhead(ms);
   }
 
-  /** All lanes have come to the end of what this producer id writes. */
+  /** Requests a new producer id once all partitions have finished the current id's batches. */
   private void goOnAnew() {
     if (!stopping && lanes.stream().allMatch(lane -> lane.idle && !lane.failed)) {
       askForId();
     }
   }
 
-  /** Writes nothing new to a partition any more. */
+  /** Stops creating batches for a partition. */
   public void leave(int partition) {
     left = partition;
   }
 
-  /** Writes nothing new any more. */
+  /** Stops creating batches. */
   public void stop() {
     stopping = true;
   }
 
-  /** Whether all that it wrote is acknowledged, after {@link #stop}. */
+  /** Whether all batches are acknowledged, after {@link #stop}. */
   public boolean isIdle() {
     return lanes.stream().allMatch(lane -> lane.idle);
   }
 
-  /** A batch that is not acknowledged. */
+  /** An unacknowledged batch. */
   private static final class Batch {
     private final List<String> keys;
     private final MemoryRecords records;
     private boolean isUnderWay;
 
-    /** At the last attempt. Its response can arrive after the earlier batches were acknowledged. */
+    /** Whether the last attempt followed an unacknowledged batch. Its response can arrive after that batch's acknowledgment. */
     private boolean wasBehindAnother;
 
     /** The broker of the last attempt; -1 before the first one. */
@@ -168,7 +164,7 @@ public final class Writer {
     }
   }
 
-  /** What goes to one partition. */
+  /** The producer's state for one partition. */
   private final class Lane {
     private final int partition;
     private final ArrayDeque<Batch> batches = new ArrayDeque<>();
@@ -188,10 +184,10 @@ public final class Writer {
       idle = false;
     }
 
-    /** Writes one more, or several at once. */
+    /** Creates and sends one more batch, or a burst of them. */
     private void next() {
       boolean more = !stopping && !failed && partition != left;
-      // While the first batch is open, one slot is kept for a batch that overtakes it.
+      // While the first batch is unacknowledged, one slot is kept for a batch that overtakes it.
       Batch first = batches.peek() == firstBatch ? firstBatch : null;
       if (more && first != null && batches.size() < MAX_IN_FLIGHT && isAtFormerLeader(first)) {
         batches.add(newBatch());
@@ -240,7 +236,7 @@ public final class Writer {
       return batch;
     }
 
-    /** Sends what is not under way, in order; what must wait holds up what follows. */
+    /** Sends the batches that are not in flight, in order. A batch that must wait blocks the later ones. */
     private void send() {
       if (batches.isEmpty() || failed) {
         return;
@@ -317,7 +313,7 @@ public final class Writer {
         batches.remove(batch);
         endIfDone();
       } else if (error == Errors.DUPLICATE_SEQUENCE_NUMBER) {
-        // Appended longer ago than the broker remembers where; clients take it for done.
+        // The batch is too old for the broker to have its offset; clients treat this as success.
         batch.keys.forEach(histories.get(partition)::acknowledgedAgain);
         batches.remove(batch);
         endIfDone();
@@ -330,7 +326,7 @@ public final class Writer {
         histories
             .get(partition)
             .violation(
-                "%s was refused with %s: %s"
+                "%s was rejected with %s: %s"
                     .formatted(batch.keys.get(0), error, told.errorMessage()));
         failed = true;
         idle = true;

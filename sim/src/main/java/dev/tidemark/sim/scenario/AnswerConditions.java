@@ -20,7 +20,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.jspecify.annotations.Nullable;
 
-/** What clients and operators are told. */
+/** The conditions on responses to clients and operators. */
 final class AnswerConditions {
   private static final String NO_ANSWER = "no answer";
   private static final String EMPTY_BATCH = "an empty batch";
@@ -80,20 +80,20 @@ final class AnswerConditions {
     return all;
   }
 
-  /** What somebody is told, in the words of the story. */
+  /** Sends a query, and describes its response in the scenario language. */
   @FunctionalInterface
   private interface Answer {
     String tell(Play play, Phrase.Said said);
   }
 
-  /** A question whose answer may be of several kinds. */
-  private static List<Condition> answers(String question, List<String> kinds, Answer answer) {
+  /** Returns one condition for each kind of result that a query can have. */
+  private static List<Condition> answers(String question, List<String> kinds, Answer query) {
     return kinds.stream()
         .map(
             kind ->
                 new Condition(
                     question + " " + kind,
-                    (play, said) -> Finding.of(expected(kind, said), answer.tell(play, said))))
+                    (play, said) -> Finding.of(expected(kind, said), query.tell(play, said))))
         .toList();
   }
 
@@ -140,7 +140,7 @@ final class AnswerConditions {
     if (read.error() != Errors.NONE) {
       return read.error().toString();
     }
-    // What compaction may leave of a batch: a consumer gets past its offsets by it.
+    // Compaction may leave an empty batch, which lets a consumer advance past its offsets.
     return read.bytes() > 0 && read.records().isEmpty()
         ? EMPTY_BATCH
         : StateConditions.text(read.values());

@@ -18,7 +18,7 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/** What producers do. */
+/** The steps that produce records. */
 final class ClientSteps {
   private static final short FIRST_EPOCH = 0;
 
@@ -60,7 +60,7 @@ final class ClientSteps {
     return batch;
   }
 
-  /** One record of no interest, which is known to have arrived when this returns. */
+  /** Produces one filler record, and waits for the response. */
   static void produceQuietly(Play play, int broker) {
     ReplicaStage stage = play.stage();
     Write write =
@@ -80,7 +80,7 @@ final class ClientSteps {
         .toArray(SimpleRecord[]::new);
   }
 
-  /** A key is what stands before an equals sign in its name. */
+  /** The text before an equals sign in the record's name is its key. */
   private static SimpleRecord record(long nowMs, String name, byte[] value) {
     int equals = name.indexOf('=');
     return equals < 0
@@ -106,7 +106,7 @@ final class ClientSteps {
         MemoryRecords.withRecords(Compression.NONE, records(play, values)));
   }
 
-  /** A batch of one record, so many bytes with all that is in it. */
+  /** Produces a batch of one record whose total size is the given number of bytes. */
   private static void produceLong(Play play, Phrase.Said said) {
     String name = said.one(RECORD);
     int bytes = said.number(NUMBER);

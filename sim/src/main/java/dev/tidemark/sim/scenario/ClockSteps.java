@@ -7,7 +7,7 @@ import static dev.tidemark.sim.scenario.Slot.UNIT;
 import dev.tidemark.sim.ClusterNode;
 import java.util.List;
 
-/** Clocks that stop or jump, and metadata that is applied late. */
+/** The steps that stop or shift clocks, or delay metadata. */
 final class ClockSteps {
   static final List<Step> ALL =
       List.of(

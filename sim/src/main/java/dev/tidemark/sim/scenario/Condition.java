@@ -2,15 +2,15 @@ package dev.tidemark.sim.scenario;
 
 import java.io.IOException;
 
-/** Something that may be so or not: {@code expect} and {@code wait until} go before it. */
+/** A condition that can follow {@code expect} or {@code wait until}. */
 record Condition(String pattern, Question question) {
-  /** Looks at what is there. */
+  /** Inspects the cluster. */
   @FunctionalInterface
   interface Question {
     Finding look(Play play, Phrase.Said said) throws IOException;
   }
 
-  /** What should be there and what is, both in the words of the story. */
+  /** The expected and the actual value, both in the scenario language. */
   record Finding(String expected, String found) {
     static Finding of(Object expected, Object found) {
       return new Finding(String.valueOf(expected), String.valueOf(found));

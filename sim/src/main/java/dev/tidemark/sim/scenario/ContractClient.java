@@ -16,7 +16,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
-/** A scenario's client of the operations behind the HTTP API, and a resource that it fences. */
+/** A scenario's client of the operations behind the HTTP API, and an external resource that checks fencing tokens. */
 final class ContractClient {
   static final long TIMEOUT_MS = 5_000;
   private static final String PENDING = "no response yet";
@@ -80,7 +80,7 @@ final class ContractClient {
     return lastRead;
   }
 
-  /** A write to the resource, which keeps the highest token; false if it is rejected. */
+  /** Writes to the resource, which keeps the highest token; returns false if the write is rejected. */
   boolean useResource(String claim) {
     if (highestFence != null && FENCING_ORDER.compare(token(claim), highestFence) < 0) {
       return false;

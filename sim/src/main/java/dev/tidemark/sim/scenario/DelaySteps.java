@@ -8,7 +8,7 @@ import dev.tidemark.sim.stage.BackgroundWrites;
 import dev.tidemark.sim.stage.ReplicaStage;
 import java.util.List;
 
-/** Late metadata, slow replication, and what they do to the latency of writes. */
+/** The steps that stall metadata, restart the controller, slow replication, and measure write latency. */
 final class DelaySteps {
   static final List<Step> ALL =
       List.of(

@@ -14,7 +14,7 @@ import dev.tidemark.sim.stage.ReplicaStage;
 import java.io.IOException;
 import java.util.List;
 
-/** What becomes of brokers and of the links between them, and time that passes. */
+/** The steps that inject faults into brokers, disks and links, or advance time. */
 final class FaultSteps {
   private static final long MS_PER_S = 1_000;
   private static final long MS_PER_MIN = 60_000;
@@ -110,12 +110,12 @@ final class FaultSteps {
         .toList();
   }
 
-  /** What a write leaves that a crash has interrupted. */
+  /** Simulates a write that a crash interrupted. */
   private static void tear(Play play, Phrase.Said said) throws IOException {
     play.stage().tear(down(play, said), said.one(NAME), said.number(NUMBER));
   }
 
-  /** Also while the broker runs, which can still read a file that it has open. */
+  /** Also works while the broker runs; it can still read a file that it has open. */
   private static void deleteFile(Play play, Phrase.Said said) throws IOException {
     ClusterNode node = play.stage().node(play.broker(said.number(BROKER)));
     Directory partition = node.folder().directory(play.stage().folderName());

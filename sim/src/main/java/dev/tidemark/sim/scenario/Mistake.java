@@ -1,6 +1,6 @@
 package dev.tidemark.sim.scenario;
 
-/** A scenario that cannot be played: it says something that nobody understands or can do. */
+/** A scenario has a syntax error, or a step that cannot be executed. */
 public final class Mistake extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -8,7 +8,7 @@ public final class Mistake extends RuntimeException {
     super(message);
   }
 
-  /** The same, and where it stands. */
+  /** Returns this error with its location prepended. */
   Mistake at(String file, int line) {
     return new Mistake(file + ":" + line + ": " + getMessage());
   }

@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** What an operator asks for. */
+/** The steps that send admin requests. */
 final class OperatorSteps {
   static final List<Step> ALL =
       List.of(

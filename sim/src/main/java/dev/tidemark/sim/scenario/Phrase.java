@@ -6,11 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/**
- * How something is said: words, {@link Slot}s in capitals, what may be left out in brackets, and
- * words of which one is to be chosen with bars between them, as in {@code kill BROKERS} or {@code
- * BROKERS fetch|fetches [NUMBER times]}.
- */
+/** The syntax pattern of a step: literal words, {@link Slot}s in capitals, optional parts in brackets, and alternatives separated by bars, as in {@code kill BROKERS} or {@code BROKERS fetch|fetches [NUMBER times]}. */
 final class Phrase {
   private final String pattern;
   private final List<Part> parts;
@@ -63,7 +59,7 @@ final class Phrase {
     return new Literal(words, "'" + token.replace("|", "' or '") + "'");
   }
 
-  /** What a line says in the places of a phrase. */
+  /** The words that a line has in the slots of a phrase. */
   static final class Said {
     private final Map<Slot, List<String>> words = new EnumMap<>(Slot.class);
 
@@ -71,7 +67,7 @@ final class Phrase {
       return words.containsKey(slot);
     }
 
-    /** Without the word 'and' between them; empty where nothing was said. */
+    /** Returns the slot's words without 'and'; empty if the slot was omitted. */
     List<String> all(Slot slot) {
       return words.getOrDefault(slot, List.of()).stream().filter(w -> !w.equals("and")).toList();
     }
@@ -84,7 +80,7 @@ final class Phrase {
       return parse(one(slot));
     }
 
-    /** The number that was said, or what holds where none was. */
+    /** Returns the slot's number, or the default if the slot was omitted. */
     int number(Slot slot, int otherwise) {
       return has(slot) ? number(slot) : otherwise;
     }
@@ -102,7 +98,7 @@ final class Phrase {
     }
   }
 
-  /** Where the best reading of a line so far came to an end, and what could have gone on there. */
+  /** The furthest position that any phrase matched in a line, and the tokens expected there. */
   static final class Hints {
     private int reached;
     private final List<String> possible = new ArrayList<>();
@@ -126,7 +122,7 @@ final class Phrase {
     }
   }
 
-  /** Whether a line says this; fills {@code said} then. */
+  /** Whether a line matches this phrase; if so, fills {@code args}. */
   boolean matches(List<String> line, Said said, Hints hints) {
     return matches(parts, line, 0, said, hints);
   }
@@ -173,7 +169,7 @@ final class Phrase {
     return false;
   }
 
-  /** As it stands in the reference. */
+  /** The pattern, as the reference documents it. */
   @Override
   public String toString() {
     return pattern;

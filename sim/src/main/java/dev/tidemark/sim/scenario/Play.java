@@ -16,12 +16,12 @@ import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** A story under way: the stage, and what its clients have sent. */
+/** The state of a running scenario: its cluster, and the requests that its clients have sent. */
 final class Play {
-  /** How often a condition is looked at that is waited for. */
+  /** The poll interval of {@code wait until}. */
   static final long LOOK_MS = 50;
 
-  /** How long it is waited for. */
+  /** The timeout of {@code wait until}. */
   static final long PATIENCE_MS = 120_000;
 
   private static final String DONE = "NONE";
@@ -40,9 +40,9 @@ final class Play {
   private final Map<String, TransactionClient> producers = new TreeMap<>();
   private boolean toldErrand;
 
-  // --- the stage ---
+  // --- cluster ---
 
-  /** Adds brokers, which are numbered from 1 on. */
+  /** Adds brokers, which are numbered from 1. */
   void addBrokers(List<Integer> ids, Map<String, String> settings) {
     if (stage != null) {
       throw new Mistake("brokers come before the topic");
@@ -110,7 +110,7 @@ final class Play {
 
   // --- clients ---
 
-  /** A write is known by its first record. */
+  /** A write is identified by its first record. */
   void note(String record, Write write) {
     writes.put(record, write);
     toldWrites.remove(record);
@@ -166,7 +166,7 @@ final class Play {
         : "refused with " + write.error();
   }
 
-  /** The next sequence number of a producer, who goes on after {@code records} more. */
+  /** Returns a producer's next sequence number, and advances it by {@code records}. */
   int takeSequence(int producer, int records) {
     return sequences.merge(producer, records, Integer::sum) - records;
   }
@@ -177,14 +177,14 @@ final class Play {
 
   // --- operators ---
 
-  /** Something was asked for; it is given a moment to come to its end. */
+  /** Tracks an admin request, and gives it a moment to complete. */
   void note(Errand asked) {
     errand = asked;
     toldErrand = false;
     stage().settle();
   }
 
-  /** What the last thing was answered that an operator has asked for. */
+  /** The outcome of the last admin request. */
   String answer() {
     Errand last = errand;
     if (last == null) {
@@ -193,9 +193,9 @@ final class Play {
     return last.outcome();
   }
 
-  // --- news ---
+  // --- events ---
 
-  /** What has happened since this was last asked and is in no picture. */
+  /** Returns the events since the last call that a picture does not show. */
   List<String> takeNews() throws IOException {
     List<String> news = new ArrayList<>();
     writes.forEach(

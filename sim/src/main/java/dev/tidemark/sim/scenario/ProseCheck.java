@@ -5,7 +5,7 @@ final class ProseCheck {
   private boolean inCodeFence;
   private int lastParagraphLine = -1;
 
-  /** Takes the prose lines of one file in order; throws {@link Mistake}. */
+  /** Checks the prose lines of one file, in order; throws {@link Mistake}. */
   void check(int number, String line) {
     String text = line.strip();
     if (text.startsWith("```") || text.startsWith("~~~")) {

@@ -15,7 +15,7 @@ import dev.tidemark.freshness.Position;
 import dev.tidemark.sim.scenario.Condition.Finding;
 import java.util.List;
 
-/** Writes that return tokens, reads with a consistency level, and fencing. */
+/** The steps for writes that return tokens, reads with a consistency level, and fencing. */
 final class ReadSteps {
   private static final String READ =
       "LEVEL read from BROKER [at OFFSET] [within NUMBER ms] [after RECORD] [by CONFIRM]";

@@ -13,12 +13,7 @@ import java.util.TreeMap;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The replicas of the partition in plain text: a row for each, with its role, high watermark and
- * log end offset, and its log as cells of leader epoch and value, one below the other by offset.
- * The log lies between brackets, and a bar in it is the high watermark. With transactions, a slash
- * is the last stable offset where that is lower.
- */
+/** Draws the partition's replicas as plain text. Each row has a replica's role, high watermark and LEO, and its log as cells of leader epoch and value, aligned by offset. Brackets enclose the log, and a bar marks the high watermark. With transactions, a slash marks the LSO if that is lower. */
 final class ReplicaPicture {
   private static final int MAX_WIDTH = 92;
   private static final int MAX_CELL = 14;
@@ -28,7 +23,7 @@ final class ReplicaPicture {
   private final List<Row> rows = new ArrayList<>();
   private final TreeMap<Long, Integer> widths = new TreeMap<>();
 
-  /** The last stable offset and the high watermark are -1 where no process knows them. */
+  /** The LSO and the high watermark are -1 if the replica is not open. */
   private record Row(
       String who,
       boolean showsStable,
@@ -109,7 +104,7 @@ final class ReplicaPicture {
     return known.isEmpty() ? "behind" : known;
   }
 
-  /** What the controller has committed of it. */
+  /** The replica's role in the committed metadata. */
   private static String known(int id, PartitionRegistration partition) {
     if (partition.leader == id) {
       return "leads e" + partition.leaderEpoch;
@@ -148,7 +143,7 @@ final class ReplicaPicture {
     return lines;
   }
 
-  /** Where the last cells that fit begin. */
+  /** The first offset of the trailing cells that fit into the width. */
   private long firstInSight(int room) {
     int used = BORDER;
     long first = 0;
@@ -176,10 +171,7 @@ final class ReplicaPicture {
     return text.append(border(row, from, Long.MAX_VALUE)).toString();
   }
 
-  /**
-   * What stands between two cells: the log's start, its high watermark, its end, if they are at
-   * {@code from} to {@code to}.
-   */
+  /** The separator between two cells. It shows the log's start, high watermark and end if they are between {@code from} and {@code to}. */
   private static String border(Row row, long from, long to) {
     boolean starts = from <= row.start && row.start <= to;
     boolean ends = from <= row.end && row.end <= to;

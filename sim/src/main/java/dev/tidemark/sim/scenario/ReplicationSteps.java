@@ -11,7 +11,7 @@ import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.sim.stage.ReplicaStage;
 import java.util.List;
 
-/** How replication is held back, and goes on step by step. */
+/** The steps that hold back replication and advance it one frame at a time. */
 final class ReplicationSteps {
   static final List<Step> ALL =
       List.of(

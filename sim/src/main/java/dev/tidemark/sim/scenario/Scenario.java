@@ -3,10 +3,7 @@ package dev.tidemark.sim.scenario;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * A story as it is written: prose from the margin on, what is done indented by four blanks, and
- * below that, indented by eight, what it led to, which the run draws.
- */
+/** A parsed scenario file. Prose starts at the margin, steps are indented by four spaces, and the picture of their result follows, indented by eight. */
 public final class Scenario {
   private static final String STEP = " ".repeat(4);
   private static final String PICTURE = " ".repeat(8);
@@ -16,12 +13,12 @@ public final class Scenario {
   private final String title;
   private final List<Passage> passages;
 
-  /** A line of prose, or what is done at once with the picture of what it led to. */
+  /** A line of prose, or consecutive steps with the picture of their result. */
   sealed interface Passage {}
 
   record Prose(String line) implements Passage {}
 
-  /** {@code picture} has no indentation, and is empty where none was drawn yet. */
+  /** {@code picture} has no indentation, and is empty if the file has none yet. */
   record Scene(List<Sentence> sentences, List<String> picture) implements Passage {
     int pictureLine() {
       return sentences.get(sentences.size() - 1).line() + 1;
@@ -35,11 +32,11 @@ public final class Scenario {
   }
 
   /**
-   * Reads a story.
-   *
-   * @param file what mistakes name it
-   * @throws Mistake if it is not understood
-   */
+ * Parses a scenario.
+ *
+ * @param file the file name for error messages
+ * @throws Mistake if the text has a syntax error
+ */
   public static Scenario parse(String file, String text) {
     List<Passage> passages = new ArrayList<>();
     String title = "";

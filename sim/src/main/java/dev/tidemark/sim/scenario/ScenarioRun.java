@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Plays a story and tells it, line by line, with the pictures as they are now. */
+/** Runs a scenario and prints it line by line, with freshly drawn pictures. */
 public final class ScenarioRun {
   private final Scenario scenario;
   private final Consumer<String> lines;
@@ -15,29 +15,28 @@ public final class ScenarioRun {
   private List<String> lastPicture = List.of();
 
   /**
-   * What came of it.
-   *
-   * @param failure the first thing that is not as the story has it, with file and line; null if all
-   *     is
-   * @param differences pictures that the file has otherwise
-   */
+ * The result of a run.
+ *
+ * @param failure the first failed step, with file and line; null if none failed
+ * @param differences the pictures that differ from those in the file
+ */
   public record Outcome(@Nullable String failure, List<String> differences) {
     public boolean held() {
       return failure == null && differences.isEmpty();
     }
   }
 
-  /** {@code lines} gets the story without line ends. */
+  /** {@code lines} receives the output, without line terminators. */
   public ScenarioRun(Scenario scenario, Consumer<String> lines) {
     this.scenario = scenario;
     this.lines = lines;
   }
 
   /**
-   * Plays it to its end, or until something is not as expected.
-   *
-   * @throws Mistake if it asks for what cannot be
-   */
+ * Runs the scenario to its end, or until a step fails.
+ *
+ * @throws Mistake if a step cannot be executed
+ */
   public Outcome run() throws IOException {
     for (Scenario.Passage passage : scenario.passages()) {
       if (passage instanceof Scenario.Prose prose) {
@@ -80,7 +79,7 @@ public final class ScenarioRun {
     return null;
   }
 
-  /** What is new since the last picture. */
+  /** Returns the new events, and the picture if it has changed. */
   private List<String> draw() throws IOException {
     if (!play.hasStage()) {
       return List.of();

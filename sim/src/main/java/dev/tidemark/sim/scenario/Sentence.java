@@ -2,7 +2,7 @@ package dev.tidemark.sim.scenario;
 
 import java.io.IOException;
 
-/** A line of a story that does something: where it stands, its text, what it means. */
+/** A parsed step line: its line number, text, step and arguments. */
 record Sentence(int line, String text, Step step, Phrase.Said said) {
   void play(Play play) throws IOException {
     step.action().take(play, said);

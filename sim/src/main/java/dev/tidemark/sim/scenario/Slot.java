@@ -2,7 +2,7 @@ package dev.tidemark.sim.scenario;
 
 import java.util.regex.Pattern;
 
-/** A place in a phrase where the story says which one. */
+/** A placeholder for an argument in a {@link Phrase}. */
 enum Slot {
   BROKER("a broker's number", "\\d+", false),
   OTHER("another broker's number", "\\d+", false),
@@ -33,7 +33,7 @@ enum Slot {
   SETTINGS("settings, as in 'min.insync.replicas=2'", "[a-z0-9._-]+=\\S*", true),
   ERROR("an error of Kafka's, as in 'NOT_LEADER_OR_FOLLOWER'", "[A-Z][A-Z0-9_]+", false);
 
-  /** Any word that does not go on with the sentence. */
+  /** Any word except the keywords that can follow a record. */
   private static final String A_RECORD = "(?!(to|as|at|from|with|is|and|of)$)[^\\s:]+";
 
   private final String label;
@@ -46,7 +46,7 @@ enum Slot {
     this.several = several;
   }
 
-  /** What could stand there, for who has written something else. */
+  /** Describes the expected value, for error messages. */
   String label() {
     return label;
   }
@@ -55,7 +55,7 @@ enum Slot {
     return word.matcher(candidate).matches();
   }
 
-  /** Whether it takes one word or more. */
+  /** Whether the slot accepts more than one word. */
   boolean takesSeveral() {
     return several;
   }

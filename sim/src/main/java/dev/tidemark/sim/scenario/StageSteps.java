@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What a story begins with. */
+/** The steps that set up a scenario's cluster and topic. */
 final class StageSteps {
   static final List<Step> ALL =
       List.of(

@@ -15,7 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** How the partition and its replicas are. */
+/** The conditions on the state of the partition and its replicas. */
 final class StateConditions {
   private static final String NOTHING = "nothing";
 
@@ -121,7 +121,7 @@ final class StateConditions {
             .toList());
   }
 
-  /** Records as a story names them. */
+  /** Formats records in the scenario language. */
   static String text(List<?> records) {
     return records.isEmpty()
         ? NOTHING

@@ -2,9 +2,9 @@ package dev.tidemark.sim.scenario;
 
 import java.io.IOException;
 
-/** Something that a story may say, and what is done then. */
+/** A phrase of the scenario language, and its action. */
 record Step(Phrase phrase, Action action) {
-  /** What is done. An {@link AssertionError} is a story that does not hold. */
+  /** Executes a step. An {@link AssertionError} means that the scenario failed. */
   @FunctionalInterface
   interface Action {
     void take(Play play, Phrase.Said said) throws IOException;

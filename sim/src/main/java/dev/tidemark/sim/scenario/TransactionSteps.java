@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/** Transactional producers, their coordinator, and what {@code read_committed} consumers get. */
+/** The steps and conditions for transactional producers, their coordinator and {@code read_committed} consumers. */
 final class TransactionSteps {
   static final List<Step> ALL =
       List.of(

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** All that a story may say. */
+/** All steps and conditions of the scenario language. */
 final class Vocabulary {
   private static final List<Condition> CONDITIONS =
       Stream.of(
@@ -33,7 +33,7 @@ final class Vocabulary {
 
   private Vocabulary() {}
 
-  /** How things are said, in the order of the reference; conditions without their verb. */
+  /** The patterns in the order of the reference; conditions without their verb. */
   static List<String> patterns() {
     List<String> patterns = new ArrayList<>();
     for (List<Step> steps :
@@ -62,7 +62,7 @@ final class Vocabulary {
     }
   }
 
-  /** Understands a line, or says what could stand there. */
+  /** Parses a line, or throws an error that lists the expected tokens. */
   static Sentence read(int number, String text) {
     List<String> words =
         Stream.of(text.trim().split("\\s+"))

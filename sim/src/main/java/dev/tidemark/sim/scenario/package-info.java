@@ -1,4 +1,4 @@
-/** The scenario language: failovers of a replicated log as short stories that run. */
+/** The scenario language: short executable scripts of failovers in a replicated log. */
 @NullMarked
 package dev.tidemark.sim.scenario;
 

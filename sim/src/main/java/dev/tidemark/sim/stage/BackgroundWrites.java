@@ -24,7 +24,7 @@ public final class BackgroundWrites {
   private long elapsedMs;
   private long slowestMs;
 
-  /** Starts to send {@code count} records, 100 a second. */
+  /** Starts sending {@code count} records, 100 per second. */
   public BackgroundWrites(ReplicaStage stage, int broker, int count) {
     this.stage = stage;
     this.broker = broker;

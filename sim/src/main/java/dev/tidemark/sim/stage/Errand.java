@@ -5,7 +5,7 @@ import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Something that an operator has asked for, and what was answered so far. */
+/** An admin or coordinator request, and its outcome so far. */
 public final class Errand {
   private final SimulatedCluster.Sent sent;
   private final Function<ApiMessage, Short> errorCode;
@@ -15,7 +15,7 @@ public final class Errand {
     this.errorCode = errorCode;
   }
 
-  /** The error's name, {@code NONE} if all went well, or that there is no answer. */
+  /** The response's error name ({@code NONE} on success), or else "pending" or "unanswered". */
   public String outcome() {
     ApiMessage answer = sent.answer();
     if (answer == null) {

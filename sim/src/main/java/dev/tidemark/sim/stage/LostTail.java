@@ -6,10 +6,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * What a truncation has removed, as the broker lists it.
+ * The records that a truncation removed, as the broker lists them.
  *
  * @param belowHighWatermark how many of the records had once been below the high watermark
- * @param records those that the broker has kept
+ * @param records the records that the broker has kept
  */
 public record LostTail(
     long firstOffset,
@@ -26,7 +26,7 @@ public record LostTail(
   private static final int COUNT = 6;
   private static final int BELOW = 7;
 
-  /** From a line of the partition's list. */
+  /** Parses a line of the partition's list of lost tails. */
   static LostTail parse(String line, Directory folder) throws IOException {
     String[] words = line.split(" ", -1);
     String file = words[words.length - 1];

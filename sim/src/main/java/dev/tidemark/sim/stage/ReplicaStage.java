@@ -25,22 +25,18 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A topic of one partition on whole brokers, and a controller that is a node of its own: what
- * passes between two brokers is replication and nothing else, so that it can be held back and let
- * go frame by frame.
- */
+/** A test cluster with one single-partition topic and a dedicated controller. Replication is the only traffic between two brokers, so it can be held back and released frame by frame. */
 public final class ReplicaStage {
-  /** Enough for all that a step sets off, except what waits for a timer of a second or more. */
+  /** Long enough for all effects of a step, except those behind a timer of a second or more. */
   private static final long SETTLE_MS = 100;
 
-  /** Within this a frame moves on, and what it sets off at the other end is done. */
+  /** Long enough for a frame to arrive and be handled. */
   private static final long FRAME_MS = 5;
 
-  /** Longer than a follower's fetch waits at its leader. */
+  /** Longer than a follower's Fetch waits at its leader. */
   private static final long HOLD_MS = 2_000;
 
-  /** Longer than the drawn delays of a start. */
+  /** Longer than the random delays of a startup. */
   private static final long TIE_BREAK_MS = 10;
 
   private static final long AWAIT_MS = 60_000;
@@ -62,7 +58,7 @@ public final class ReplicaStage {
     }
   }
 
-  /** A stage on which all replicas are in sync and nothing is written yet. */
+  /** Starts the cluster and creates the topic, and waits until all replicas are in sync. */
   public ReplicaStage(StagePlan plan) throws IOException {
     this.plan = plan;
     List<String> roles = new ArrayList<>(Collections.nCopies(plan.brokers().size(), "broker"));
@@ -88,12 +84,10 @@ public final class ReplicaStage {
     settle();
   }
 
-  /** Whoever asks brokers something about the topic. */
   public TopicClient client() {
     return client;
   }
 
-  /** Whoever changes the topic and its partition. */
   public TopicOperator operator() {
     return operator;
   }
@@ -110,7 +104,7 @@ public final class ReplicaStage {
     return hasTransactions;
   }
 
-  /** The transaction coordinator as the controller has it; -1 without one. */
+  /** The transaction coordinator according to the controller; -1 without one. */
   public int coordinatorOrNone() {
     return hasTransactions ? partition(Topic.TRANSACTION_STATE_TOPIC_NAME).leader : -1;
   }
@@ -129,12 +123,12 @@ public final class ReplicaStage {
     return "n" + id;
   }
 
-  /** How many brokers there are: 1 to this. */
+  /** The number of brokers, whose ids start at 1. */
   public int brokers() {
     return plan.brokers().size();
   }
 
-  /** The controller's node. */
+  /** The controller's node id. */
   public int controller() {
     return brokers() + 1;
   }
@@ -143,7 +137,7 @@ public final class ReplicaStage {
     return cluster.node(id);
   }
 
-  /** The processes end at once as by kill -9, and what is on its way from and to them is lost. */
+  /** Kills the processes at once, as by kill -9, and drops the held frames from and to them. */
   public void kill(List<Integer> ids) {
     if (ids.contains(controller())) {
       lastOfKilledController = partition();
@@ -155,7 +149,7 @@ public final class ReplicaStage {
     delayLaterNodes(ids, 0);
   }
 
-  /** The machines lose power at once. */
+  /** Cuts the power of the machines at once. */
   public void losePower(List<Integer> ids) {
     ids.forEach(id -> node(id).powerLoss());
     ids.forEach(this::loseHeld);
@@ -178,24 +172,21 @@ public final class ReplicaStage {
     settle();
   }
 
-  /**
-   * Lets the controller hear of the nodes in the order in which they are named. Otherwise the drawn
-   * delays decide who leads, and any change to the broker could change a scenario's pictures.
-   */
+  /** Makes the nodes reach the controller in the given order. Otherwise the random delays would decide the leader, and any change to the broker could change a scenario's pictures. */
   private void delayLaterNodes(List<Integer> ids, long stepMs) {
     for (int i = 1; i < ids.size(); i++) {
       cluster.network.distance(host(ids.get(i)), host(controller()), i * stepMs);
     }
   }
 
-  /** Lets processes stop in order, and waits until they have. */
+  /** Shuts the processes down cleanly, and waits for that. */
   public void stop(List<Integer> ids) {
     ids.forEach(id -> node(id).stop());
     await("broker " + ids + " to stop", () -> ids.stream().allMatch(id -> node(id).isStopped()));
     settle();
   }
 
-  /** A broker that serves and can be asked by an operator: the leader, if it does. */
+  /** Returns a serving broker for admin requests, preferably the leader. */
   public int anyBroker() {
     int leader = partition().leader;
     if (leader > 0 && serves(leader)) {
@@ -215,19 +206,19 @@ public final class ReplicaStage {
 
   // --- time ---
 
-  /** Lets happen what a step sets off. */
+  /** Advances time until a step has taken effect. */
   public void settle() {
     cluster.scheduler.runForMs(SETTLE_MS);
   }
 
-  /** Lets time pass until something is so, at most a minute. */
+  /** Advances time until a condition holds, for at most a minute. */
   public void await(String what, BooleanSupplier condition) {
     if (!reaches(condition)) {
       throw new AssertionError("waited a minute in vain for " + what);
     }
   }
 
-  /** The same; false if it was in vain. */
+  /** Like {@link #await}, but returns false on a timeout. */
   public boolean reaches(BooleanSupplier condition) {
     for (long ms = 0; ms < AWAIT_MS; ms += FRAME_MS) {
       if (condition.getAsBoolean()) {
@@ -238,9 +229,9 @@ public final class ReplicaStage {
     return condition.getAsBoolean();
   }
 
-  // --- what passes between brokers ---
+  // --- links between brokers ---
 
-  /** All replication waits from now on, as by {@link #hold(int, int)}. */
+  /** Holds replication between all brokers; see {@link #hold(int, int)}. */
   public void hold() {
     for (int one = 1; one <= brokers(); one++) {
       for (int other = one + 1; other <= brokers(); other++) {
@@ -249,10 +240,7 @@ public final class ReplicaStage {
     }
   }
 
-  /**
-   * From now on each frame between two brokers waits to be let go. If one follows the other, its
-   * next fetch is on its way then, and nothing of it is at the leader.
-   */
+  /** Holds each frame between two brokers until it is released. If one follows the other, this returns with its next Fetch held, and none waiting at the leader. */
   public void hold(int one, int other) {
     onHold.add(new Link(one, other));
     cluster.network.step(host(one), host(other));
@@ -267,7 +255,7 @@ public final class ReplicaStage {
     }
   }
 
-  /** All replication goes on, beginning with what was held back. */
+  /** Resumes replication between all brokers, starting with the held frames. */
   public void release() {
     for (int one = 1; one <= brokers(); one++) {
       for (int other = one + 1; other <= brokers(); other++) {
@@ -276,7 +264,7 @@ public final class ReplicaStage {
     }
   }
 
-  /** Frames between two brokers pass again, beginning with those that were held back. */
+  /** Resumes replication between two brokers, starting with the held frames. */
   public void release(int one, int other) {
     onHold.removeIf(link -> link.isBetween(one, other));
     cluster.network.healOneWay(host(one), host(other));
@@ -284,7 +272,7 @@ public final class ReplicaStage {
     settle();
   }
 
-  /** From now on nothing gets from one node to another; it waits on its way. */
+  /** Cuts the link from one node to another. Frames wait until it is healed. */
   public void cut(int from, int to) {
     cuts.add(new Link(from, to));
     cluster.network.cutOneWay(host(from), host(to));
@@ -297,7 +285,7 @@ public final class ReplicaStage {
     settle();
   }
 
-  /** All links that were cut are whole again. */
+  /** Heals all cut links. */
   public void heal() {
     cuts.forEach(link -> cluster.network.healOneWay(host(link.from), host(link.to)));
     cuts.clear();
@@ -308,17 +296,17 @@ public final class ReplicaStage {
     return cluster.network.heldFrames(host(from), host(to));
   }
 
-  /** Whether frames between two brokers wait to be let go. */
+  /** Whether frames between two brokers are being held. */
   public boolean isHeld(int one, int other) {
     return onHold.stream().anyMatch(link -> link.isBetween(one, other));
   }
 
-  /** Lets the next fetch of a follower arrive at the leader. */
+  /** Delivers a follower's next Fetch request to the leader. */
   public void passFetch(int follower, int leader) {
     pass("a fetch of broker " + follower + " to broker " + leader, follower, leader);
   }
 
-  /** Lets the leader's next answer arrive. */
+  /** Delivers the leader's next response to the follower. */
   public void passAnswer(int leader, int follower) {
     pass("an answer of broker " + leader + " to broker " + follower, leader, follower);
   }
@@ -329,7 +317,7 @@ public final class ReplicaStage {
     settle();
   }
 
-  /** A fetch and its answer, without waiting for what else they set off. */
+  /** Delivers one Fetch and its response, without waiting for their other effects. */
   public void passRound(int follower, int leader) {
     cluster.await("a fetch of broker " + follower, () -> held(follower, leader) > 0);
     cluster.network.passFrame(host(follower), host(leader));
@@ -337,9 +325,9 @@ public final class ReplicaStage {
     cluster.network.passFrame(host(leader), host(follower));
   }
 
-  // --- what is there ---
+  // --- state ---
 
-  /** The partition as the controller has it, or had it when it was killed. */
+  /** The partition's state on the controller, or its last state if the controller was killed. */
   public PartitionRegistration partition() {
     return partition(plan.topic());
   }
@@ -357,13 +345,13 @@ public final class ReplicaStage {
     return partition;
   }
 
-  /** What a broker's process has of the partition; null if it has no process or no replica. */
+  /** A broker's replica of the partition; null if the broker is down or has none. */
   public @Nullable PartitionReplica replica(int broker) {
     NodeInsight insight = node(broker).insight();
     return insight == null ? null : insight.replica(plan.topic(), 0);
   }
 
-  /** Whether a broker may answer clients as a leader now; false if it has no process. */
+  /** Whether a broker's lease lets it respond as a leader; false if it is down. */
   public boolean hasLease(int broker) {
     NodeInsight insight = node(broker).insight();
     return insight != null && insight.mayServe();
@@ -377,7 +365,7 @@ public final class ReplicaStage {
     await("the ISR " + expected, () -> isr().equals(expected));
   }
 
-  /** Waits until a broker leads in an epoch, and knows it. */
+  /** Waits until a broker leads in an epoch, and has applied that change. */
   public void awaitLeader(int leader, int epoch) {
     await(
         "broker " + leader + " to lead in epoch " + epoch,
@@ -385,7 +373,7 @@ public final class ReplicaStage {
     settle();
   }
 
-  /** What lies in a broker's log, read from its disk. */
+  /** Reads a broker's log from its disk. */
   public List<StoredRecord> log(int broker) throws IOException {
     return StoredRecord.of(logBytes(broker));
   }
@@ -394,7 +382,7 @@ public final class ReplicaStage {
     return look(broker, folder -> ReplicaLog.read(folder, plan.topic(), 0));
   }
 
-  /** From now on all fails that a broker does with the files of its replica, or nothing does. */
+  /** Makes all of a broker's operations on its replica's files fail, or work again. */
   public void breakDisk(int broker, boolean isBroken) {
     if (isBroken) {
       broken.add(broker);
@@ -414,13 +402,13 @@ public final class ReplicaStage {
             broken.contains(broker) ? node(broker).folder().path() + "/" + folderName() : null);
   }
 
-  /** Something that is read from the folder of a replica. */
+  /** Reads from a log directory. */
   @FunctionalInterface
   private interface Look<T> {
     T at(Directory dataFolder) throws IOException;
   }
 
-  /** Who looks from outside is not concerned by faults of the disk. */
+  /** Reads from a broker's disk with its faults suspended. */
   private <T> T look(int broker, Look<T> look) throws IOException {
     node(broker).machine().disk().faults().failUnder(null);
     try {
@@ -453,12 +441,12 @@ public final class ReplicaStage {
     node(broker).machine().disk().rot(folder.path() + "/" + first, BatchHeader.SIZE + 1);
   }
 
-  /** Deletes the folder of a broker's replica; its process must not run. */
+  /** Deletes the partition directory of a broker's replica; its process must not run. */
   public void remove(int broker) throws IOException {
     node(broker).folder().delete(folderName());
   }
 
-  /** What a broker has cut from its log because its leader had something else there. */
+  /** The tails that a broker truncated because they diverged from its leader's log. */
   public List<LostTail> lostTails(int broker) throws IOException {
     return look(broker, this::lostTails);
   }

@@ -7,14 +7,14 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * What a stage is to be.
+ * The setup of a {@link ReplicaStage}.
  *
- * @param seed of everything that is left to chance
- * @param brokers settings of each, beginning with broker 1
- * @param controller settings of the controller, which is a node of its own
- * @param topic the name of the one topic, which has one partition
- * @param replicas brokers with a replica; the first one leads at first
- * @param topicSettings in Kafka's words
+ * @param seed the seed of all randomness
+ * @param brokers the configs of each broker, starting with broker 1
+ * @param controller the configs of the dedicated controller
+ * @param topic the name of the topic, which has one partition
+ * @param replicas the assigned brokers; the first is the initial leader
+ * @param topicSettings the topic's configs
  */
 public record StagePlan(
     long seed,
@@ -24,7 +24,7 @@ public record StagePlan(
     List<Integer> replicas,
     Map<String, String> topicSettings) {
 
-  /** A topic {@code events} on all of {@code brokers} brokers. */
+  /** A plan with the topic {@code events} on all {@code brokers} brokers. */
   public static StagePlan of(int brokers, int minIsr) {
     return new StagePlan(
         1,
@@ -35,7 +35,7 @@ public record StagePlan(
         Map.of("min.insync.replicas", String.valueOf(minIsr)));
   }
 
-  /** The settings of all nodes, the controller's last. */
+  /** The configs of all nodes, the controller's last. */
   List<Map<String, String>> nodes() {
     List<Map<String, String>> all = new ArrayList<>(brokers);
     all.add(controller);

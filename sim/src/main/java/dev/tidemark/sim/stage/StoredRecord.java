@@ -11,18 +11,18 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
-/** A record as it lies in a log: where, of which leader epoch, and its value. */
+/** A record in a log: its offset, leader epoch and value. */
 public record StoredRecord(long offset, int epoch, String value) {
   private static final String EPOCH_MARKER = "(m)";
   private static final String COMMIT = "(commit)";
   private static final String ABORT = "(abort)";
 
-  /** All records in whole batches. */
+  /** Decodes the records of all complete batches. */
   public static List<StoredRecord> of(MemoryRecords records) {
     return of(records, batch -> true);
   }
 
-  /** The same with the data batches that pass a filter, which sees every batch. */
+  /** Decodes the control batches, and the data batches that pass a filter. The filter sees every batch. */
   static List<StoredRecord> of(MemoryRecords records, Predicate<RecordBatch> filter) {
     List<StoredRecord> all = new ArrayList<>();
     for (RecordBatch batch : records.batches()) {
@@ -40,7 +40,7 @@ public record StoredRecord(long offset, int epoch, String value) {
     return all;
   }
 
-  /** The same from a file's bytes. */
+  /** Decodes the records in a file's bytes. */
   static List<StoredRecord> of(ByteBuffer bytes) {
     return of(MemoryRecords.readableRecords(bytes));
   }
@@ -54,7 +54,7 @@ public record StoredRecord(long offset, int epoch, String value) {
     return List.of(EPOCH_MARKER, COMMIT, ABORT).contains(value);
   }
 
-  /** Zeros at the end only make a value long. */
+  /** Trailing zeros are only padding. */
   private static String text(ByteBuffer value) {
     String text = StandardCharsets.UTF_8.decode(value).toString();
     int zeros = text.indexOf('\0');

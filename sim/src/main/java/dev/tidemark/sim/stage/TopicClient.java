@@ -21,7 +21,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
-/** A producer and consumer of a topic's one partition, who asks the broker it is told to ask. */
+/** A producer and consumer of a topic's only partition. The caller chooses the broker for each request. */
 public final class TopicClient {
   private static final int WAIT_MS = 30_000;
   private static final int FETCH_VERSION = 12;
@@ -31,13 +31,13 @@ public final class TopicClient {
   private static final int CREATE_VERSION = 7;
   private static final int DEFAULT_BYTES = 1 << 20;
 
-  /** For requests of who knows no leader epoch. */
+  /** For requests without a leader epoch. */
   public static final int NO_EPOCH = -1;
 
   private final SimulatedCluster cluster;
   private final String topic;
 
-  /** What a consumer is given. */
+  /** The result of a Fetch. */
   public record Read(Errors error, long highWatermark, List<StoredRecord> records, int bytes) {
     /** The records' values. */
     public List<String> values() {
@@ -95,14 +95,14 @@ public final class TopicClient {
     }
   }
 
-  /** The answer over a connection of its own; null if none came. */
+  /** Sends a request over a new connection and waits; returns null if no response arrived. */
   @Nullable ApiMessage call(int broker, ApiKeys api, int version, ApiMessage request) {
     SimulatedCluster.Sent sent = send(broker, api, version, request);
     cluster.await("the end of " + api, () -> !sent.isPending());
     return sent.answer();
   }
 
-  /** Sends a request and waits for nothing. */
+  /** Sends a request without waiting. */
   public SimulatedCluster.Sent send(int broker, ApiKeys api, int version, ApiMessage request) {
     return cluster.send(broker, ClusterNode.PORT, api, version, request);
   }
@@ -126,17 +126,17 @@ public final class TopicClient {
     return new Write(batch, send(broker, ApiKeys.PRODUCE, PRODUCE_VERSION, data));
   }
 
-  /** Reads from an offset what a read_uncommitted consumer is given at once; null = no answer. */
+  /** Fetches from an offset as a read_uncommitted consumer, without long polling; null if no response arrived. */
   public @Nullable Read read(int broker, long offset) {
     return read(broker, offset, DEFAULT_BYTES, NO_EPOCH);
   }
 
-  /** The same with a bound, and with the leader epoch that the consumer knows. */
+  /** Fetches with a byte limit and the consumer's current leader epoch. */
   public @Nullable Read read(int broker, long offset, int maxBytes, int leaderEpoch) {
     return read(fetch(broker, fetchRequest(offset, maxBytes, leaderEpoch)));
   }
 
-  /** What a read_committed consumer's application gets at once; null = no answer. */
+  /** Fetches as a read_committed consumer and drops aborted records; null if no response arrived. */
   public @Nullable Read readCommitted(int broker, long offset) {
     FetchRequestData request = fetchRequest(offset, DEFAULT_BYTES, NO_EPOCH);
     return read(fetch(broker, request.setIsolationLevel(IsolationLevel.READ_COMMITTED.id())));
@@ -154,7 +154,7 @@ public final class TopicClient {
         records == null ? 0 : records.sizeInBytes());
   }
 
-  /** To whom a leader sends a consumer in a rack (KIP-392); -1 if it answers itself. */
+  /** The preferred read replica for a consumer in a rack (KIP-392); -1 if the leader serves it. */
   public int readReplica(int broker, String rack) {
     FetchResponseData.PartitionData partition =
         fetch(broker, fetchRequest(0, DEFAULT_BYTES, NO_EPOCH).setRackId(rack));
@@ -189,10 +189,10 @@ public final class TopicClient {
   }
 
   /**
-   * Where a partition begins or ends for readers; null = no answer.
-   *
-   * @param timestamp Kafka's number for the earliest or latest offset, or a time
-   */
+ * Sends ListOffsets; returns null if no response arrived.
+ *
+ * @param timestamp Kafka's constant for the earliest or latest offset, or a time
+ */
   public ListOffsetsResponseData.@Nullable ListOffsetsPartitionResponse offset(
       int broker, long timestamp, int leaderEpoch) {
     ApiMessage answer =
@@ -206,7 +206,6 @@ public final class TopicClient {
         : ((ListOffsetsResponseData) answer).topics().get(0).partitions().get(0);
   }
 
-  /** The request for it. */
   public ListOffsetsRequestData offsetRequest(long timestamp, int leaderEpoch) {
     return new ListOffsetsRequestData()
         .setReplicaId(-1)
@@ -222,7 +221,7 @@ public final class TopicClient {
                                 .setTimestamp(timestamp)))));
   }
 
-  /** Where a leader epoch ended, as a broker answers who knows an epoch; null = no answer. */
+  /** Sends OffsetForLeaderEpoch for {@code epoch}, with the client's current {@code leaderEpoch}; returns null if no response arrived. */
   public OffsetForLeaderEpochResponseData.@Nullable EpochEndOffset epochEnd(
       int broker, int epoch, int leaderEpoch) {
     OffsetForLeaderEpochRequestData request =

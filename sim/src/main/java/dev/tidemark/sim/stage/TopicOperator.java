@@ -18,7 +18,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
-/** What an operator asks for, of the broker that is named; nothing is waited for. */
+/** Sends admin requests for the topic to a given broker, without waiting for the responses. */
 public final class TopicOperator {
   private static final int WAIT_MS = 20_000;
   private static final int ELECT_VERSION = 2;
@@ -45,7 +45,7 @@ public final class TopicOperator {
     return new Errand(cluster.send(broker, ClusterNode.PORT, api, version, request), errorCode);
   }
 
-  /** The preferred leader, or any replica that is alive. */
+  /** Elects the preferred leader or, if {@code unclean}, any live replica. */
   public Errand elect(int broker, boolean unclean) {
     ElectLeadersRequestData request =
         new ElectLeadersRequestData()
@@ -72,10 +72,10 @@ public final class TopicOperator {
   }
 
   /**
-   * Moves the partition.
-   *
-   * @param replicas the preferred leader first; null calls the move off
-   */
+ * Reassigns the partition.
+ *
+ * @param replicas the preferred leader first; null cancels the reassignment
+ */
   public Errand reassign(int broker, @Nullable List<Integer> replicas) {
     AlterPartitionReassignmentsRequestData request =
         new AlterPartitionReassignmentsRequestData()
@@ -103,12 +103,12 @@ public final class TopicOperator {
                 .errorCode());
   }
 
-  /** Changes settings of the topic. */
+  /** Changes configs of the topic. */
   public Errand configureTopic(int broker, Map<String, String> settings) {
     return configure(broker, ConfigResource.Type.TOPIC, topic, settings);
   }
 
-  /** Changes settings of a broker while it runs. */
+  /** Changes dynamic configs of a broker. */
   public Errand configureBroker(int broker, int changed, Map<String, String> settings) {
     return configure(broker, ConfigResource.Type.BROKER, String.valueOf(changed), settings);
   }
@@ -137,7 +137,7 @@ public final class TopicOperator {
         answer -> ((IncrementalAlterConfigsResponseData) answer).responses().get(0).errorCode());
   }
 
-  /** Deletes what lies before an offset. */
+  /** Deletes the records before an offset. */
   public Errand deleteRecords(int broker, long beforeOffset) {
     DeleteRecordsRequestData request =
         new DeleteRecordsRequestData()

@@ -13,7 +13,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 
-/** A transactional producer on a stage. It sends each request once, and waits for none. */
+/** A transactional producer for a {@link ReplicaStage}. It sends each request once, without waiting. */
 public final class TransactionClient {
   private static final int TIMEOUT_MS = 60_000;
 
@@ -26,7 +26,7 @@ public final class TransactionClient {
     this.requests = new TransactionRequests(transactionalId, stage.topic(), version2);
   }
 
-  /** Its requests, with the identity from the last response that has arrived. */
+  /** Returns the request builder, updated with the producer id and epoch of the last response. */
   private TransactionRequests requests() {
     ApiMessage response = unapplied == null ? null : unapplied.answer();
     if (response != null && TransactionRequests.errorOf(response) == Errors.NONE) {

@@ -5,7 +5,7 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/** A batch that was sent, and what has become of it so far. */
+/** A produced batch, and its outcome so far. */
 public final class Write {
   private final MemoryRecords batch;
   private final SimulatedCluster.Sent sent;
@@ -15,17 +15,17 @@ public final class Write {
     this.sent = sent;
   }
 
-  /** What was sent, for a retry. */
+  /** The batch, for a retry. */
   public MemoryRecords batch() {
     return batch;
   }
 
-  /** Whether it has neither an answer nor failed. */
+  /** Whether the write has neither completed nor failed. */
   public boolean isPending() {
     return sent.isPending();
   }
 
-  /** It may also have ended without an answer. */
+  /** Whether a response has arrived. A write can also end without one. */
   public boolean isAnswered() {
     return sent.answer() != null;
   }
@@ -34,7 +34,7 @@ public final class Write {
     return Errors.forCode(partition().errorCode());
   }
 
-  /** Of its first record. */
+  /** The offset of the first record. */
   public long offset() {
     return partition().baseOffset();
   }

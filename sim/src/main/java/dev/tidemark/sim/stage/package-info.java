@@ -1,4 +1,4 @@
-/** One partition on whole brokers, whose replication can be held and let go frame by frame. */
+/** A test cluster with one partition, whose replication can be held and released frame by frame. */
 @NullMarked
 package dev.tidemark.sim.stage;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What is told from the answers of leaders. */
+/** The violations that can be derived from leaders' responses. */
 class LeaderAnswerTest {
   @Test
   void oneLeaderAfterTheOtherIsAsItShouldBeAlsoWhereTheirAnswersCross() {
@@ -13,7 +13,7 @@ class LeaderAnswerTest {
             LeaderAnswer.violations(
                 List.of(
                     new LeaderAnswer(1, 5, 10, 0, 3),
-                    new LeaderAnswer(1, 5, 10, 3, 8), // may have left at 4
+                    new LeaderAnswer(1, 5, 10, 3, 8), // may have been sent at 4
                     new LeaderAnswer(2, 6, 11, 2, 7), // and this one at 6
                     new LeaderAnswer(2, 6, 12, 8, 9))))
         .isEmpty();
@@ -49,7 +49,7 @@ class LeaderAnswerTest {
                 List.of(new LeaderAnswer(1, 5, 10, 0, 3), new LeaderAnswer(2, 6, 9, 4, 7))))
         .singleElement()
         .asString()
-        .contains("goes back");
+        .contains("end offset decreased");
   }
 
   @Test
@@ -65,6 +65,6 @@ class LeaderAnswerTest {
                 List.of(newer, new LeaderAnswer(1, 5, LeaderAnswer.NO_END, 8, 9))))
         .singleElement()
         .asString()
-        .contains("an old leader answers");
+        .contains("an old leader responded");
   }
 }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Each anomaly that Jepsen's tests know is found in what clients were told. */
+/** Each anomaly that Jepsen's tests check is detected in the clients' results. */
 class PartitionHistoryTest {
   private static final LostRecords NOTHING_LOST = new LostRecords("t", 0);
 
@@ -75,7 +75,7 @@ class PartitionHistoryTest {
     assertThat(history.anomalies()).isEqualTo(Map.of(Anomaly.NONMONOTONIC_SEND, 1));
   }
 
-  /** Of several batches under way the first one may be answered last. */
+  /** Of several batches in flight, the first may be acknowledged last. */
   @Test
   void aWriterMayHearOfItsRecordsInAnyOrder() {
     history.acknowledged(1, "a-1");
@@ -105,7 +105,7 @@ class PartitionHistoryTest {
     assertThat(history.verify(records, NOTHING_LOST))
         .singleElement()
         .asString()
-        .contains("no lost tail says so");
+        .contains("no lost tail lists it");
   }
 
   @Test
@@ -129,7 +129,7 @@ class PartitionHistoryTest {
 
     history.beginsAt(2);
 
-    assertThat(history.verify(List.of())).singleElement().asString().contains("begins at 2");
+    assertThat(history.verify(List.of())).singleElement().asString().contains("starts at 2, but deletion");
   }
 
   @Test
@@ -144,6 +144,6 @@ class PartitionHistoryTest {
     assertThat(own.verify(List.of(), others))
         .singleElement()
         .asString()
-        .contains("no lost tail says so");
+        .contains("no lost tail lists it");
   }
 }

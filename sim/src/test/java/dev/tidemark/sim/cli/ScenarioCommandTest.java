@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/** What {@code tidemark scenario} does and returns. */
+/** The output and exit codes of {@code tidemark scenario}. */
 class ScenarioCommandTest {
   private static final String STORY =
       "# A story\n\n    broker 1\n    topic events on 1\n\n    expect LEO of 1 is %d\n";

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class ShrunkRunTest {
   private static final Simulation.Plan ALL = new Simulation.Plan(Layout.USUAL, 60);
 
-  /** Ten faults, one in each six seconds; the third and the fifth together break a promise. */
+  /** Ten faults, one every six seconds. The third and the fifth together cause a violation. */
   private static Simulation.Outcome run(Simulation.Plan plan) {
     List<Integer> numbers = IntStream.rangeClosed(1, plan.seconds() / 6).boxed().toList();
     boolean breaks =

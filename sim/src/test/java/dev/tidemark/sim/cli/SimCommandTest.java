@@ -12,7 +12,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** What {@code tidemark sim} understands. */
+/** The arguments of {@code tidemark sim}. */
 class SimCommandTest {
   private final StringWriter told = new StringWriter();
 
@@ -29,7 +29,7 @@ class SimCommandTest {
   void mistakesAreTwoAndSayWhatIsPossible() {
     isRefused("from 3 to 5", "--seed", "1", "--nodes", "9");
     isRefused("at least 1", "--seed", "1", "--seconds", "0");
-    isRefused("--minutes 0: at least 1", "--minutes", "0");
+    isRefused("--minutes 0: must be at least 1", "--minutes", "0");
     isRefused("1..200", "--seeds", "5..1");
     isRefused("1..200", "--seeds", "1..2..3");
     isRefused("from 3 to 100", "--seed", "1", "--partitions", "2");
@@ -39,7 +39,7 @@ class SimCommandTest {
     isRefused("exclude", "--seed", "1", "--seeds", "1..2");
     isRefused("give --seed", "--trace", "file");
     isRefused("cannot be written", "--seed", "1", "--trace", "/no/such/folder/file");
-    isRefused("there is no 'flood', but kill", "--seed", "1", "--faults", "kill,flood");
+    isRefused("unknown fault 'flood'; choose from kill", "--seed", "1", "--faults", "kill,flood");
   }
 
   @Test

@@ -10,8 +10,7 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Plays a fault that leaves a replica with another log, and checks that all replicas are equal in
- * the end. Loaded beside the classes of a planted bug.
+ * Injects a fault that makes a replica diverge, and checks that all replicas are equal in the end. Loaded with the classes of a planted bug.
  *
  * @param story a scenario with {@code %s} for the brokers' configs; empty for a log directory move
  */

@@ -9,12 +9,11 @@ import java.util.List;
 import javax.tools.ToolProvider;
 
 /**
- * Small changes to source files of the core that break a rule.
+ * A small change to the core's sources that breaks a rule.
  *
- * @param name what goes wrong, in a few words
- * @param files what is changed
- * @param scenarios the shipped scenarios that must each fail with it; without any, the simulator
- *     must catch it
+ * @param name a short description of the bug
+ * @param files the changed files
+ * @param scenarios the shipped scenarios that must each fail with the bug; if empty, the simulator must catch it
  * @param needsTransactions whether seeds without transactions can be skipped
  */
 record PlantedBug(
@@ -27,21 +26,17 @@ record PlantedBug(
   private static final Path CORE = Path.of("..", "core", "src", "main", "java", "dev", "tidemark");
 
   /**
-   * A file of the core.
-   *
-   * @param source below the core's package
-   * @param changes each of which must fit at exactly one place
-   */
+ * A changed source file of the core.
+ *
+ * @param source its path below the core's root package
+ * @param changes its changes, each of which must match in exactly one place
+ */
   record ChangedFile(String source, List<Change> changes) {}
 
-  /** Lines that are taken out, and those that take their place. Blanks around them do not count. */
+  /** The lines to remove and their replacement. Surrounding whitespace is ignored. */
   record Change(List<String> taken, List<String> put) {}
 
-  /**
-   * Reads a file of planted bugs: {@code # name}, optionally {@code caught by scenario-name},
-   * {@code in file}, then lines with {@code -} that are taken out and lines with {@code +} that are
-   * put there; all others are prose.
-   */
+  /** Reads a file of planted bugs: {@code # name}, optionally {@code caught by scenario-name}, {@code in file}, then {@code -} lines to remove and {@code +} lines to insert. All other lines are prose. */
   static List<PlantedBug> read(Path file) throws IOException {
     List<PlantedBug> bugs = new ArrayList<>();
     String last = "";
@@ -102,7 +97,7 @@ record PlantedBug(
     return places.get(0);
   }
 
-  /** Compiles the changed files, and nothing else, into a folder. */
+  /** Compiles only the changed files into a directory. */
   void compileInto(Path folder) throws IOException {
     List<String> command =
         new ArrayList<>(

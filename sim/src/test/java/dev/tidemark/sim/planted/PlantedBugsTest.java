@@ -17,13 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/**
- * Does the simulator bite? Each build looks for a few planted bugs, the nightly profile for all.
- * {@code -Dtidemark.planted.seeds=200} gives each so many seeds; {@code
- * -Dtidemark.planted.only=REGEX} takes those whose name matches; with {@code
- * -Dtidemark.planted.unaided=true} seeds must find them, without scenarios and without the
- * comparison of replicas.
- */
+/** Checks that the simulator catches planted bugs. Each build tries a few, and the nightly profile all. {@code -Dtidemark.planted.seeds=200} sets the seeds per bug, and {@code -Dtidemark.planted.only=REGEX} selects bugs by name. With {@code -Dtidemark.planted.unaided=true}, seeds must find them without scenarios and without replica comparison. */
 @Tag("slow")
 class PlantedBugsTest {
   private static final boolean IS_LONG = Long.getLong("tidemark.rounds", 1) > 1;
@@ -32,7 +26,7 @@ class PlantedBugsTest {
 
   private static final boolean IS_UNAIDED = Boolean.getBoolean("tidemark.planted.unaided");
 
-  /** One of the first seeds is enough for them. */
+  /** The bugs that one of the first seeds catches. */
   private static final String QUICK =
       "consumers read beyond the high watermark|nobody waits for an old leader|any replica is elected";
 
@@ -98,7 +92,7 @@ class PlantedBugsTest {
       bug.compileInto(classes);
       for (String told : outcomes(bug, new PlantedClasses(classes))) {
         System.out.println(bug.name() + ": " + told);
-        // One that merely throws proves nothing of the checkers.
+        // A bug that merely throws proves nothing about the checkers.
         if (!told.startsWith(PlantedRun.CAUGHT) || told.contains("an event failed")) {
           missed.add(bug.name());
         }
@@ -128,7 +122,7 @@ class PlantedBugsTest {
             "seed 7: BROKEN",
             "high-watermark-counts-all at",
             "repeat it with tidemark sim --seed 7 --seconds 60 --faults kill:2",
-            "still breaks: tidemark sim --seed 7 --seconds 1 ",
+            "still fails: tidemark sim --seed 7 --seconds 1 ",
             "its last events:",
             " arrival",
             "BROKEN: high-watermark-counts-all",

@@ -7,20 +7,17 @@ import java.nio.file.Path;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
-/**
- * Tidemark's classes once more, some of them with a bug. Libraries are shared with the test, so
- * that each bug finds them compiled.
- */
+/** Loads a second copy of Tidemark's classes, some of them with a bug. Libraries are shared with the test, so that they are already compiled for each bug. */
 final class PlantedClasses extends ClassLoader {
   private final Path changed;
 
-  /** {@code changed} holds the classes that take the place of others. */
+  /** {@code changed} holds the replacement classes. */
   PlantedClasses(Path changed) {
     super(PlantedClasses.class.getClassLoader());
     this.changed = changed;
   }
 
-  /** As {@link PlantedRun}, with these classes. */
+  /** Runs {@link PlantedRun} with these classes. */
   String run(int seeds, boolean needsTransactions, boolean comparesReplicas)
       throws ReflectiveOperationException {
     Object run =
@@ -30,7 +27,7 @@ final class PlantedClasses extends ClassLoader {
     return String.valueOf(((IntFunction<?>) run).apply(seeds));
   }
 
-  /** As {@link PlantedScenario}, with these classes. */
+  /** Runs {@link PlantedScenario} with these classes. */
   String play(String scenario) throws ReflectiveOperationException {
     Object run =
         loadClass(PlantedScenario.class.getName())

@@ -5,21 +5,21 @@ import dev.tidemark.sim.Simulation;
 import java.util.List;
 import java.util.function.IntFunction;
 
-/** Simulations until one of them breaks a promise; loaded beside the classes of a planted bug. */
+/** Runs simulations until one violates a guarantee. Loaded with the classes of a planted bug. */
 public record PlantedRun(boolean needsTransactions, boolean comparesReplicas)
     implements IntFunction<String> {
   static final String CAUGHT = "caught by ";
 
-  /** The runs that {@code SimulationTest} finds clean without the bug. */
+  /** The runs that pass in {@code SimulationTest} without the bug. */
   private static final Simulation.Plan PLAN = new Simulation.Plan(Layout.USUAL, 60);
 
-  /** Only there does a replaced disk get a new directory id. */
+  /** Only in this layout does a replaced disk get a new directory id. */
   private static final Simulation.Plan VOTERS_APART =
       new Simulation.Plan(new Layout(3, true, 3, 200), 60);
 
   private static final int VOTERS_APART_EVERY = 4;
 
-  /** Runs the seeds from 1 to {@code last}; tells what came of them. */
+  /** Runs seeds 1 to {@code last} and describes the outcome. */
   @Override
   public String apply(int last) {
     for (int seed = 1; seed <= last; seed++) {

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 
-/** Plays a shipped scenario; loaded beside the classes of a planted bug. */
+/** Runs a shipped scenario. Loaded with the classes of a planted bug. */
 public record PlantedScenario(String name) implements Supplier<String> {
   /** A changed picture does not count: an expectation or a checker must fail. */
   @Override

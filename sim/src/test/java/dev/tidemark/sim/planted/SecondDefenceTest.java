@@ -12,9 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * With a bug that lets a replica diverge, the comparison of replicas alone finds and repairs it.
- */
+/** With a bug that lets a replica diverge, replica comparison alone finds and repairs the divergence. */
 @Tag("slow")
 class SecondDefenceTest {
 

@@ -1,5 +1,2 @@
-/**
- * Faults that are put into the shipped code on purpose, each by itself, to see that the simulator's
- * checkers find them. They stand in {@code resources/planted}, and nowhere in the product.
- */
+/** Bugs that are planted in the shipped code one at a time, to check that the simulator's checkers find them. They exist only in {@code resources/planted}, never in the product. */
 package dev.tidemark.sim.planted;

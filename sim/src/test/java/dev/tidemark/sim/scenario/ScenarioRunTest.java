@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What becomes of a story that does not hold. */
+/** How a failing scenario is reported. */
 class ScenarioRunTest {
   private static final String STAGE = "# t\n    broker 1\n    topic events on 1\n";
   private final List<String> told = new ArrayList<>();

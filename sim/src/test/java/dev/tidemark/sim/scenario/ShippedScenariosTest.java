@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/** The stories that are shipped hold, and their pictures are those that are drawn today. */
+/** The shipped scenarios pass, and their pictures are up to date. */
 class ShippedScenariosTest {
   private static final Path FOLDER = Path.of("..", "scenarios");
 

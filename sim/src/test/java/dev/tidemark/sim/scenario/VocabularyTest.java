@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What a story may say, and what is said of what it may not. */
+/** The scenario language, and its errors for invalid lines. */
 class VocabularyTest {
   private static void isRefused(String text, String... why) {
     assertThatThrownBy(() -> Scenario.parse("story.md", text)).hasMessageContainingAll(why);
@@ -66,7 +66,7 @@ class VocabularyTest {
     assertThat(shown).hasSizeGreaterThan(20).allMatch(line -> shipped.indexOf(line + "\n") >= 0);
   }
 
-  /** Answers of another kind to the same question stand beside it. */
+  /** These variants of an expectation are documented together with the main form. */
   private static boolean isNamedWithAnother(String pattern) {
     return pattern.endsWith(" is empty")
         || (pattern.matches(".* (is|gives) (ERROR|MARK|nothing|an empty batch)")

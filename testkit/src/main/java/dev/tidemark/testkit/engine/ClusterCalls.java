@@ -36,13 +36,13 @@ import org.apache.kafka.common.requests.DescribeQuorumRequest;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.jspecify.annotations.Nullable;
 
-/** Asks a cluster as clients do. Kafka's own client would take longer to begin than to ask. */
+/** Sends admin requests directly to one node. Starting Kafka's admin client would take longer than the request. */
 final class ClusterCalls {
   private static final String HOST = "127.0.0.1";
   static final String CLIENT_ID = "tidemark-testkit";
   private static final int TIMEOUT_MS = 10_000;
 
-  /** Arbitrary; each connection has one question. */
+  /** Arbitrary; each connection carries one request. */
   private static final int CORRELATION_ID = 1;
 
   private final Caller caller;
@@ -109,7 +109,7 @@ final class ClusterCalls {
         (IncrementalAlterConfigsResponseData)
             ask(ApiKeys.INCREMENTAL_ALTER_CONFIGS, (short) 1, request);
     for (AlterConfigsResourceResponse result : response.responses()) {
-      require(key + "=" + value + " is refused", result.errorCode(), result.errorMessage());
+      require(key + "=" + value + " was rejected", result.errorCode(), result.errorMessage());
     }
   }
 
@@ -126,7 +126,7 @@ final class ClusterCalls {
     ApiMessage unused = ask(ApiKeys.FIND_COORDINATOR, (short) 3, request);
   }
 
-  /** The epoch in which that controller leads the metadata quorum; -1 if it does not. */
+  /** Returns the epoch in which this controller leads the metadata quorum, or -1 if it does not lead. */
   int quorumEpoch(int nodeId) throws IOException {
     var request = DescribeQuorumRequest.singletonRequest(Topic.CLUSTER_METADATA_TOPIC_PARTITION);
     var response = (DescribeQuorumResponseData) ask(ApiKeys.DESCRIBE_QUORUM, (short) 1, request);
@@ -146,7 +146,7 @@ final class ClusterCalls {
     }
   }
 
-  /** Sends one request and waits for what is answered. */
+  /** Sends one request and waits for the response. */
   ApiMessage ask(ApiKeys api, short version, ApiMessage request) throws IOException {
     OutboundFrame frame = RequestEncoder.encode(api, version, CORRELATION_ID, CLIENT_ID, request);
     ByteBuffer answer =
@@ -181,18 +181,18 @@ final class ClusterCalls {
   private Stream<LostTailEntry> lostTailEntries() throws IOException {
     return ask(LostTailField.Call.READ, "list")
         .lines()
-        .skip(1) // their number
+        .skip(1) // the count
         .filter(line -> !line.startsWith(LostTailAccess.UNREAD))
         .map(LostTailEntry::parse);
   }
 
   private String ask(LostTailField.Call call, String question) throws IOException {
     LostTailField.Answer answer =
-        call.answer(caller.send(HOST, port, call.frame(question, CLIENT_ID, CORRELATION_ID)));
+        call.parseResult(caller.send(HOST, port, call.frame(question, CLIENT_ID, CORRELATION_ID)));
     if (answer == null || !answer.done()) {
       throw new IOException(
-          "the broker refuses '%s' of its lost tails: %s"
-              .formatted(question, answer == null ? "no answer" : answer.text()));
+          "the broker rejected the lost tail request '%s': %s"
+              .formatted(question, answer == null ? "no result in the response" : answer.text()));
     }
     return answer.text();
   }

@@ -12,7 +12,7 @@ import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Has the controller elect leaders. */
+/** Sends reassignment and ElectLeaders requests. */
 final class ElectionCalls {
   private static final int TIMEOUT_MS = 10_000;
 
@@ -22,7 +22,7 @@ final class ElectionCalls {
     this.calls = calls;
   }
 
-  /** The first replica is the preferred leader. */
+  /** Reorders the replicas; the first becomes the preferred leader. */
   void reorder(String topic, int partition, List<Integer> replicas) throws IOException {
     var request =
         new AlterPartitionReassignmentsRequestData()
@@ -39,7 +39,7 @@ final class ElectionCalls {
     var response =
         (AlterPartitionReassignmentsResponseData)
             calls.ask(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, (short) 0, request);
-    String what = "the replicas of %s-%d cannot be %s".formatted(topic, partition, replicas);
+    String what = "the replicas of %s-%d cannot be set to %s".formatted(topic, partition, replicas);
     ClusterCalls.require(what, response.errorCode(), response.errorMessage());
     for (var one : response.responses()) {
       for (var result : one.partitions()) {
@@ -61,7 +61,7 @@ final class ElectionCalls {
             .setTopicPartitions(topics)
             .setTimeoutMs(TIMEOUT_MS);
     var response = (ElectLeadersResponseData) calls.ask(ApiKeys.ELECT_LEADERS, (short) 2, request);
-    String what = "no leader of %s-%d is elected".formatted(topic, partition);
+    String what = "no leader could be elected for %s-%d".formatted(topic, partition);
     ClusterCalls.require(what, response.errorCode(), null);
     for (var one : response.replicaElectionResults()) {
       for (var result : one.partitionResult()) {

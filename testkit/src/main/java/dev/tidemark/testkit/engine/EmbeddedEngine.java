@@ -22,7 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
-/** The shipped broker in this process. */
+/** Runs the production broker in this process. */
 public final class EmbeddedEngine implements Engine {
   private final Map<Path, UnsyncedDisk> disks = new ConcurrentHashMap<>();
   private final Map<Path, LocalSecurity> secured = new ConcurrentHashMap<>();
@@ -32,10 +32,7 @@ public final class EmbeddedEngine implements Engine {
     return LogDirectories.newClusterId(new SecureRandomness());
   }
 
-  /**
-   * Libraries look for classes in the loader of their thread, and threads inherit it from who
-   * starts them, so that is the engine's meanwhile.
-   */
+  /** Sets the context class loader to the engine's during startup, because libraries load classes through it and new threads inherit it. */
   @Override
   public EngineNode start(
       Map<String, String> settings,
@@ -65,7 +62,7 @@ public final class EmbeddedEngine implements Engine {
     caller.setContextClassLoader(EmbeddedEngine.class.getClassLoader());
     try {
       return new EmbeddedNode(BrokerProcess.start(settings, format, around), around);
-    } catch (InvalidConfigException e) { // a class that tests cannot name
+    } catch (InvalidConfigException e) { // that class is not visible to tests
       throw new IllegalArgumentException(e.getMessage(), e);
     } finally {
       caller.setContextClassLoader(before);

@@ -31,7 +31,7 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
-/** One broker or controller. */
+/** A broker or controller that runs in this process. */
 final class EmbeddedNode implements EngineNode {
   private static final long TIMEOUT_MS = 10_000;
 
@@ -139,7 +139,7 @@ final class EmbeddedNode implements EngineNode {
     return onPartition(topic, partition, around.dataLinks().partitions()::step);
   }
 
-  /** False without a replica here. */
+  /** Applies the action on the data shard. Returns false if this node has no replica. */
   private boolean onPartition(String topic, int partition, Predicate<PartitionId> action)
       throws IOException, InterruptedException {
     return process.ask(
@@ -192,7 +192,7 @@ final class EmbeddedNode implements EngineNode {
   @Override
   public void advanceTime(long ms) throws IOException, InterruptedException {
     onData(() -> around.time().advance(ms));
-    onData(() -> {}); // behind what has fallen due
+    onData(() -> {}); // runs after the timers that became due
   }
 
   @Override
@@ -227,7 +227,7 @@ final class EmbeddedNode implements EngineNode {
   @Override
   public void catchUpWithControlClock() throws IOException, InterruptedException {
     for (Shard shard : around.shards()) {
-      // A timer runs in the next turn of the event loop, which looks at its sockets first.
+      // A timer runs in the next iteration of the event loop, which polls its sockets first.
       CountDownLatch done = new CountDownLatch(1);
       shard.execute(() -> shard.timers().schedule(0, done::countDown));
       await(done);
@@ -253,7 +253,7 @@ final class EmbeddedNode implements EngineNode {
 
   private static void await(CountDownLatch done) throws IOException, InterruptedException {
     if (!done.await(TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
-      throw new IOException("the broker has not answered for " + TIMEOUT_MS + " ms");
+      throw new IOException("the broker did not respond within " + TIMEOUT_MS + " ms");
     }
   }
 
@@ -267,7 +267,7 @@ final class EmbeddedNode implements EngineNode {
     return KafkaNames.error(name);
   }
 
-  // ---- what it knows
+  // ---- inspection
 
   @Override
   public @Nullable KnownPartition partition(String topic, int partition)
@@ -318,7 +318,7 @@ final class EmbeddedNode implements EngineNode {
           } catch (IOException e) {
             throw new UncheckedIOException(e);
           } catch (OffsetOutOfRange e) {
-            return List.of(); // cut meanwhile
+            return List.of(); // truncated meanwhile
           }
         });
   }
@@ -376,7 +376,7 @@ final class EmbeddedNode implements EngineNode {
     return new TransactionCalls(calls()).prepared();
   }
 
-  // ---- what the cluster is asked for over it
+  // ---- admin requests
 
   private ClusterCalls calls() {
     return new ClusterCalls(process.callers().brokers(), process.port());

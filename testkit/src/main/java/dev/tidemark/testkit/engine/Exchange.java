@@ -22,7 +22,7 @@ import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.jspecify.annotations.Nullable;
 
-/** A request and its answer, and the fault that it met. */
+/** A request, its response, and the fault that applies to it. */
 final class Exchange {
   private static final int LENGTH_BYTES = 4;
   private static final int VERSION_AT = 2;
@@ -57,7 +57,7 @@ final class Exchange {
     this.clientId = clientId;
   }
 
-  /** Reads only the header; a frame that has none is left to the node. */
+  /** Parses only the header. A frame without a valid header is left for the node to reject. */
   static Exchange begin(InboundFrame frame, ServedRequests served) {
     ByteBuffer bytes = frame.buffer();
     int at = bytes.position();
@@ -97,12 +97,11 @@ final class Exchange {
   // ---- the request
 
   /**
-   * Takes from the request what may be needed later, while its bytes are there. Each fetch is read,
-   * since later ones build on it.
-   *
-   * @param fetched what the last fetch on the connection was about
-   * @return the same after this request
-   */
+ * Extracts what may be needed later, before the request's buffer is released. Every Fetch is parsed, since incremental ones build on it.
+ *
+ * @param fetched the partitions of the connection's fetch session
+ * @return the session's partitions after this request
+ */
   NamedPartitions read(InboundFrame frame, NamedPartitions fetched) {
     boolean isRecorded = api == ApiKeys.PRODUCE && served.recordsWrites();
     if (api != ApiKeys.FETCH
@@ -115,7 +114,7 @@ final class Exchange {
     try {
       received = ReceivedRequest.parse(frame.buffer().duplicate());
     } catch (KafkaException e) {
-      return fetched; // the node finds the same, and says so
+      return fetched; // the node hits and reports the same error
     }
     request = received;
     if (received.body().data() instanceof InitProducerIdRequestData init
@@ -133,12 +132,12 @@ final class Exchange {
     return fetched;
   }
 
-  /** Null unless it is a produce that is recorded. */
+  /** Returns null unless this is a Produce that a history records. */
   @Nullable SentRecords sent() {
     return sent;
   }
 
-  /** Finds the fault that is for this request. */
+  /** Finds the fault that applies to this request. */
   void meet() {
     ReceivedRequest received = request;
     if (received == null || !hasAnswer()) {
@@ -173,10 +172,7 @@ final class Exchange {
     return ResponseEncoder.encode(api, version, id, response);
   }
 
-  /**
-   * A consumer acts only on errors of partitions. The answer names no session, so it begins a new
-   * one.
-   */
+  /** A consumer acts only on partition-level errors. The response has no session id, so the consumer starts a new session. */
   private FetchResponseData fetchError(Errors what, RequestFault.Filter filter) {
     FetchResponseData response = new FetchResponseData();
     for (NamedPartitions.Named one : partitions.all()) {
@@ -194,7 +190,7 @@ final class Exchange {
     return response;
   }
 
-  /** False of a produce with acks=0, as far as that was looked at. */
+  /** False for a Produce with acks=0, if the request was parsed. */
   boolean hasAnswer() {
     return request == null
         || !(request.body() instanceof ProduceRequest produce)
@@ -209,7 +205,7 @@ final class Exchange {
     return fault;
   }
 
-  // ---- the answer
+  // ---- the response
 
   void answer(OutboundFrame frame) {
     OutboundFrame instead = error;
@@ -225,12 +221,12 @@ final class Exchange {
 
   OutboundFrame frame() {
     if (answer == null) {
-      throw new IllegalStateException("request " + id + " has no answer yet");
+      throw new IllegalStateException("request " + id + " has no response yet");
     }
     return answer;
   }
 
-  /** Whether one of the faults keeps the answer back now. */
+  /** Whether one of the faults currently holds the response. */
   boolean isHeldBy(List<RequestFault> faults) {
     for (RequestFault one : faults) {
       if (one.kind() == Kind.HOLD && concerns(one)) {
@@ -260,7 +256,7 @@ final class Exchange {
     }
   }
 
-  /** The answer leaves, so what the fault was to do is done. */
+  /** Counts the fault's occurrence when the response leaves the queue. */
   void happened() {
     if (fault != null) {
       int unused = fault.times().incrementAndGet();

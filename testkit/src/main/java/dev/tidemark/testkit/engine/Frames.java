@@ -13,14 +13,14 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.requests.ResponseHeader;
 
-/** Turns frames into messages and back, for those that are looked at or changed on their way. */
+/** Converts between frames and messages, for requests and responses that the testkit inspects or changes. */
 final class Frames {
   private static final int LENGTH_BYTES = 4;
   private static final int CLIENT_ID_POSITION = 12;
 
   private Frames() {}
 
-  /** A copy of the bytes behind the length; not for a frame with parts of files. */
+  /** Copies the bytes after the length prefix. The frame must not contain file slices. */
   static ByteBuffer body(OutboundFrame frame) {
     ByteBuffer bytes = ByteBuffer.allocate(frame.length());
     for (OutboundFrame.Part part : frame.parts()) {
@@ -29,7 +29,7 @@ final class Frames {
     return bytes.flip().position(LENGTH_BYTES).slice();
   }
 
-  /** Whether a request is of that API. */
+  /** Whether a request belongs to this API. */
   static boolean asks(OutboundFrame request, ApiKeys api) {
     ByteBuffer bytes = ((OutboundFrame.Bytes) request.parts().get(0)).buffer();
     return bytes.getShort(bytes.position() + LENGTH_BYTES) == api.id;
@@ -42,7 +42,7 @@ final class Frames {
     return UTF_8.decode(bytes.slice(at + Short.BYTES, Math.max(0, bytes.getShort(at)))).toString();
   }
 
-  /** A request that was read and changed, to be sent. */
+  /** Encodes a parsed, possibly modified request. */
   static OutboundFrame of(ReceivedRequest request) {
     var header = request.header();
     return RequestEncoder.encode(
@@ -53,12 +53,12 @@ final class Frames {
         request.body().data());
   }
 
-  /** An answer as if it had just arrived. */
+  /** Encodes a response as a received frame. */
   static InboundFrame arrived(ApiKeys api, short version, int correlationId, ApiMessage answer) {
     return new HeapFrame(body(ResponseEncoder.encode(api, version, correlationId, answer)));
   }
 
-  /** Reads an answer that begins with its header. */
+  /** Parses a response, starting at its header. */
   static ApiMessage response(ApiKeys api, short version, ByteBuffer bytes) {
     ResponseHeader unused = ResponseHeader.parse(bytes, api.responseHeaderVersion(version));
     ApiMessage message = api.messageType.newResponse();
@@ -66,7 +66,7 @@ final class Frames {
     return message;
   }
 
-  /** A frame in memory that nobody waits for. */
+  /** A frame on the heap, which needs no release. */
   private record HeapFrame(ByteBuffer buffer) implements InboundFrame {
     @Override
     public void release() {}

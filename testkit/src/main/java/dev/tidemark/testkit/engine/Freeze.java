@@ -5,16 +5,13 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Keeps the threads of a node's shards from doing anything, as a long pause of its machine or its
- * garbage collector would. Its sockets stay open, and the system takes in what is sent to them.
- */
+/** Blocks a node's shard threads, as a long machine or GC pause would. Its sockets stay open, and the operating system buffers incoming data. */
 final class Freeze {
   private static final long TIMEOUT_MS = 10_000;
 
   private final CountDownLatch end = new CountDownLatch(1);
 
-  /** Returns when all stand still. */
+  /** Returns once all shards are blocked. */
   static Freeze of(List<Shard> shards) throws InterruptedException {
     Freeze freeze = new Freeze();
     CountDownLatch standing = new CountDownLatch(shards.size());

@@ -21,11 +21,11 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** Asks one broker about groups, be their members of the old or the new protocol (KIP-848). */
+/** Sends group requests to one broker, for both the classic and the consumer protocol (KIP-848). */
 final class GroupCalls {
   private static final int LEAVES = -1;
 
-  /** Of the member that comes and goes; the default of consumers, so brokers take it. */
+  /** The session timeout of the temporary member. It is the consumer default, so brokers accept it. */
   private static final int SESSION_MS = 45_000;
 
   private final ClusterCalls calls;
@@ -34,7 +34,7 @@ final class GroupCalls {
     this.calls = calls;
   }
 
-  /** The group; null when this broker does not coordinate it. */
+  /** Returns the group, or null if this broker is not its coordinator. */
   @Nullable GroupState describe(String groupId) throws IOException {
     var newer = newer(groupId);
     if (newer.errorCode() == Errors.NONE.code()) {
@@ -113,7 +113,7 @@ final class GroupCalls {
     return found.committedOffset();
   }
 
-  /** A member comes and goes before it is given anything. */
+  /** Adds a member and removes it before it gets an assignment. */
   void rebalance(String groupId) throws IOException {
     boolean isNewer = newer(groupId).errorCode() == Errors.NONE.code();
     remove(groupId, isNewer ? joinNewer(groupId) : joinClassic(groupId));
@@ -136,7 +136,7 @@ final class GroupCalls {
     return response.memberId();
   }
 
-  /** Only the first half of a join, which gives an id and waits for nobody (KIP-394). */
+  /** Sends only the first JoinGroup, which returns a member id without waiting for other members (KIP-394). */
   private String joinClassic(String groupId) throws IOException {
     var group = classic(groupId);
     var request =
@@ -156,9 +156,9 @@ final class GroupCalls {
     return response.memberId();
   }
 
-  /** Has a member leave. */
+  /** Removes a member from the group. */
   void remove(String groupId, String memberId) throws IOException {
-    String refused = memberId + " cannot be taken out of group " + groupId;
+    String refused = memberId + " cannot be removed from group " + groupId;
     if (newer(groupId).errorCode() == Errors.NONE.code()) {
       var request =
           new ConsumerGroupHeartbeatRequestData()

@@ -19,22 +19,16 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The partitions for which followers on this node are held, one by one. What a leader answers for
- * such a partition is taken out of its answer to a fetch and kept. It is put into a later answer
- * once the partition is released, or cut to its first batch when it may take a step. The leader
- * sends nothing twice until the follower tells where it is, so nothing else has to change. Used on
- * the data shard.
- */
+/** Holds replication of individual partitions on this node's followers. A held partition's data is removed from the leader's Fetch response and stored. It is added to a later response on release, or only its first batch on a step. The leader resends nothing until the follower sends a new fetch offset, so nothing else has to change. Used on the data shard. */
 final class HeldPartitions {
-  /** How long fetches wait at a leader while a partition is held: its release waits for one. */
+  /** Caps a Fetch's wait time while a partition is held, because a release takes effect with the next response. */
   static final int MAX_WAIT_MS = 20;
 
   private static final int LENGTH_BYTES = 4;
 
   private final Map<PartitionId, Held> held = new LinkedHashMap<>();
 
-  /** What is kept of one. */
+  /** The stored response data of one held partition. */
   private static final class Held {
     private @Nullable PartitionData kept;
     private @Nullable Session from;
@@ -86,12 +80,12 @@ final class HeldPartitions {
     return new Session();
   }
 
-  /** One connection to a leader, on which one fetch is under way at a time. */
+  /** One connection to a leader, with one Fetch in flight at a time. */
   final class Session {
     private int fetchId = -1;
     private short version;
 
-    /** The request to send: the same, unless it is a fetch while something is held. */
+    /** Returns the request to send. It is unchanged unless it is a Fetch while a partition is held. */
     OutboundFrame onRequest(OutboundFrame frame) {
       ByteBuffer bytes = ((OutboundFrame.Bytes) frame.parts().get(0)).buffer().duplicate();
       bytes.position(bytes.position() + LENGTH_BYTES);
@@ -116,7 +110,7 @@ final class HeldPartitions {
       return Frames.of(request);
     }
 
-    /** The follower tells where it is, so the leader answers anew. */
+    /** Drops the stored data when the follower sends a fetch offset, since the leader then sends it again. */
     private void onTold(PartitionId key) {
       Held one = held.get(key);
       if (one != null) {
@@ -125,7 +119,7 @@ final class HeldPartitions {
       }
     }
 
-    /** The answer to hand on. */
+    /** Returns the response to deliver. */
     InboundFrame onAnswer(InboundFrame frame) {
       ByteBuffer bytes = frame.buffer().duplicate();
       if (held.isEmpty() || bytes.getInt(bytes.position()) != fetchId) {
@@ -185,7 +179,7 @@ final class HeldPartitions {
                 .setPartitions(new ArrayList<>(List.of(data))));
   }
 
-  /** The records lie in memory that is given back. */
+  /** Copies the records, because the frame's buffer is released. */
   private static PartitionData copy(PartitionData data) {
     ByteBuffer records = FetchedPartitionData.recordsOf(data);
     if (records != null) {

@@ -6,11 +6,11 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Kafka's names of APIs and errors, as tests write them. */
+/** Resolves the API and error names that tests pass. */
 final class KafkaNames {
   private KafkaNames() {}
 
-  /** Refuses what is no API that clients use. */
+  /** Returns the canonical name. Rejects a name that is not a client API. */
   static String api(String name) {
     String wanted = canonical(name);
     return ApiKeys.clientApis().stream()
@@ -20,7 +20,7 @@ final class KafkaNames {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "'%s' is no API of Kafka's clients; give one of %s"
+                    "'%s' is not a Kafka client API; give one of %s"
                         .formatted(
                             name,
                             ApiKeys.clientApis().stream()
@@ -29,7 +29,7 @@ final class KafkaNames {
                                 .collect(Collectors.joining(", ")))));
   }
 
-  /** Refuses what is no error of Kafka's protocol. */
+  /** Returns the canonical name. Rejects a name that is not a Kafka error. */
   static String error(String name) {
     String wanted = canonical(name);
     return Arrays.stream(Errors.values())
@@ -40,7 +40,7 @@ final class KafkaNames {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "'%s' is no error of Kafka's protocol; give a name from its Errors, such as %s"
+                    "'%s' is not a Kafka error; give a name from Kafka's Errors, such as %s"
                         .formatted(name, "NOT_ENOUGH_REPLICAS or NOT_LEADER_OR_FOLLOWER")));
   }
 

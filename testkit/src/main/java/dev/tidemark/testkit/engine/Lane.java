@@ -7,7 +7,7 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** One direction of a connection: what comes passes at once, late, or when it is open again. */
+/** One direction of a connection. Frames pass immediately, after a delay, or when the lane reopens. */
 final class Lane {
   private static final long NS_PER_MS = 1_000_000;
   private static final long NS_PER_SECOND = 1_000_000_000;
@@ -18,10 +18,10 @@ final class Lane {
   private boolean closed;
   private Timers.@Nullable Timer next;
 
-  /** When all that has come so far has been sent, at the rate of a throttle. */
+  /** When all frames queued so far will have been sent at the throttled rate. */
   private long freeNs;
 
-  /** Something on its way, to be passed on or dropped. */
+  /** A frame in flight, to be delivered or dropped. */
   private record Waiting(long dueNs, Runnable pass, Runnable drop) {}
 
   Lane(Shard shard) {
@@ -29,7 +29,7 @@ final class Lane {
     this.freeNs = shard.clock().monotonicNs();
   }
 
-  /** A change lets all pass that waits, unless the link is cut or {@code held}. */
+  /** Changes the state. This delivers all waiting frames, unless the link is cut or {@code held}. */
   void set(LinkState newState, boolean held) {
     boolean closes = newState.cut() || held;
     if (closes == closed && newState.equals(state)) {
@@ -44,7 +44,7 @@ final class Lane {
     }
   }
 
-  /** Lets the first one through though it is closed; false when none waits. */
+  /** Delivers the first waiting frame even if the lane is closed. Returns false if there is none. */
   boolean step() {
     Waiting first = waiting.poll();
     if (first != null) {
@@ -80,7 +80,7 @@ final class Lane {
     }
   }
 
-  /** The connection has ended, and with it what was on its way. */
+  /** Drops the frames in flight when the connection closes. */
   void drop() {
     cancelTimer();
     waiting.forEach(one -> one.drop.run());

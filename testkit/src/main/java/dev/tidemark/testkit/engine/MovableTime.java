@@ -10,10 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * The clock and the timers of a shard, which can be put forward. Any thread may read the clock; all
- * else is for the shard.
- */
+/** A shard's clock and timers, which a test can advance. Any thread may read the clock; other methods run on the shard unless noted. */
 final class MovableTime implements Clock, Timers {
   private static final long NS_PER_MS = 1_000_000;
 
@@ -44,19 +41,19 @@ final class MovableTime implements Clock, Timers {
     return task;
   }
 
-  /** What falls due runs as events of their own, in the order of their times. */
+  /** Advances the clock. Timers that become due run as separate events, in deadline order. */
   void advance(long ms) {
     moveClock(ms);
     catchUp();
   }
 
-  /** From any thread; timers follow with {@link #catchUp}. */
+  /** Advances only the clock; timers follow with {@link #catchUp}. Thread-safe. */
   void moveClock(long ms) {
     aheadMs.addAndGet(ms);
     wallAheadMs.addAndGet(ms);
   }
 
-  /** From any thread. The monotonic clock stays ahead, so timers keep their delays. */
+  /** Thread-safe. The monotonic clock stays ahead, so timers keep their delays. */
   void resetWallClock() {
     wallAheadMs.set(0);
   }
@@ -65,11 +62,11 @@ final class MovableTime implements Clock, Timers {
     return shard;
   }
 
-  /** Timers go by the clock as it is now. */
+  /** Reschedules the timers by the current clock. */
   void catchUp() {
     long nowMs = monotonicMs();
     List<Task> all = new ArrayList<>(tasks);
-    all.sort(Comparator.comparingLong(task -> task.dueMs)); // stable
+    all.sort(Comparator.comparingLong(task -> task.dueMs)); // stable sort
     for (Task task : all) {
       task.timer.cancel();
       if (task.dueMs <= nowMs) {

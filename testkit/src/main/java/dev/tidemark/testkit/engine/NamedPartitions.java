@@ -16,14 +16,14 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** The partitions that a request is about. */
+/** The partitions in a request. */
 final class NamedPartitions {
-  /** Of a request that was not looked at. */
+  /** For a request that was not parsed. */
   static final NamedPartitions NONE = new NamedPartitions();
 
   private final Set<Named> all = new LinkedHashSet<>();
 
-  /** As a request names it: the topic by its name or, in newer versions, by its id. */
+  /** A partition as a request names it: by topic name or, in newer versions, by topic id. */
   record Named(String topic, Uuid topicId, int partition) {
     boolean is(String wanted, int wantedPartition, TopicNames names) {
       return partition == wantedPartition && names.of(topic, topicId).equals(wanted);
@@ -32,7 +32,7 @@ final class NamedPartitions {
 
   private NamedPartitions() {}
 
-  /** Of any request but a fetch; ClientRequests lists the same APIs. */
+  /** Returns the partitions of any request except Fetch. {@code ClientRequests} lists the same APIs. */
   static NamedPartitions of(ApiMessage request) {
     NamedPartitions named = new NamedPartitions();
     if (request instanceof ProduceRequestData data) {
@@ -57,7 +57,7 @@ final class NamedPartitions {
     return named;
   }
 
-  /** Of the fetch that follows this one: within a session it names only what changed (KIP-227). */
+  /** Returns the partitions after the next Fetch. An incremental Fetch lists only the changes (KIP-227). */
   NamedPartitions followedBy(FetchRequestData fetch) {
     NamedPartitions next = new NamedPartitions();
     if (fetch.sessionEpoch() > 0) {
@@ -74,7 +74,7 @@ final class NamedPartitions {
     return next;
   }
 
-  /** Who asks for all offsets of a group names none. */
+  /** A request for all offsets of a group names no partition. */
   private void addAll(OffsetFetchRequestData request) {
     if (request.topics() != null) {
       request.topics().forEach(t -> add(t.name(), t.partitionIndexes(), p -> p));

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** What stands between a node and its network, its clock and its disks while a test has it. */
+/** Intercepts a node's network, clocks and disk for the testkit. */
 final class NodeSurroundings implements Embedding {
   private final int nodeId;
   private final Set<Integer> controllerPorts;
@@ -47,7 +47,7 @@ final class NodeSurroundings implements Embedding {
 
   @Override
   public boolean syncAll(Path folder) {
-    return false; // so each file is synced by itself
+    return false; // so that each file is synced individually
   }
 
   @Override
@@ -65,7 +65,7 @@ final class NodeSurroundings implements Embedding {
     return disk.bootId();
   }
 
-  /** Comes first. */
+  /** Called before the other shard and network hooks. */
   @Override
   public Shard dataShard(Shard shard) {
     shards.add(shard);
@@ -90,7 +90,7 @@ final class NodeSurroundings implements Embedding {
     return own;
   }
 
-  /** What heartbeats, leases, sessions and elections go by, on each shard. */
+  /** Returns each shard's clock for heartbeats, leases, sessions and elections. */
   List<MovableTime> ownTimes() {
     return List.copyOf(ownTimes);
   }
@@ -119,7 +119,7 @@ final class NodeSurroundings implements Embedding {
     return requireNonNull(dataLinks, "the node has not started");
   }
 
-  /** The links of each shard, each to be used there. */
+  /** Returns the links of each shard. Each may be used only on its shard. */
   List<OutgoingLinks> links() {
     OutgoingLinks ofControl = controlLinks;
     return ofControl == null ? List.of(dataLinks()) : List.of(dataLinks(), ofControl);

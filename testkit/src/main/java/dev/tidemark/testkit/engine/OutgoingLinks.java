@@ -13,11 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * The connections from one shard of a node to other nodes, over which frames are kept back both
- * ways. While followers on this node are held, only what leaders answer waits: what the controller
- * answers passes, so the broker stays in the cluster. Used on that shard.
- */
+/** The connections from one shard to other nodes, on which frames can be held or delayed in both directions. While this node's followers are held, only responses from leaders wait. Controller responses pass, so the broker stays unfenced. Used on that shard. */
 final class OutgoingLinks {
   private final Shard shard;
   private final Set<Integer> controllerPorts;
@@ -44,7 +40,7 @@ final class OutgoingLinks {
     return news;
   }
 
-  /** Calls others with {@code dialer}. */
+  /** Wraps a dialer, so that its connections are intercepted. */
   Dialer over(Dialer dialer) {
     return (host, port, timeoutMs, attempt) -> {
       Call call = new Call(port, attempt);
@@ -58,7 +54,7 @@ final class OutgoingLinks {
     List.copyOf(links).forEach(Link::adapt);
   }
 
-  /** Lets one answer of each leader through while they are held; false when none waits. */
+  /** Delivers one held response from each leader. Returns false if none is waiting. */
   boolean step() {
     boolean any = false;
     for (Link link : List.copyOf(links)) {
@@ -69,7 +65,7 @@ final class OutgoingLinks {
     return any;
   }
 
-  /** How well the nodes at these ports are heard, and hear this one. */
+  /** Sets the state of the links to these ports. */
   void set(Set<Integer> ports, LinkState state) {
     ports.forEach(port -> states.put(port, state));
     for (Link link : List.copyOf(links)) {
@@ -83,7 +79,7 @@ final class OutgoingLinks {
     return states.getOrDefault(port, LinkState.SOUND);
   }
 
-  /** A broker has ended: what it had sent and nobody heard is lost with it. */
+  /** Closes the connections to a killed broker, which drops its undelivered responses. */
   void dropFrom(int port) {
     for (Link link : List.copyOf(links)) {
       if (link.port == port) {
@@ -92,7 +88,7 @@ final class OutgoingLinks {
     }
   }
 
-  /** An attempt to connect; over a link that is cut it hears nothing until its time is over. */
+  /** A connection attempt. Over a cut link, it gets no result until it times out. */
   private final class Call implements Dialer.Attempt {
     private final int port;
     private final Dialer.Attempt attempt;
@@ -138,7 +134,7 @@ final class OutgoingLinks {
     }
 
     void giveUp() {
-      onUnreachable("no answer in time");
+      onUnreachable("connection timed out");
     }
   }
 
@@ -151,7 +147,7 @@ final class OutgoingLinks {
     private final WithheldNews.Session withheld = news.newSession();
     private final HeldReadPoints readPoints = new HeldReadPoints(partitions::isHeld);
 
-    /** This node uses it as a leader, so holding its followers must not hold it. */
+    /** The leader compares replicas over this connection, so a follower hold does not apply to it. */
     private boolean isComparing;
 
     Link(int port, Connection connection) {

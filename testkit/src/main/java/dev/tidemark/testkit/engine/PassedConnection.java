@@ -5,10 +5,7 @@ import dev.tidemark.env.InboundFrame;
 import java.net.InetAddress;
 import java.util.Optional;
 
-/**
- * A connection that passes all on to another one, and what that one hears to its own listener, but
- * for frames, which are what it is there for.
- */
+/** A connection that forwards calls to another connection, and that connection's events to its own listener. Subclasses intercept the frames. */
 abstract class PassedConnection implements Connection, Connection.Listener {
   final Connection connection;
   private Connection.Listener listener = Connection.Listener.DEAF;
@@ -17,12 +14,12 @@ abstract class PassedConnection implements Connection, Connection.Listener {
     this.connection = connection;
   }
 
-  /** Who hears of this connection from now on. */
+  /** Sets the listener for this connection's events. */
   final void listener(Connection.Listener newListener) {
     listener = newListener;
   }
 
-  /** Hands a frame on to the listener. */
+  /** Delivers a frame to the listener. */
   final void deliver(InboundFrame frame) {
     listener.onFrame(this, frame);
   }

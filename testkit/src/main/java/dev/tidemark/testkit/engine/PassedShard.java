@@ -6,10 +6,7 @@ import dev.tidemark.env.Randomness;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
 
-/**
- * A shard that passes all on to another one, but for its own time, the time that applications live
- * by, and that by which replicas lag.
- */
+/** A shard that forwards to another shard, but replaces its control, application and replica lag clocks. */
 final class PassedShard implements Shard {
   private final Shard shard;
   private final MovableTime own;

@@ -16,7 +16,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.ProduceRequest;
 
-/** The records of a produce request, kept until its answer tells what became of them. */
+/** The records of a Produce request, kept until the response reports their outcome. */
 final class SentRecords {
   private final String clientId;
   private final short acks;
@@ -24,7 +24,7 @@ final class SentRecords {
   private final TopicNames names;
   private final Map<TopicPartition, List<WithContent<StoredRecord>>> records = new HashMap<>();
 
-  /** Copies them, for the request's bytes are given back. */
+  /** Copies the records, because the request's buffer is released. */
   SentRecords(ProduceRequest request, String clientId, TopicNames names) {
     this.clientId = clientId;
     this.acks = request.acks();
@@ -46,11 +46,11 @@ final class SentRecords {
       StoredRecords.add(found, sent, 0);
       return found;
     } catch (KafkaException e) {
-      return List.of(); // these are no records, which the broker tells the client
+      return List.of(); // invalid records; the broker reports the error to the client
     }
   }
 
-  /** Each of them with what this answer says of it. */
+  /** Combines each record with its result in the response. */
   List<WithContent<Write>> answered(int brokerId, OutboundFrame answer) {
     var response =
         (ProduceResponseData) Frames.response(ApiKeys.PRODUCE, version, Frames.body(answer));

@@ -10,11 +10,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.regex.Pattern;
 
-/**
- * A connection that a node serves. Requests pass on to the node and answers back in their order,
- * but for what faults say. Other nodes, and the testkit itself, are no clients: of them it only
- * counts.
- */
+/** An accepted connection. It forwards requests and responses in order, and applies faults to those of clients. Requests of other nodes and of the testkit are only counted. */
 final class ServedConnection extends PassedConnection {
   private static final Pattern INTERNAL = Pattern.compile("(broker|raft)-\\d+(-.*)?");
 
@@ -34,7 +30,7 @@ final class ServedConnection extends PassedConnection {
     this.back = new Lane(served.shard());
   }
 
-  /** Takes over how well clients are heard. */
+  /** Applies the current state of the client link. */
   void adapt() {
     if (isClient) {
       LinkState state = served.clientLinks();
@@ -52,7 +48,7 @@ final class ServedConnection extends PassedConnection {
   @Override
   public void onFrame(Connection from, InboundFrame frame) {
     Exchange exchange = Exchange.begin(frame, served);
-    if (!isKnown) { // it says who it is
+    if (!isKnown) { // the first request's client id identifies the peer
       isKnown = true;
       isClient =
           !INTERNAL.matcher(exchange.clientId()).matches()
@@ -83,7 +79,7 @@ final class ServedConnection extends PassedConnection {
     }
   }
 
-  // ---- answers
+  // ---- responses
 
   @Override
   public void send(OutboundFrame frame) {
@@ -95,13 +91,13 @@ final class ServedConnection extends PassedConnection {
         return;
       }
       if (!exchange.isAnswered()) {
-        exchanges.remove(exchange); // answers have an order, so this one gets none: acks=0
+        exchanges.remove(exchange); // responses are in order, so this request gets none: acks=0
       }
     }
     back.pass(frame.length(), () -> connection.send(frame), frame::release);
   }
 
-  /** Sends what may leave now, from the oldest answer on. */
+  /** Sends the responses that are ready, oldest first. */
   void answer() {
     while (!exchanges.isEmpty() && exchanges.element().isAnswered()) {
       Exchange oldest = exchanges.element();

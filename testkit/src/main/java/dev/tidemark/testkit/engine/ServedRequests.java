@@ -16,10 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
-/**
- * The requests that others send to this node: it counts them, and faults change what becomes of
- * those of clients. Used on the data shard.
- */
+/** Counts the requests that this node receives, and applies faults to those of clients. Used on the data shard. */
 final class ServedRequests {
   private final int brokerId;
   private final Shard shard;
@@ -38,7 +35,7 @@ final class ServedRequests {
     this.shard = shard;
   }
 
-  /** Hands connections on to {@code acceptor}. */
+  /** Wraps an acceptor, so that its connections are intercepted. */
   Connection.Acceptor over(Connection.Acceptor acceptor) {
     return connection -> {
       ServedConnection served = new ServedConnection(connection, this);
@@ -56,7 +53,7 @@ final class ServedRequests {
     return shard;
   }
 
-  /** Sets all that happens from now on; {@code names} tells a topic's name by its id. */
+  /** Replaces the current faults and histories. {@code names} resolves topic ids. */
   void intercept(Interception all, TopicNames names) {
     interception = all;
     topicNames = names;
@@ -79,7 +76,7 @@ final class ServedRequests {
     return !interception.histories().isEmpty();
   }
 
-  /** The answer to these records leaves. */
+  /** Adds these records to the histories when their response is sent. */
   void record(SentRecords sent, OutboundFrame answer) {
     List<WithContent<Write>> writes = sent.answered(brokerId, answer);
     interception.histories().forEach(writes::forEach);

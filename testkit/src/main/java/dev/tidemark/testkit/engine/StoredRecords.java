@@ -21,13 +21,13 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what a log holds, some batches at a time. */
+/** Reads the records of a log, a few batches at a time. */
 final class StoredRecords {
   private static final int MAX_BYTES = 1 << 20;
 
   private StoredRecords() {}
 
-  /** The records from an offset on; none at the end. */
+  /** Returns some records from this offset on; empty at the log end. */
   static List<WithContent<StoredRecord>> read(PartitionLog log, long startOffset)
       throws IOException, OffsetOutOfRange {
     long from = Math.max(startOffset, log.logStartOffset());
@@ -45,7 +45,7 @@ final class StoredRecords {
         slice.release();
       }
       add(found, MemoryRecords.readableRecords(bytes.flip()), from);
-      from = read.nextOffset(); // batches may be of control records alone
+      from = read.nextOffset(); // the batches may hold only control records
     }
     return found;
   }

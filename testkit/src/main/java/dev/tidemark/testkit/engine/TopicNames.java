@@ -5,21 +5,21 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
-/** Tells topics' names, since newer versions of requests have only ids. Used on the data shard. */
+/** Resolves topic ids to names, since newer request versions carry only ids. Used on the data shard. */
 @FunctionalInterface
 interface TopicNames {
-  /** Before a node was asked for them. */
+  /** Used until the first interception is set. */
   TopicNames NONE = id -> "";
 
-  /** Empty for a topic that the node does not know. */
+  /** Returns the name, or an empty string for an unknown topic. */
   String of(Uuid id);
 
-  /** For a message that has one of the two. */
+  /** Returns the name for a message that has either a name or an id. */
   default String of(@Nullable String told, Uuid id) {
     return told == null || told.isEmpty() ? of(id) : told;
   }
 
-  /** As a node knows them whenever it is asked. */
+  /** Resolves ids in the node's current metadata image. */
   static TopicNames knownTo(NodeInsight insight) {
     return id -> {
       TopicImage topic = insight.applied().topics().getTopic(id);

@@ -13,10 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/**
- * A folder whose syncs take no time, since they only note how long each file was. A loss of power
- * cuts the files to that; their names are kept in any case. Safe for use by several threads.
- */
+/** A directory whose syncs take no time, because they only record each file's length. A power loss truncates the files to those lengths; directory entries always survive. Thread-safe. */
 final class UnsyncedDisk {
   private final Path folder;
   private final AtomicInteger losses = new AtomicInteger();
@@ -28,7 +25,7 @@ final class UnsyncedDisk {
     this.folder = folder;
   }
 
-  /** Which run of the machine this is. */
+  /** Returns an id that changes with each power loss, as a reboot's would. */
   String bootId() {
     return "power-" + losses.get();
   }
@@ -56,12 +53,12 @@ final class UnsyncedDisk {
     return synced.subMap(key(path), key(path) + Character.MAX_VALUE);
   }
 
-  /** Ends with a separator, so that the keys of a directory's files begin with its own. */
+  /** Ends with a separator, so that a directory's key is a prefix of its files' keys. */
   private static String key(Path path) {
     return path.toAbsolutePath().normalize() + path.getFileSystem().getSeparator();
   }
 
-  /** What was written and not synced is gone. Nobody may use the files. */
+  /** Discards unsynced data. The files must not be in use. */
   synchronized void losePower() throws IOException {
     int unused = losses.incrementAndGet();
     List<Path> files;

@@ -18,14 +18,9 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
- * What this node keeps from others while a {@link ReplicationHold} lasts. Requests still go out,
- * since others wait behind them on the same connection; only the news is taken out. Used on the
- * data shard.
+ * Removes fetch offsets and ISR changes from this node's requests while a {@link ReplicationHold} lasts. The requests are still sent, since others wait behind them on the same connection. Used on the data shard.
  *
- * <p>A proposed ISR that is taken out gets no answer, so the leader proposes it again. A follower's
- * position is told only once in a fetch session, so it is kept and put into the first fetch after
- * the hold. Until then the leader answers from the position before, and what the follower has
- * already is cut from these answers.
+ * <p>A removed ISR change gets no result, so the leader proposes it again. A follower sends each fetch offset only once per fetch session, so the offset is stored and added to the first Fetch after the hold. Until then the leader responds from the previous offset, and the batches that the follower already has are removed from those responses.
  */
 final class WithheldNews {
   private List<ReplicationHold> holds = List.of();
@@ -52,19 +47,19 @@ final class WithheldNews {
         .toList();
   }
 
-  /** Counts for each of them that it has happened; false without any. */
+  /** Counts an occurrence for each of these holds. Returns false if there are none. */
   private static boolean happen(List<ReplicationHold> met) {
     met.forEach(hold -> hold.times().incrementAndGet());
     return !met.isEmpty();
   }
 
-  /** One connection to another node, on which one fetch is under way at a time. */
+  /** One connection to another node, with one Fetch in flight at a time. */
   final class Session {
     private final Map<PartitionId, FetchPartition> untold = new LinkedHashMap<>();
     private int fetchId = -1;
     private short version;
 
-    /** The request to send. */
+    /** Returns the request to send. */
     OutboundFrame onRequest(OutboundFrame frame) {
       if (holds.isEmpty() && untold.isEmpty()) {
         return frame;
@@ -88,7 +83,7 @@ final class WithheldNews {
 
     private void takeOut(FetchRequestData fetch) {
       if (fetch.sessionEpoch() <= 0) {
-        untold.clear(); // a new session, in which all is told anew
+        untold.clear(); // a new session sends all fetch offsets again
       }
       for (var topic : fetch.forgottenTopicsData()) {
         topic.partitions().forEach(one -> untold.remove(new PartitionId(topic.topicId(), one)));
@@ -128,7 +123,7 @@ final class WithheldNews {
               });
     }
 
-    /** The answer to hand on. */
+    /** Returns the response to deliver. */
     InboundFrame onAnswer(InboundFrame frame) {
       if (untold.isEmpty() || frame.buffer().getInt(frame.buffer().position()) != fetchId) {
         return frame;

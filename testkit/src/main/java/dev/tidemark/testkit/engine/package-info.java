@@ -1,4 +1,4 @@
-/** The engine behind the testkit; these classes are loaded together with the engine's. */
+/** The engine behind the testkit. These classes are loaded by the engine's class loader. */
 @NullMarked
 package dev.tidemark.testkit.engine;
 

@@ -6,24 +6,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
-/** Starts nodes. Any thread may use it. */
+/** Starts nodes. Thread-safe. */
 public interface Engine {
-  /** The name of the class that is one, with a constructor without parameters. */
+  /** The implementing class, which has a no-argument constructor. */
   String IMPLEMENTATION = "dev.tidemark.testkit.engine.EmbeddedEngine";
 
-  /** A new id, for a cluster or for a controller's data folder. */
+  /** Returns a new cluster id or directory id. */
   String newId();
 
   /**
-   * Starts a node; returns when it serves.
-   *
-   * @param settings keys of server.properties
-   * @param clusterId the cluster of an empty data folder
-   * @param voters who votes first, {@code ID@HOST:PORT:DIRECTORY_ID,...}; empty: the lone
-   *     controller
-   * @param onInitProducer hears the transactional id and client id of each transactional producer
-   *     that starts, on the broker's thread
-   */
+ * Starts a node, and returns when it is ready.
+ *
+ * @param settings the keys of server.properties
+ * @param clusterId the cluster id for formatting an empty log directory
+ * @param voters the initial voters, {@code ID@HOST:PORT:DIRECTORY_ID,...}; empty for a standalone node or one that is not a voter
+ * @param onInitProducer called on the broker's thread with the transactional id and client id of each transactional producer that initializes
+ */
   EngineNode start(
       Map<String, String> settings,
       String clusterId,
@@ -32,12 +30,11 @@ public interface Engine {
       throws IOException, InterruptedException;
 
   /**
-   * Creates a certificate and users in a directory, unless it has them. Nodes whose settings
-   * include the result are formatted with those users.
-   *
-   * @param listeners the names of the SASL_SSL listeners
-   * @return keys of server.properties
-   */
+ * Creates a certificate and users in a directory, unless it has them. Nodes whose configs include the result are formatted with those users.
+ *
+ * @param listeners the names of the SASL_SSL listeners
+ * @return keys of server.properties
+ */
   Map<String, String> secure(Path directory, List<String> users, List<String> listeners)
       throws IOException;
 
@@ -47,9 +44,9 @@ public interface Engine {
   /** One warning for each key that neither Tidemark nor Kafka has. */
   List<String> unknownKeys(Map<String, String> settings);
 
-  /** What a node that has ended had not synced in its data folder is gone. */
+  /** Discards the unsynced data in a stopped node's log directory. */
   void losePower(Path folder) throws IOException;
 
-  /** Deletes a folder with all it holds. */
+  /** Deletes a directory and its contents. */
   void delete(Path folder) throws IOException;
 }

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A node that runs. Any thread may use it, one at a time. */
+/** A running node. Any thread may use it, one at a time. */
 public interface EngineNode {
   /** The port of its first listener. */
   int port();
@@ -18,94 +18,94 @@ public interface EngineNode {
   /** The port of its HTTP listener; 0 without one. */
   int httpPort();
 
-  /** The first part of {@link #stop}: hands leaderships over while its controller still runs. */
+  /** Runs the controlled shutdown, the first part of {@link #stop}, while the controller is still running. */
   void leave() throws IOException, InterruptedException;
 
-  /** Stops in order and waits for it. */
+  /** Shuts down cleanly and waits for it. */
   void stop() throws IOException, InterruptedException;
 
-  /** Does nothing any more; the first part of {@link #kill}. */
+  /** Stops all processing; the first part of {@link #kill}. */
   void crash();
 
-  /** Ends at once, without a clean stop; what was written stays. */
+  /** Stops immediately, without a clean shutdown. Written data is kept. */
   void kill() throws IOException, InterruptedException;
 
-  /** Does nothing until {@link #wake}, and is not to be asked anything meanwhile. */
+  /** Pauses the node until {@link #wake}. It must not be queried meanwhile. */
   void freeze() throws IOException, InterruptedException;
 
-  /** Goes on; without effect on one that is not frozen. */
+  /** Resumes a frozen node. Does nothing if it is not frozen. */
   void wake();
 
   boolean isFrozen();
 
   // ---- links and requests
 
-  /** From now on answers of other brokers reach its followers ({@code false}) or wait. */
+  /** Holds or releases the responses from leaders to this node's followers. */
   void holdReplication(boolean holds) throws IOException, InterruptedException;
 
-  /** The same for one partition; false when this node has no replica of it. */
+  /** Holds or releases one partition. Returns false if this node has no replica of it. */
   boolean holdPartition(String topic, int partition, boolean holds)
       throws IOException, InterruptedException;
 
-  /** Lets one answer of each leader through that waits; false when none does. */
+  /** Delivers one held response from each leader. Returns false if none is waiting. */
   boolean stepReplication() throws IOException, InterruptedException;
 
-  /** Lets the next batch through to a partition that is held; false when it is not held. */
+  /** Delivers the next batch of a held partition. Returns false if it is not held. */
   boolean stepPartition(String topic, int partition) throws IOException, InterruptedException;
 
-  /** Forgets what a broker that has ended had sent and is held here. */
+  /** Drops the held responses of a killed broker. */
   void dropHeldFrom(int port) throws IOException, InterruptedException;
 
-  /** How well it hears those it calls at these ports, and they it. */
+  /** Sets the state of this node's connections to these ports, in both directions. */
   void links(Set<Integer> ports, LinkState state) throws IOException, InterruptedException;
 
-  /** How well it hears its clients, and they it. */
+  /** Sets the state of this node's client connections, in both directions. */
   void clientLinks(LinkState state) throws IOException, InterruptedException;
 
-  /** All that happens to requests from now on; what none holds any more is answered. */
+  /** Replaces the current faults, holds and histories. Responses that are not held any more are sent. */
   void intercept(Interception all) throws IOException, InterruptedException;
 
   /** While held, its transaction coordinator sends no markers. */
   void holdMarkers(boolean holds) throws IOException, InterruptedException;
 
-  /** Puts the clock of applications forward, and does what has fallen due. */
+  /** Advances the application clock, and runs the timers that become due. */
   void advanceTime(long ms) throws IOException, InterruptedException;
 
-  /** Sets the wall clock of applications back to the real time. */
+  /** Resets the application wall clock to the real time. */
   void resetTime();
 
-  /** Puts the clock forward by which replicas lag, and looks at who is in sync. */
+  /** Advances the replica lag clock, and checks the ISRs. */
   void advanceReplicaLag(long ms) throws IOException, InterruptedException;
 
-  /** Puts the clock of heartbeats, leases and elections forward, also that of a frozen node. */
+  /** Advances the clock of heartbeats, leases and elections, even on a frozen node. */
   void moveControlClock(long ms);
 
-  /** Returns when what is due by that clock is done, and what had come over sockets was read. */
+  /** Waits until the timers that are due by the control clock have run, and received data has been read. */
   void catchUpWithControlClock() throws IOException, InterruptedException;
 
-  /** The API's name as Kafka writes it; refuses one that there is not. */
+  /** Returns Kafka's spelling of an API name. Rejects an unknown name. */
   String apiName(String name);
 
-  /** The error's name as Kafka writes it; refuses one that there is not. */
+  /** Returns Kafka's spelling of an error name. Rejects an unknown name. */
   String errorName(String name);
 
-  // ---- what it knows
+  // ---- inspection
 
-  /** What this node knows of a partition; null when it knows of none. */
+  /** Returns this node's view of a partition, or null if it is not in the node's metadata. */
   @Nullable KnownPartition partition(String topic, int partition)
       throws IOException, InterruptedException;
 
-  /** Some records of its replica, from that offset on; none at the end of the log. */
+  /** Returns some records of the local replica from this offset on; empty at the log end. */
   List<WithContent<StoredRecord>> records(String topic, int partition, long startOffset)
       throws IOException, InterruptedException;
 
-  /** How much it was asked, by API and client, in the order in which they came. */
+  /** Returns the request counts by API and client, in order of first arrival. */
   List<ApiTraffic> traffic() throws IOException, InterruptedException;
 
-  /** The lost tails that it lists. */
+  /** Returns the lost tails that this broker lists. */
   List<LostTail> lostTails() throws IOException;
 
-  /** A group; null when this node does not coordinate it. */
+  /** Returns a group, or null if this node is not its coordinator. */
   @Nullable GroupState group(String groupId) throws IOException;
 
   /** A group's committed offset, from its coordinator; -1 if there is none. */
@@ -124,34 +124,34 @@ public interface EngineNode {
   /** Its transactional ids in PrepareCommit or PrepareAbort; null while it loads some. */
   @Nullable Set<String> preparedTransactions() throws IOException;
 
-  // ---- what the cluster is asked for over it
+  // ---- admin requests
 
-  /** Has the cluster create a topic. */
+  /** Creates a topic. */
   void createTopic(String name, int partitions, int replicas, Map<String, String> configs)
       throws IOException;
 
-  /** The names of all topics that this node knows, Kafka's own among them. */
+  /** Returns the names of all topics in this node's metadata, including internal ones. */
   Set<String> topics() throws IOException, InterruptedException;
 
-  /** Has the cluster delete topics. */
+  /** Deletes topics. */
   void deleteTopics(Set<String> names) throws IOException;
 
   /** Sets a config for all brokers. */
   void alterClusterConfig(String key, String value) throws IOException;
 
-  /** Forgets the lost tails. */
+  /** Drops this broker's lost tails. */
   void dropLostTails() throws IOException;
 
-  /** Has a member leave a group that this node coordinates. */
+  /** Removes a member from a group that this node coordinates. */
   void removeMember(String groupId, String memberId) throws IOException;
 
-  /** Has a group that this node coordinates assign its partitions anew. */
+  /** Triggers a rebalance of a group that this node coordinates. */
   void rebalance(String groupId) throws IOException;
 
   /** Makes the first of these replicas the preferred leader. */
   void reorderReplicas(String topic, int partition, List<Integer> replicas) throws IOException;
 
-  /** Has the preferred leader elected, or any replica that is left. */
+  /** Runs a preferred or an unclean leader election. */
   void elect(String topic, int partition, boolean unclean) throws IOException;
 
   /** Sends FindCoordinator, which creates the coordinators' topic on first use. */
@@ -160,6 +160,6 @@ public interface EngineNode {
   /** Sends InitProducerId as a successor would; returns the name of the response's error. */
   String initProducerId(String transactionalId) throws IOException;
 
-  /** Removes the registration of a broker that has ended. */
+  /** Removes the registration of a stopped broker. */
   void unregisterBroker(int id) throws IOException;
 }

@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * All that is done to requests on their way to a broker and from it.
+ * The faults, holds and histories that apply to a broker's requests.
  *
- * @param faults for those of clients
- * @param holds for its own
- * @param histories hear of each write before its answer leaves, on the broker's thread
+ * @param faults apply to client requests
+ * @param holds apply to the broker's own requests
+ * @param histories receive each write before its response is sent, on the broker's thread
  */
 public record Interception(
     List<RequestFault> faults,
     List<ReplicationHold> holds,
     List<Consumer<WithContent<Write>>> histories) {
-  /** Nothing is. */
+  /** Intercepts nothing. */
   public static final Interception NONE = new Interception(List.of(), List.of(), List.of());
 }

@@ -4,23 +4,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A partition as one broker knows it.
+ * One broker's view of a partition.
  *
- * @param assigned the brokers that have a replica
+ * @param assigned the assigned replicas
  * @param eligible the eligible leader replicas (ELR)
- * @param electedLeader by the metadata, whether it runs or not; -1 when there is none
- * @param replica its own replica; null when it has none
+ * @param electedLeader the leader in the metadata, running or not; -1 if there is none
+ * @param replica the local replica; null if there is none
  */
 public record KnownPartition(
     List<Integer> assigned, List<Integer> eligible, int electedLeader, @Nullable Replica replica) {
   /**
-   * The replica on that broker.
-   *
-   * @param leads whether it serves as the leader now
-   * @param inSync the in-sync replicas as the leader knows them; empty of a follower
-   * @param logEndOffset exclusive
-   * @param highWatermark exclusive
-   */
+ * The replica on that broker.
+ *
+ * @param leads whether it currently serves as the leader
+ * @param inSync the ISR according to the leader; empty on a follower
+ * @param logEndOffset exclusive
+ * @param highWatermark exclusive
+ */
   public record Replica(
       boolean leads,
       int leaderEpoch,

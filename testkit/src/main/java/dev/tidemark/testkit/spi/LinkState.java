@@ -1,18 +1,18 @@
 package dev.tidemark.testkit.spi;
 
 /**
- * How well two sides hear each other.
+ * The state of a network link.
  *
- * @param cut nothing arrives; what is under way waits
- * @param refuses connections end, and so does each new one
- * @param delayMs how late all arrives, each way
- * @param bytesPerSecond how much each connection carries, each way
+ * @param cut whether traffic is blocked; frames in flight wait
+ * @param refuses whether existing and new connections are closed
+ * @param delayMs the delay in each direction
+ * @param bytesPerSecond the rate limit per connection in each direction
  */
 public record LinkState(boolean cut, boolean refuses, long delayMs, long bytesPerSecond) {
-  /** As it should be. */
+  /** A healthy link. */
   public static final LinkState SOUND = new LinkState(false, false, 0);
 
-  /** Without a throttle. */
+  /** Creates a state without a rate limit. */
   public LinkState(boolean cut, boolean refuses, long delayMs) {
     this(cut, refuses, delayMs, Long.MAX_VALUE);
   }

@@ -2,15 +2,15 @@ package dev.tidemark.testkit.spi;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Something that brokers keep from each other. They share it, each on its own thread. */
+/** A hold on replication updates between nodes. All brokers share the instance, each on its own thread. */
 public sealed interface ReplicationHold {
-  /** How often something was kept back. */
+  /** How often an update was withheld. */
   AtomicInteger times();
 
-  /** The controller hears of no ISR that a leader proposes. */
+  /** Withholds the leaders' ISR changes from the controller. */
   record OfIsrChanges(AtomicInteger times) implements ReplicationHold {}
 
-  /** The leader of that epoch hears of no follower whose log ends beyond {@code endOffset}. */
+  /** Withholds fetch offsets beyond {@code endOffset} from the leader of this epoch. */
   record OfHighWatermark(
       String topic, int partition, int leaderEpoch, long endOffset, AtomicInteger times)
       implements ReplicationHold {}

@@ -4,41 +4,40 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What becomes of some requests of clients, at whichever broker they arrive. Brokers share it, each
- * on its own thread.
+ * A fault for some client requests, on any broker. All brokers share the instance, each on its own thread.
  *
- * @param error Kafka's name of the error that is answered; empty where none is
- * @param delayMs how late the answer is
- * @param left how many requests it is still for
- * @param times how often it has happened
+ * @param error Kafka's name of the error to return; empty for none
+ * @param delayMs the delay of the response
+ * @param left how many more requests it applies to
+ * @param times how often it has occurred
  */
 public record RequestFault(
     Filter filter, Kind kind, String error, long delayMs, AtomicInteger left, AtomicInteger times) {
-  /** What happens. */
+  /** The effect of a fault. */
   public enum Kind {
-    /** The answer waits until the fault is ended. */
+    /** The response is held until the fault ends. */
     HOLD,
-    /** The request is not carried out, and answered with the error. */
+    /** The request is rejected with the error, without being handled. */
     REFUSE,
-    /** The request is carried out, and answered with the error. */
+    /** The request is handled, but the response has the error. */
     ANSWER,
-    /** The request is carried out, and its connection ends before the answer. */
+    /** The request is handled, but the connection closes before the response. */
     DROP,
-    /** The answer is late. */
+    /** The response is delayed. */
     DELAY
   }
 
   /**
-   * Which requests.
-   *
-   * @param api its name in Kafka's {@code ApiKeys}
-   * @param topic null: of any partition
-   * @param clientId null: of any client
-   */
+ * Selects requests.
+ *
+ * @param api the name in Kafka's {@code ApiKeys}
+ * @param topic null for any partition
+ * @param clientId null for any client
+ */
   public record Filter(
       String api, @Nullable String topic, int partition, @Nullable String clientId) {}
 
-  /** Takes one of the requests that are left; false when there is none. */
+  /** Claims one of the remaining requests. Returns false if none is left. */
   public boolean take() {
     return left.getAndUpdate(count -> Math.max(0, count - 1)) > 0;
   }

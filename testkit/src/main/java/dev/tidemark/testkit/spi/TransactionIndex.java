@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * The outcome of the transactions in one replica.
  *
- * @param lastStableOffset where the oldest open transaction begins, or the high watermark
+ * @param lastStableOffset the first offset of the oldest open transaction, or the high watermark
  */
 public record TransactionIndex(long lastStableOffset, long highWatermark, List<Aborted> aborted) {
   /** An aborted transaction, from its first record to its marker, both inclusive. */

@@ -2,8 +2,5 @@ package dev.tidemark.testkit.spi;
 
 import dev.tidemark.testkit.RecordContent;
 
-/**
- * A write or a stored record with its bytes. They travel beside it because a new component would
- * break the constructors and record patterns of those public records.
- */
+/** A write or a stored record, with its bytes. The bytes are separate because a new component would break the constructors and record patterns of those public records. */
 public record WithContent<T>(T record, RecordContent content) {}

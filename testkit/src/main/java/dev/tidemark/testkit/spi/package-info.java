@@ -1,7 +1,4 @@
-/**
- * What the testkit asks of the engine, whose classes no test can see. Not for use by tests: it
- * changes as it must.
- */
+/** The interface between the testkit and the engine, whose classes tests cannot see. Internal: it may change in any release. */
 @NullMarked
 package dev.tidemark.testkit.spi;
 

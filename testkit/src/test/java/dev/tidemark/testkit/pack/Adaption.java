@@ -6,7 +6,7 @@ import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.MethodNode;
 
-/** Makes a value on the stack one of another type, as a call of a functional interface does. */
+/** Converts the value on the stack to another type, as a call through a functional interface does. */
 final class Adaption {
   private static final String OBJECT = "java/lang/Object";
 
@@ -41,7 +41,7 @@ final class Adaption {
     return WRAPPERS.get(primitive);
   }
 
-  /** The JVM computes with the small ones as ints. */
+  /** The JVM represents the small primitives as ints. */
   static Type onStack(Type primitive) {
     return primitive.equals(Type.BYTE_TYPE) || primitive.equals(Type.SHORT_TYPE)
         ? Type.INT_TYPE
@@ -49,12 +49,12 @@ final class Adaption {
   }
 
   /**
-   * Adds what makes the value a {@code to}.
-   *
-   * @param from its type as the JVM knows it
-   * @param really its type as the compiler knows it
-   * @return false if that is not one of the usual cases
-   */
+ * Adds the instructions that convert the value to {@code to}.
+ *
+ * @param from its type in the bytecode
+ * @param really its type in the source code
+ * @return false if the conversion is not supported
+ */
   static boolean add(MethodNode method, Type from, Type really, Type to) {
     if (isPrimitive(from)) {
       return isPrimitive(to) ? widen(method, from, to) : box(method, from, to);

@@ -21,10 +21,7 @@ import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.tree.ClassNode;
 
-/**
- * Prepares the engine's classes for a quick first start; a step of the build. Its JVM logs which
- * classes it loads: {@code -Xlog:class+load:file=LOG}.
- */
+/** A build step that prepares the engine's classes for a quick first start. Its JVM must log the classes that it loads: {@code -Xlog:class+load:file=LOG}. */
 final class EnginePack {
   private static final String ENGINE = "tidemark-engine";
   private static final String FILE = "start.classes";
@@ -36,9 +33,9 @@ final class EnginePack {
 
   private EnginePack() {}
 
-  /** The arguments are the folder of the testkit's classes and the log of this JVM. */
+  /** The arguments are the directory of the testkit's classes and this JVM's class loading log. */
   public static void main(String[] args) throws IOException {
-    LogManager.getLogManager().reset(); // a build need not hear of the clusters
+    LogManager.getLogManager().reset(); // keeps the clusters' logs out of the build output
     Path classes = Path.of(args[0]);
     Path engine = classes.resolve(ENGINE);
     gatherRare(engine);
@@ -48,8 +45,8 @@ final class EnginePack {
       }
     }
     gatherSchemas(engine);
-    Files.deleteIfExists(engine.resolve(FILE)); // of the last build, which had other classes
-    for (int brokers : List.of(1, 3)) { // one broker is not to wait for what only several need
+    Files.deleteIfExists(engine.resolve(FILE)); // left by the last build, which had other classes
+    for (int brokers : List.of(1, 3)) { // one broker first, so that it does not wait for classes that only a cluster needs
       try (TidemarkCluster cluster =
           TidemarkCluster.builder().brokers(brokers).topic("orders", 1).start()) {
         BareWrite.acknowledged(cluster, "orders");
@@ -67,7 +64,7 @@ final class EnginePack {
   private static void simplify(Path file, boolean isHidden) throws IOException {
     ClassNode node = read(file);
     List<ClassNode> added = PlainCalls.in(node);
-    if (isHidden) { // only debuggers and editors want the names of variables
+    if (isHidden) { // only debuggers and editors need variable names
       node.methods.forEach(method -> method.localVariables = null);
     }
     write(file, node);
@@ -77,7 +74,7 @@ final class EnginePack {
     }
   }
 
-  /** See RareClasses, which reads it. A later build finds the directory gone and the file there. */
+  /** Writes the file that RareClasses reads. A later build finds that file instead of the directory. */
   private static void gatherRare(Path engine) throws IOException {
     Path library = engine.resolve("org/bouncycastle");
     if (!Files.exists(library)) {
@@ -121,7 +118,7 @@ final class EnginePack {
     Files.write(file, writer.toByteArray());
   }
 
-  /** See StartClasses, which reads it. */
+  /** Writes the file that StartClasses reads. */
   private static void writeStart(Path engine, Path log) throws IOException {
     Map<String, byte[]> loaded = new LinkedHashMap<>();
     for (String line : Files.readAllLines(log)) {

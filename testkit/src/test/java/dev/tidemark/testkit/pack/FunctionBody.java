@@ -10,14 +10,11 @@ import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.InvokeDynamicInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 
-/**
- * What a lambda or a method reference calls, as a method of the class that has it, so that it may
- * call whatever that class may. It takes what the lambda has captured, then the arguments.
- */
+/** The body of a lambda or method reference, as a method of its enclosing class, so that it has that class's access. Its parameters are the captured values, then the arguments. */
 final class FunctionBody {
   private FunctionBody() {}
 
-  /** Null if the lambda is not of a usual form. */
+  /** Returns null if the lambda has an unsupported form. */
   static MethodNode method(String name, InvokeDynamicInsnNode site) {
     Type erased = (Type) site.bsmArgs[0];
     Handle called = (Handle) site.bsmArgs[1];

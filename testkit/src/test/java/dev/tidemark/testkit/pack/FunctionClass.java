@@ -10,10 +10,7 @@ import org.objectweb.asm.tree.InvokeDynamicInsnNode;
 import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 
-/**
- * One class for all lambdas of a class that are of the same interface and capture the same types. A
- * number says which one an object is.
- */
+/** One class for all lambdas of a class that have the same interface and captured types. A number field selects the lambda. */
 final class FunctionClass {
   private static final String NUMBER = "number";
 
@@ -32,7 +29,7 @@ final class FunctionClass {
     this.captured = Type.getArgumentTypes(site.desc);
   }
 
-  /** Returns the call that makes an object of what the call site has on the stack. */
+  /** Returns the call that creates an instance from the call site's stack. */
   MethodInsnNode add(InvokeDynamicInsnNode site, MethodInsnNode body) {
     int number = bodies.size();
     bodies.add(body);

@@ -11,12 +11,7 @@ import org.objectweb.asm.tree.FieldInsnNode;
 import org.objectweb.asm.tree.FieldNode;
 import org.objectweb.asm.tree.MethodNode;
 
-/**
- * One class that builds the schemas of all of Kafka's messages. Its table of APIs takes them from
- * the messages' own classes, so that a JVM loads and verifies hundreds of these, of which a test
- * uses a few. The static initialisers of those classes do nothing but build schemas; here each
- * becomes a method, and the table reads what these have built.
- */
+/** Builds one class with the schemas of all of Kafka's messages. Kafka's API table takes them from the message classes, so a JVM loads and verifies hundreds of classes, of which a test uses a few. Their static initializers only build schemas. Here each initializer becomes a method, and the table reads the results. */
 final class MessageSchemas {
   private static final String PACKAGE = "org/apache/kafka/common/message/";
   static final String TABLE = PACKAGE + "ApiMessageType";
@@ -41,10 +36,10 @@ final class MessageSchemas {
   }
 
   /**
-   * Changes the table, and returns the class that it then needs; none if it was changed before.
-   *
-   * @param classes reads a class anew by its internal name
-   */
+ * Rewrites the table and returns the class that it then needs, or none if it was already rewritten.
+ *
+ * @param classes reads a fresh copy of a class by its internal name
+ */
   static List<ClassNode> gather(ClassNode table, Function<String, ClassNode> classes) {
     MessageSchemas schemas = new MessageSchemas(classes);
     schemas.redirect(initialiser(table));
@@ -67,7 +62,7 @@ final class MessageSchemas {
     }
   }
 
-  /** It is called after those whose schemas are parts of its own. */
+  /** Copies a message's initializer, which runs after those of the schemas that it contains. */
   private void copy(String message) {
     if (copied.add(message)) {
       MethodNode method = initialiser(classes.apply(message));

@@ -11,11 +11,7 @@ import org.objectweb.asm.tree.InvokeDynamicInsnNode;
 import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 
-/**
- * Replaces what the JVM links at run time (lambdas, joined strings, the methods of records) by
- * plain methods and classes. Linking takes a JVM that has just started longer than anything else in
- * the start of a cluster. What is not of a usual form stays as it is.
- */
+/** Replaces invokedynamic call sites (lambdas, string concatenation and record methods) with plain methods and classes. In a new JVM, linking them is the largest cost of starting a cluster. Unsupported forms are left unchanged. */
 final class PlainCalls {
   private final ClassNode host;
   private final Map<String, FunctionClass> functions = new LinkedHashMap<>();
@@ -25,7 +21,7 @@ final class PlainCalls {
     this.host = host;
   }
 
-  /** Changes the class; returns those that it now needs beside it. */
+  /** Rewrites the class, and returns the additional classes that it needs. */
   static List<ClassNode> in(ClassNode host) {
     PlainCalls calls = new PlainCalls(host);
     for (MethodNode method : host.methods) {
@@ -61,7 +57,7 @@ final class PlainCalls {
     return (host.access & Opcodes.ACC_INTERFACE) != 0;
   }
 
-  /** Others of the package call it too; an interface has only public or private methods. */
+  /** Other classes of the package call the method too. An interface has only public or private methods. */
   private MethodInsnNode callTo(MethodNode method) {
     method.access =
         Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC | (isInterface() ? Opcodes.ACC_PUBLIC : 0);

@@ -57,7 +57,7 @@ class PlainCallsTest {
     return ((Supplier<?>) constructor.newInstance()).get();
   }
 
-  /** Has other versions of the samples than the class path. */
+  /** Loads other versions of the samples than those on the class path. */
   private static final class Defined extends ClassLoader {
     private final Map<String, byte[]> classes;
 

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
-/** What {@link PlainCalls} has to keep as it is: each kind of call that is linked at run time. */
+/** Each kind of invokedynamic call, whose behavior {@link PlainCalls} must preserve. */
 final class Samples implements Supplier<List<Object>> {
   /** All kinds of components. */
   record Point(int i, long l, double d, float f, byte b, short s, char c, boolean z, Object text) {}
@@ -40,7 +40,7 @@ final class Samples implements Supplier<List<Object>> {
     return seen;
   }
 
-  /** Whoever calls it may not want the answer. */
+  /** Callers may discard the result. */
   private long count() {
     return ++counted;
   }

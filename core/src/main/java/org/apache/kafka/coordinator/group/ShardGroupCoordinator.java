@@ -41,11 +41,7 @@ import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Kafka's group coordinator with an event processor, a timer and an executor of ours. It stands in
- * Kafka's package because the constructor that accepts them is visible only there; nothing else of
- * ours may.
- */
+/** Kafka's group coordinator with Tidemark's event processor, timer and executor. This class is in Kafka's package because the constructor that accepts them is package-private. Only code that needs such access belongs here. */
 @NullMarked
 public final class ShardGroupCoordinator {
   private static final Logger LOG = LoggerFactory.getLogger(ShardGroupCoordinator.class);
@@ -60,7 +56,7 @@ public final class ShardGroupCoordinator {
     this.runtime = runtime;
   }
 
-  /** What the coordinator runs on. */
+  /** The clock, execution and metrics facilities that the coordinator runs on. */
   public record Environment(
       Time time,
       Timer timer,
@@ -69,7 +65,7 @@ public final class ShardGroupCoordinator {
       CoordinatorRuntimeMetrics runtimeMetrics,
       GroupCoordinatorMetrics metrics) {}
 
-  /** What the coordinator reaches through. */
+  /** The coordinator's access to its log and to other components. */
   public record Ports(
       PartitionWriter writer,
       CoordinatorLoader<CoordinatorRecord> loader,
@@ -78,7 +74,7 @@ public final class ShardGroupCoordinator {
       PartitionMetadataClient partitionMetadata,
       Optional<Plugin<Authorizer>> authorizer) {}
 
-  /** A coordinator that is not started. */
+  /** Creates a coordinator without starting it. */
   public static ShardGroupCoordinator create(
       int nodeId,
       GroupCoordinatorConfig config,
@@ -124,16 +120,12 @@ public final class ShardGroupCoordinator {
     return new ShardGroupCoordinator(service, runtime);
   }
 
-  /** The coordinator, for all but {@link #onMetadataUpdate}. */
+  /** The coordinator. Metadata updates must go through {@link #onMetadataUpdate} instead. */
   public GroupCoordinator coordinator() {
     return service;
   }
 
-  /**
-   * Tells the coordinator of new metadata. Kafka's own method waits until the offsets of deleted
-   * topics are gone, which happens on this very thread; here the caller uses {@link
-   * #deleteOffsets}.
-   */
+  /** Passes new metadata to the coordinator. Kafka's own method would deadlock: it waits for the offsets of deleted topics to be removed, which happens on this same thread. The caller uses {@link #deleteOffsets} instead. */
   public void onMetadataUpdate(MetadataDelta delta, MetadataImage image) {
     TopicsDelta topics = delta.topicsDelta();
     if (topics == null || topics.deletedTopicIds().isEmpty()) {

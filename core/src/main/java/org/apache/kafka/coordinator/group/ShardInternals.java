@@ -10,10 +10,7 @@ import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.group.classic.ClassicGroup;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * What {@link ShardGroupCoordinator} needs to know of a group and {@link GroupCoordinatorShard} has
- * no method for. To be called within an operation of the coordinator's runtime.
- */
+/** Reads group state that {@link ShardGroupCoordinator} needs but {@link GroupCoordinatorShard} does not expose. Must be called within an operation of the coordinator's runtime. */
 @NullMarked
 final class ShardInternals {
   private static final VarHandle GROUPS = field("groupMetadataManager", GroupMetadataManager.class);
@@ -51,7 +48,7 @@ final class ShardInternals {
         .anyMatch(member -> selected.map(member.supportedProtocols()::find).isEmpty());
   }
 
-  /** Changes nothing. Throws as DeleteGroups does if the group may not be deleted. */
+  /** Returns tombstones for the group's offsets without applying them. Throws as DeleteGroups does if the group may not be deleted. */
   static List<CoordinatorRecord> offsetTombstones(GroupCoordinatorShard shard, String groupId) {
     ((GroupMetadataManager) GROUPS.get(shard)).validateDeleteGroup(groupId);
     List<CoordinatorRecord> tombstones = new ArrayList<>();
